@@ -3,9 +3,11 @@ package io.ternmq.broker.manage;
 import io.ternmq.broker.member.ConsumerGroupView;
 import io.ternmq.broker.member.Member;
 import io.ternmq.broker.member.Membership;
+import io.ternmq.broker.member.Pollers;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 
 /** Who is connected. Management threads only. */
 public final class Clients {
@@ -29,6 +31,7 @@ public final class Clients {
         for (ConsumerGroupView group : membership.consumerGroups()) {
             group.members().forEach(member -> all.add(view(group.name(), MemberView.Role.CONSUMER, member)));
         }
+        membership.pollers().all().forEach(poller -> all.add(view(poller)));
         membership
                 .producerGroups()
                 .forEach((group, members) ->
@@ -40,17 +43,34 @@ public final class Clients {
     /** @return how many consumers of the group are connected */
     public int consumerCount(String group) {
         ConsumerGroupView found = shard.broker().membership().consumers(group);
-        return found == null ? 0 : found.members().size();
+        return (found == null ? 0 : found.members().size()) + pollers(group).size();
     }
 
     /** @return the consumers of the group that are connected */
     List<MemberView> consumers(String group) {
         ConsumerGroupView found = shard.broker().membership().consumers(group);
-        return found == null
-                ? List.of()
-                : found.members().stream()
-                        .map(member -> view(group, MemberView.Role.CONSUMER, member))
-                        .toList();
+        List<MemberView> all = new ArrayList<>();
+        if (found != null) {
+            found.members().forEach(member -> all.add(view(group, MemberView.Role.CONSUMER, member)));
+        }
+        pollers(group).forEach(poller -> all.add(view(poller)));
+        return List.copyOf(all);
+    }
+
+    private List<Pollers.Active> pollers(String group) {
+        return shard.broker().membership().pollers().of(group);
+    }
+
+    private MemberView view(Pollers.Active active) {
+        Pollers.Poller poller = active.poller();
+        return new MemberView(
+                poller.group(),
+                MemberView.Role.CONSUMER,
+                poller.clientId(),
+                poller.address(),
+                poller.protocol().toUpperCase(Locale.ROOT),
+                0,
+                Instant.ofEpochMilli(shard.shard().timeMs() - active.presentMs()));
     }
 
     private static String key(MemberView member) {

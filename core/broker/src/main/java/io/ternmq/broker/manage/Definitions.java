@@ -126,7 +126,15 @@ public final class Definitions {
         return new Imported(topics.size(), groups.size());
     }
 
+    /** A parsed document may lack any member. */
+    private static void requireName(String list, @Nullable String name) {
+        if (name == null) {
+            throw Refuse.illegal("name: missing (expected: a name for each of the " + list + ")");
+        }
+    }
+
     private static TopicConfig config(TopicDefinition topic) {
+        requireName("topics", topic.name);
         if (Topics.Purpose.of(topic.name) != Topics.Purpose.NORMAL) {
             throw Refuse.illegal("topic: " + topic.name + " (expected: one of an application)");
         }
@@ -142,6 +150,7 @@ public final class Definitions {
     }
 
     private static GroupConfig config(GroupDefinition group) {
+        requireName("groups", group.name);
         GroupConfig defaults = GroupConfig.of(group.name);
         return new GroupConfig(
                 group.name,

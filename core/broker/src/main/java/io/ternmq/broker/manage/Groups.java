@@ -208,7 +208,7 @@ public final class Groups {
         }
         return new GroupView(
                 group.name(),
-                members == null ? 0 : members.members().size(),
+                clients.consumerCount(group.name()),
                 topics.values().stream().mapToLong(TopicProgress::lagMessages).sum(),
                 topics.values().stream()
                         .mapToLong(TopicProgress::lagSeconds)

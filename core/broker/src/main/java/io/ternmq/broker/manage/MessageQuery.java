@@ -9,6 +9,7 @@ import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.message.TagHash;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,13 +47,20 @@ public record MessageQuery(
      * @param tag their tag
      * @param sql an SQL92 expression over their properties
      * @param text their body contains it, in UTF-8
+     * @param key one of their keys
      */
     public record Filter(
             @Nullable String tag,
             @Nullable String sql,
-            @Nullable String text) {
+            @Nullable String text,
+            @Nullable String key) {
         /** Everything. */
         public static final Filter ALL = new Filter(null, null, null);
+
+        /** A filter that passes any key. */
+        public Filter(@Nullable String tag, @Nullable String sql, @Nullable String text) {
+            this(tag, sql, text, null);
+        }
 
         int tagHash() {
             return tag == null ? 0 : TagHash.of(tag);
@@ -67,11 +75,17 @@ public record MessageQuery(
                         ? null
                         : new String(text.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
                 return record -> (tag == null || tag.equals(record.property(PropertyNames.TAGS)))
+                        && (key == null || hasKey(record, key))
                         && (matcher == null || matches(matcher, record))
                         && (bytes == null || body(record).contains(bytes));
             } catch (BadFilterException wrong) {
                 throw Refuse.illegal("sql: " + wrong.getMessage());
             }
+        }
+
+        private static boolean hasKey(MessageRecord record, String key) {
+            String keys = record.property(PropertyNames.KEYS);
+            return keys != null && List.of(keys.split(" ", -1)).contains(key);
         }
 
         private static boolean matches(RecordMatcher matcher, MessageRecord record) {

@@ -39,6 +39,7 @@ public final class Membership {
     private final IdentityHashMap<Connection, Joined> joined = new IdentityHashMap<>();
     private final List<BiConsumer<String, Connection>> departures = new CopyOnWriteArrayList<>();
     private final QueueLocks locks;
+    private final Pollers pollers;
     private final MemberMemory memory;
     private final NanoClock clock;
     private long heldBytes;
@@ -58,6 +59,12 @@ public final class Membership {
         this.clock = clock;
         this.memory = memory;
         this.locks = new QueueLocks(clock, lockExpiryMs);
+        this.pollers = new Pollers(clock);
+    }
+
+    /** @return the consumers that poll by lease without joining their group */
+    public Pollers pollers() {
+        return pollers;
     }
 
     /** @return which members consume which queues in order */

@@ -31,7 +31,6 @@ import io.ternmq.protocol.message.MessageRecordLayout;
 import io.ternmq.protocol.message.PropertyNames;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
@@ -45,7 +44,7 @@ public final class Sending {
     private final SendTerms terms;
     private final Predicate<String> consumesInOrder;
     private final Placement placement;
-    private final AtomicInteger rotation = new AtomicInteger();
+    private final RoundRobin rotation = new RoundRobin();
     // what an encoder needs, once for each thread that sends
     @SuppressWarnings("ThreadLocalUsage")
     private final ThreadLocal<RecordWriter> writers = ThreadLocal.withInitial(RecordWriter::new);
@@ -314,7 +313,7 @@ public final class Sending {
         int queues = topic.config().writeQueues();
         return writer.properties().isOrdered()
                 ? KeyedQueue.of(writer.property(PropertyNames.SHARDING_KEY), queues)
-                : Math.floorMod(rotation.getAndIncrement(), queues);
+                : Math.floorMod(rotation.counter(topic.name()).getAndIncrement(), queues);
     }
 
     private boolean isExhausted(Draft draft, String topic, int reconsumeTimes) {
