@@ -95,8 +95,8 @@ class AccessControlTest {
 
     @Test
     void everybodyMayDoEverythingUntilThereIsAUser() {
-        assertThat(authentication.anonymous()).isSameAs(Principal.OWNER);
-        assertThat(signed("nobody", "whatever")).isSameAs(Principal.OWNER);
+        assertThat(authentication.anonymous()).isSameAs(Principal.ANONYMOUS);
+        assertThat(signed("nobody", "whatever")).isSameAs(Principal.ANONYMOUS);
 
         put("admin", ADMIN);
 

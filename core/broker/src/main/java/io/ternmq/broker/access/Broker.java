@@ -3,6 +3,7 @@ package io.ternmq.broker.access;
 import io.ternmq.broker.Shard;
 import io.ternmq.broker.ShardFigures;
 import io.ternmq.broker.account.Authentication;
+import io.ternmq.broker.account.Authorizer;
 import io.ternmq.broker.catalog.Catalog;
 import io.ternmq.broker.catalog.Topic;
 import io.ternmq.broker.command.Command;
@@ -77,9 +78,10 @@ public final class Broker implements AutoCloseable {
         this.authentication = new Authentication(shard.catalog(), clock);
         this.traffic = new Traffic(shard::timeMs);
         this.throttles = new GroupThrottles(shard::timeMs);
-        this.questions = new ProducerQuestions(shard.reader(), membership, readers, shard::timeMs);
+        this.questions =
+                new ProducerQuestions(shard.reader(), membership, authentication.authorizer(), readers, shard::timeMs);
         shard.transactions().askThrough(questions);
-        this.consumerQuestions = new ConsumerQuestions(membership);
+        this.consumerQuestions = new ConsumerQuestions(membership, authentication.authorizer());
         this.turns = new QueueTurns(shard, membership);
         membership.whenConsumerLeft(turns::left);
         this.locking = new QueueLocking(membership.locks());
@@ -254,6 +256,11 @@ public final class Broker implements AutoCloseable {
     /** @return says who clients are */
     public Authentication authentication() {
         return authentication;
+    }
+
+    /** Returns the check that every outgoing message must pass. */
+    public Authorizer authorizer() {
+        return authentication.authorizer();
     }
 
     /** @return what operators ask in named texts */

@@ -1,25 +1,30 @@
 package io.ternmq.broker.access;
 
 import io.ternmq.broker.access.ConsumerCourier.Addressee;
+import io.ternmq.broker.account.Authorizer;
 import io.ternmq.broker.claim.Connection;
 import io.ternmq.broker.command.Refusal;
 import io.ternmq.broker.command.RefusedException;
 import io.ternmq.broker.member.ConsumerGroupView;
 import io.ternmq.broker.member.Member;
 import io.ternmq.broker.member.Membership;
+import io.ternmq.protocol.message.MessageRecord;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /** Asks consumers what operators want to know of them, whichever protocol they speak. Thread-safe; nothing waits. */
 public final class ConsumerQuestions {
     private final Membership membership;
+    private final Authorizer authorizer;
     private final List<ConsumerCourier> couriers = new CopyOnWriteArrayList<>();
 
-    ConsumerQuestions(Membership membership) {
+    ConsumerQuestions(Membership membership, Authorizer authorizer) {
+        this.authorizer = authorizer;
         this.membership = membership;
     }
 
@@ -56,6 +61,14 @@ public final class ConsumerQuestions {
      */
     public CompletableFuture<ConsumerTrial> consume(String group, String clientId, byte[] record) {
         Addressee consumer = find(group, clientId);
+        String topic = new MessageRecord()
+                .wrap(new UnsafeBuffer(record), 0, record.length)
+                .topic();
+        if (!authorizer.mayDeliver(consumer.member().principal(), topic, group)) {
+            throw new RefusedException(
+                    Refusal.NOT_PERMITTED,
+                    "client: " + clientId + " (expected: one whose user may receive from the topic '" + topic + "')");
+        }
         return answer(consumer, answer -> {
             if (consumer.member().connection() instanceof AskedConsumer other) {
                 other.consume(

@@ -1,5 +1,6 @@
 package io.ternmq.broker.access;
 
+import io.ternmq.broker.account.Authorizer;
 import io.ternmq.broker.claim.Connection;
 import io.ternmq.broker.member.Member;
 import io.ternmq.broker.member.Membership;
@@ -30,6 +31,7 @@ public final class ProducerQuestions implements TransactionQuestion {
 
     private final LogReader log;
     private final Membership membership;
+    private final Authorizer authorizer;
     private final Readers readers;
     private final RateLimitedLog complaints;
     private final List<QuestionCourier> couriers = new CopyOnWriteArrayList<>();
@@ -44,7 +46,8 @@ public final class ProducerQuestions implements TransactionQuestion {
         }
     }
 
-    ProducerQuestions(LogReader log, Membership membership, Readers readers, EpochClock clock) {
+    ProducerQuestions(LogReader log, Membership membership, Authorizer authorizer, Readers readers, EpochClock clock) {
+        this.authorizer = authorizer;
         this.log = log;
         this.membership = membership;
         this.readers = readers;
@@ -79,7 +82,8 @@ public final class ProducerQuestions implements TransactionQuestion {
         String topic = question.message().topic();
         Addressee producer = choose(
                 producers.stream()
-                        .filter(each -> each.member().principal().maySend(topic))
+                        .filter(each -> authorizer.mayDeliverTransactionCheck(
+                                each.member().principal(), topic))
                         .toList(),
                 half,
                 question);

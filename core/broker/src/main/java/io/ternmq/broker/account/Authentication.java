@@ -20,7 +20,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Says who a client is. While no login is asked for, everybody is {@link Principal#OWNER}, whatever he says. What changes in the log counts
+ * Says who a client is. While no login is asked for, everybody is {@link Principal#ANONYMOUS}, whatever he says. What changes in the log counts
  * from the next request on. Thread-safe; only {@link #login} takes long.
  */
 public final class Authentication {
@@ -40,6 +40,7 @@ public final class Authentication {
     private volatile Supplier<Catalog> catalog;
     private final EpochClock clock;
     private final Attempts attempts;
+    private final Authorizer authorizer = new Authorizer(this);
     private final Map<String, Known> known = new ConcurrentHashMap<>();
     private volatile AccessMode mode = AccessMode.AUTO;
     private volatile SecretKeys keys = SecretKeys.NONE;
@@ -53,6 +54,11 @@ public final class Authentication {
         this.catalog = () -> catalog;
         this.clock = clock;
         this.attempts = new Attempts(clock);
+    }
+
+    /** Returns the check of outgoing messages against these users' current rights. */
+    public Authorizer authorizer() {
+        return authorizer;
     }
 
     /** @return who tried, and failed */
@@ -114,7 +120,7 @@ public final class Authentication {
 
     /** @return who does not say who he is */
     public Principal anonymous() {
-        return isRequired() ? Principal.STRANGER : Principal.OWNER;
+        return isRequired() ? Principal.STRANGER : Principal.ANONYMOUS;
     }
 
     /**
@@ -128,7 +134,7 @@ public final class Authentication {
      */
     public Principal signedBy(HostAddress from, String name, byte[] signature, Consumer<Mac> content) {
         if (!isRequired()) {
-            return Principal.OWNER;
+            return Principal.ANONYMOUS;
         }
         attempts.admit(from, name);
         Known user = find(name);
@@ -151,7 +157,7 @@ public final class Authentication {
      */
     public Principal login(HostAddress from, String name, String password) {
         if (!isRequired()) {
-            return Principal.OWNER;
+            return Principal.ANONYMOUS;
         }
         attempts.admit(from, name);
         Known user = find(name);
@@ -170,17 +176,18 @@ public final class Authentication {
      */
     public Principal byToken(HostAddress from, String token) {
         if (!isRequired()) {
-            return Principal.OWNER;
+            return Principal.ANONYMOUS;
         }
         attempts.admit(from, A_TOKEN);
         String digest = Secrets.digest(token);
-        String text = catalog.get().setting(Token.key(digest));
+        SettingKey key = Token.key(digest);
+        String text = catalog.get().setting(key);
         if (text != null) {
             Token found = Token.parse(digest, text);
             Known user = clock.time() < found.expiresMs() ? find(found.user()) : null;
             if (user != null) {
                 attempts.succeeded(from, A_TOKEN);
-                return user.principal();
+                return user.principal().with(new Principal.TokenLogin(key, found.expiresMs()));
             }
         }
         throw failed(from, A_TOKEN, "the token is wrong or has ended");
@@ -193,10 +200,34 @@ public final class Authentication {
      */
     public Principal again(String name) {
         if (!isRequired()) {
-            return Principal.OWNER;
+            return Principal.ANONYMOUS;
         }
         Known user = find(name);
         return user == null ? Principal.STRANGER : user.principal();
+    }
+
+    /** Implements {@link Authorizer#current}. */
+    Principal refresh(Principal login) {
+        if (login.name().isEmpty()) {
+            return login == Principal.ANONYMOUS ? anonymous() : login;
+        }
+        Known user = find(login.name());
+        Principal.TokenLogin token = login.token();
+        if (user == null || (token != null && !isValid(token))) {
+            return Principal.STRANGER;
+        }
+        Principal now = user.principal();
+        if (now.hasSameVersion(login)) {
+            return login;
+        }
+        if (!now.identity().equals(login.identity())) {
+            return Principal.STRANGER;
+        }
+        return token == null ? now : now.with(token);
+    }
+
+    private boolean isValid(Principal.TokenLogin token) {
+        return clock.time() < token.expiresMs() && catalog.get().setting(token.key()) != null;
     }
 
     /** What is no name is not remembered as one: it may be anything. */
@@ -261,7 +292,7 @@ public final class Authentication {
             this.key = Account.key(name);
             this.text = text;
             this.account = Account.parse(name, text);
-            this.principal = new Principal(name, account.role(), account.grants());
+            this.principal = new Principal(name, account.createdMs(), account.role(), account.grants());
             this.secret = reader.secret(account);
             this.prototype = secret.length == 0 ? null : mac(secret);
         }

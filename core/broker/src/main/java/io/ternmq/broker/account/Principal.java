@@ -1,6 +1,7 @@
 package io.ternmq.broker.account;
 
 import io.ternmq.broker.catalog.Names;
+import io.ternmq.broker.catalog.SettingKey;
 import io.ternmq.broker.command.Refusal;
 import io.ternmq.broker.command.RefusedException;
 import java.util.List;
@@ -13,30 +14,89 @@ import org.jspecify.annotations.Nullable;
  * allocates nothing. A group's retry topic and dead letters belong to the group. Immutable to who uses it, thread-safe.
  */
 public final class Principal {
-    /** May do everything: the application that a queue is embedded in, and everybody while there is no access control. */
-    public static final Principal OWNER = new Principal("", Role.ADMIN, List.of());
+    /** May do everything, and is never revoked: the application that embeds the broker, and the server's internal clients. */
+    public static final Principal OWNER = new Principal("", 0, Role.ADMIN, List.of());
+
+    /** Any network client while no login is required. May do everything until one is; see {@link Authorizer#current}. */
+    public static final Principal ANONYMOUS = new Principal("", 0, Role.ADMIN, List.of());
 
     /** Did not say who he is, where that is asked: may do nothing. */
-    public static final Principal STRANGER = new Principal("", Role.APPLICATION, List.of());
+    public static final Principal STRANGER = new Principal("", 0, Role.APPLICATION, List.of());
 
     /** What is granted on so many names is remembered; on more it is worked out each time. */
     private static final int REMEMBERED_MAX = 4_096;
 
+    /** Cannot occur in a user name. */
+    private static final char IDENTITY_SEPARATOR = '/';
+
     private final String name;
+    private final String identity;
+    private final @Nullable TokenLogin token;
     private final Role role;
     private final boolean mayUseAll;
     private final List<Grant> grants;
-    private final Map<String, Integer> topicRights = new ConcurrentHashMap<>();
-    private final Map<String, Integer> groupRights = new ConcurrentHashMap<>();
+    private final Map<String, Integer> topicRights;
+    private final Map<String, Integer> groupRights;
 
-    Principal(String name, Role role, List<Grant> grants) {
+    /** The catalog key and the expiry of the token that a principal logged in with. */
+    record TokenLogin(SettingKey key, long expiresMs) {}
+
+    Principal(String name, long createdMs, Role role, List<Grant> grants) {
         this.name = name;
+        this.identity = name.isEmpty() ? "" : name + IDENTITY_SEPARATOR + createdMs;
+        this.token = null;
+        this.topicRights = new ConcurrentHashMap<>();
+        this.groupRights = new ConcurrentHashMap<>();
         this.role = role;
         this.mayUseAll = role.includes(Role.OPERATOR);
         this.grants = List.copyOf(grants);
     }
 
-    /** @return the user's name; empty for {@link #OWNER} and {@link #STRANGER} */
+    private Principal(Principal user, TokenLogin token) {
+        this.name = user.name;
+        this.identity = user.identity;
+        this.token = token;
+        this.topicRights = user.topicRights;
+        this.groupRights = user.groupRights;
+        this.role = user.role;
+        this.mayUseAll = user.mayUseAll;
+        this.grants = user.grants;
+    }
+
+    /** Returns this user, valid only as long as the token is. */
+    Principal with(TokenLogin login) {
+        return new Principal(this, login);
+    }
+
+    @Nullable
+    TokenLogin token() {
+        return token;
+    }
+
+    /** Returns whether both were derived from the same version of an account. */
+    boolean hasSameVersion(Principal other) {
+        return topicRights == other.topicRights;
+    }
+
+    /**
+     * Returns the text to store with state that belongs to this user, such as a persistent session. It differs between a
+     * deleted user and a later one of the same name, and is empty if there is no user.
+     */
+    public String identity() {
+        return identity;
+    }
+
+    /** Returns whether this is the user of a stored {@link #identity()}, or of a bare user name. */
+    public boolean hasIdentity(String stored) {
+        return identity.equals(stored) || name.equals(stored);
+    }
+
+    static String nameOf(String identity) {
+        int separator = identity.indexOf(IDENTITY_SEPARATOR);
+        return separator < 0 ? identity : identity.substring(0, separator);
+    }
+
+    /** @return the user's name; empty for {@link #OWNER}, {@link #ANONYMOUS} and {@link #STRANGER} */
     public String name() {
         return name;
     }
@@ -70,6 +130,19 @@ public final class Principal {
         return mayUseAll
                 || (isKnown() && topic.equals(Names.TRACE_TOPIC)) // clients send there of themselves
                 || mayUse(Right.SEND, topic);
+    }
+
+    /** Returns whether the role or any grant allows sending. */
+    boolean maySendAnywhere() {
+        if (mayUseAll) {
+            return true;
+        }
+        for (int i = 0; i < grants.size(); i++) {
+            if (grants.get(i).rights().contains(Right.SEND)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Refuses who may not read the topic as a member of the group. */
@@ -231,6 +304,6 @@ public final class Principal {
 
     @Override
     public String toString() {
-        return this == OWNER ? "owner" : isKnown() ? name : "stranger";
+        return this == OWNER ? "owner" : this == ANONYMOUS ? "anonymous" : isKnown() ? name : "stranger";
     }
 }

@@ -170,7 +170,7 @@ public final class Membership {
             if (before != null && !before.clientId().equals(member.clientId())) {
                 forgetProducer(before); // it had not said yet what it calls itself
             }
-            producersById.put(member.clientId(), member);
+            producersById.merge(member.clientId(), member, Membership::replyAddressee);
             Joined own = joined(member.connection());
             own.put(own.producers(), group, MemberMemory.ofPlace(member.clientId(), group));
         }
@@ -331,6 +331,15 @@ public final class Membership {
         heldBytes += MemberMemory.ofPlace(member.clientId(), group)
                 - (before == null ? 0 : MemberMemory.ofPlace(before.clientId(), group));
         return before;
+    }
+
+    /** Replies are addressed by client id, so another user cannot claim an id while its producer is connected. */
+    private static Member replyAddressee(Member present, Member joining) {
+        String owner = present.principal().name();
+        boolean isTakeover = present.connection() != joining.connection()
+                && !owner.isEmpty()
+                && !owner.equals(joining.principal().name());
+        return isTakeover ? present : joining;
     }
 
     private void forgetProducer(Member member) {

@@ -3,6 +3,7 @@ package io.ternmq.broker.receive;
 import io.ternmq.broker.Shard;
 import io.ternmq.broker.access.Broker;
 import io.ternmq.broker.access.QueueTurns;
+import io.ternmq.broker.account.Principal;
 import io.ternmq.broker.claim.Connection;
 import io.ternmq.broker.claim.DoneOffsets;
 import io.ternmq.broker.claim.QueueClaim;
@@ -41,6 +42,9 @@ final class ReadJob {
 
     private final Receiving receiving;
     private final Client client;
+    /** Captured with the request: the next request on the connection may be signed by another user. */
+    private final Principal principal;
+
     private final Read request;
     private final Gathering<? extends RecordSink, ReadEnd> answer;
     private final int queueNo;
@@ -66,6 +70,7 @@ final class ReadJob {
             @Nullable QueueClaim claim) {
         this.receiving = receiving;
         this.client = client;
+        this.principal = client.principal();
         this.request = request;
         this.answer = answer;
         this.queueNo = queueNo;
@@ -96,11 +101,16 @@ final class ReadJob {
         client.endWaiting();
         waited = true;
         try {
+            authorize();
             receiving.rules().queue(request.topic(), request.queueId());
             start();
         } catch (RefusedException why) {
             answer.refused(why);
         }
+    }
+
+    private void authorize() {
+        broker().authorizer().requireDeliver(principal, request.topic(), request.group());
     }
 
     /** The shard does not take the wait. */
@@ -262,10 +272,7 @@ final class ReadJob {
 
     private void ended(ReadResult result, long oldestMs) {
         if (result.count() > 0) {
-            broker().traffic().given(request.topic(), request.group(), result.count(), result.bytes());
-            broker().traffic().delivered(oldestMs);
-            gate.took(result.count(), result.bytes(), nowMs());
-            end(ReadEnd.Kind.FOUND, result.nextOffset());
+            deliver(result, oldestMs);
             return;
         }
         answer.drop();
@@ -275,6 +282,20 @@ final class ReadJob {
             case LIMIT -> end(ReadEnd.Kind.PASSED_OVER, result.nextOffset());
             case QUEUE_END -> nothingFound(result.nextOffset());
         }
+    }
+
+    private void deliver(ReadResult result, long oldestMs) {
+        try {
+            authorize();
+        } catch (RefusedException why) {
+            answer.drop();
+            answer.refused(why);
+            return;
+        }
+        broker().traffic().given(request.topic(), request.group(), result.count(), result.bytes());
+        broker().traffic().delivered(oldestMs);
+        gate.took(result.count(), result.bytes(), nowMs());
+        end(ReadEnd.Kind.FOUND, result.nextOffset());
     }
 
     /**

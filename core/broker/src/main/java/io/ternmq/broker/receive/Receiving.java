@@ -3,6 +3,7 @@ package io.ternmq.broker.receive;
 import io.ternmq.broker.access.Broker;
 import io.ternmq.broker.access.ConsumerRules;
 import io.ternmq.broker.access.Ignored;
+import io.ternmq.broker.account.Principal;
 import io.ternmq.broker.catalog.GroupConfig;
 import io.ternmq.broker.catalog.Topic;
 import io.ternmq.broker.claim.Connection;
@@ -142,7 +143,12 @@ public final class Receiving {
             return;
         }
         long deadlineMs = request.waitMs() == 0 ? 0 : broker.shard().timeMs() + request.waitMs();
-        if (!client.submit(new SomeWait(broker.shard().leases(), request.wanted(deadlineMs), client, answer))) {
+        Principal principal = client.principal();
+        Answer<TakeEnd.Kind> authorized = answer.after(kind -> {
+            broker.authorizer().requireDeliver(principal, request.topic(), request.group());
+            answer.done(kind);
+        });
+        if (!client.submit(new SomeWait(broker.shard().leases(), request.wanted(deadlineMs), client, authorized))) {
             client.endWaiting();
             answer.refused(RefusedException.busy());
         }

@@ -2,6 +2,7 @@ package io.ternmq.broker.receive;
 
 import io.ternmq.broker.Shard;
 import io.ternmq.broker.access.Broker;
+import io.ternmq.broker.account.Principal;
 import io.ternmq.broker.command.RefusedException;
 import io.ternmq.broker.lease.Delivery;
 import io.ternmq.broker.lease.Returned;
@@ -35,6 +36,9 @@ final class TakeJob {
 
     private final Receiving receiving;
     private final Client client;
+    /** Captured with the request: the next request on the connection may be signed by another user. */
+    private final Principal principal;
+
     private final Take request;
     private final TakeGathering answer;
     private final int retryMax;
@@ -49,6 +53,7 @@ final class TakeJob {
     TakeJob(Receiving receiving, Client client, Take request, TakeGathering answer, int retryMax, Gate gate) {
         this.receiving = receiving;
         this.client = client;
+        this.principal = client.principal();
         this.request = request;
         this.answer = answer;
         this.retryMax = retryMax;
@@ -211,6 +216,15 @@ final class TakeJob {
     }
 
     private void deliver(TakeWait take, List<Delivery> deliveries) {
+        try {
+            broker().authorizer().requireDeliver(principal, request.topic(), request.group());
+        } catch (RefusedException why) {
+            // All of them, so that this request's filter acknowledges nothing for the group. No attempt is counted.
+            returned(take).all(0);
+            answer.drop();
+            answer.refused(why);
+            return;
+        }
         Returned returned = returned(take);
         boolean isOpen = isWanted();
         int count = 0;

@@ -2,6 +2,7 @@ package io.ternmq.broker.send;
 
 import io.ternmq.broker.Shard;
 import io.ternmq.broker.access.Broker;
+import io.ternmq.broker.account.Principal;
 import io.ternmq.broker.catalog.GroupConfig;
 import io.ternmq.broker.catalog.Topic;
 import io.ternmq.broker.command.AppendCommand;
@@ -40,7 +41,8 @@ public final class HandBacks {
 
     /** Stores a copy where the message waits for its next try, or is dead; answers how many bytes it has. */
     public void handBack(Client client, Returned returned, Answer<Integer> answer) {
-        client.principal().toReceive(returned.group());
+        Principal principal = client.principal();
+        principal.toReceive(returned.group());
         GroupConfig group = shard.catalog().group(returned.group());
         if (group == null) {
             answer.refused(
@@ -48,7 +50,7 @@ public final class HandBacks {
         } else if (!broker.readers()
                 .submit(
                         client.replies(),
-                        scratch -> copied(client, returned, group, answer, scratch),
+                        scratch -> copied(client, principal, returned, group, answer, scratch),
                         () -> answer.unknown("the message could not be read"))) {
             answer.refused(RefusedException.busy());
         }
@@ -56,16 +58,30 @@ public final class HandBacks {
 
     /** On a reader thread. @return goes on in the client's event loop */
     private Completion copied(
-            Client client, Returned returned, GroupConfig group, Answer<Integer> answer, ReadScratch scratch) {
+            Client client,
+            Principal principal,
+            Returned returned,
+            GroupConfig group,
+            Answer<Integer> answer,
+            ReadScratch scratch) {
         HandBack.Copy[] copy = {null};
         boolean isThere = broker.readMessage(
                 returned.position(),
                 (buffer, index, length, offset) -> {
                     MessageRecord record = new MessageRecord().wrap(buffer, index, length);
-                    copy[0] = new HandBack().copy(record, group, returned.wish(), shard.timeMs());
+                    // The copy is readable by the whole group, and a position can name a message of any topic.
+                    if (broker.authorizer().mayDeliver(principal, record.topic(), returned.group())) {
+                        copy[0] = new HandBack().copy(record, group, returned.wish(), shard.timeMs());
+                    }
                     return true;
                 },
                 scratch);
+        if (isThere && copy[0] == null) {
+            return () -> answer.refused(new RefusedException(
+                    Refusal.NOT_PERMITTED,
+                    "the user '" + principal.name() + "' may not receive the message at position "
+                            + returned.position()));
+        }
         return isThere
                 ? () -> store(client, copy[0], answer)
                 : () -> answer.refused(

@@ -7,6 +7,7 @@ import apache.rocketmq.v2.VerifyMessageCommand;
 import io.grpc.Status;
 import io.ternmq.broker.access.AskedConsumer;
 import io.ternmq.broker.account.Principal;
+import io.ternmq.broker.command.RefusedException;
 import io.ternmq.broker.member.Member;
 import io.ternmq.grpc.call.CallConnection;
 import io.ternmq.grpc.call.ClientHeaders;
@@ -29,7 +30,8 @@ public final class ClientSession implements AskedConsumer {
     static final int TRANSACTION_TOPICS_MAX = 1_024;
 
     private final TelemetryStream stream;
-    private final Member member;
+    private final ClientHeaders headers;
+    private volatile Member member;
     private final Map<String, Boolean> transactionTopics = new LinkedHashMap<>(4, 0.75f, true);
     private volatile ClientRole role;
     private volatile boolean hasLeft;
@@ -37,6 +39,7 @@ public final class ClientSession implements AskedConsumer {
 
     ClientSession(ClientHeaders headers, TelemetryStream stream, ClientRole role, Principal principal) {
         this.stream = stream;
+        this.headers = headers;
         this.role = role;
         this.member = new Member(headers.clientId(), headers.language(), RemotingVersion.V5_5_0, this, principal);
     }
@@ -44,6 +47,16 @@ public final class ClientSession implements AskedConsumer {
     /** @return who it is, as a member of its groups */
     public Member member() {
         return member;
+    }
+
+    /**
+     * Verifies the stream's own signature again, for a stream that was opened before its user existed. Any thread.
+     *
+     * @throws RefusedException if the stream has no valid signature
+     */
+    void authenticateAgain() {
+        Principal principal = stream.connection().principal(headers);
+        member = new Member(headers.clientId(), headers.language(), RemotingVersion.V5_5_0, this, principal);
     }
 
     /** @return what it last said that it is */

@@ -7,6 +7,7 @@ import apache.rocketmq.v2.HeartbeatResponse;
 import apache.rocketmq.v2.NotifyClientTerminationRequest;
 import apache.rocketmq.v2.NotifyClientTerminationResponse;
 import io.ternmq.broker.access.Broker;
+import io.ternmq.broker.account.Authorizer;
 import io.ternmq.broker.account.Principal;
 import io.ternmq.grpc.call.Call;
 import io.ternmq.grpc.call.CallRefused;
@@ -19,10 +20,12 @@ public final class PresenceHandlers {
 
     private final ClientSessions sessions;
     private final Registration registration;
+    private final Authorizer authorizer;
 
     /** @param broker has the members */
     public PresenceHandlers(Broker broker, ClientSessions sessions) {
         this.sessions = sessions;
+        this.authorizer = broker.authorizer();
         this.registration = new Registration(broker);
     }
 
@@ -31,6 +34,9 @@ public final class PresenceHandlers {
         ClientSession session = known(call);
         if (CONSUMERS.contains(session.role().type())) {
             String unused = NameRules.group(request.getGroup());
+        }
+        if (!authorizer.current(session.member().principal()).isKnown()) {
+            session.authenticateAgain();
         }
         registration.join(session);
         call.succeed();
@@ -54,7 +60,7 @@ public final class PresenceHandlers {
             throw new CallRefused(Code.UNRECOGNIZED_CLIENT_TYPE, "cannot find client settings for this client");
         }
         Principal owner = session.member().principal();
-        if (owner != Principal.OWNER && !owner.name().equals(call.principal().name())) {
+        if (!owner.name().isEmpty() && !owner.name().equals(call.principal().name())) {
             throw new CallRefused(Code.FORBIDDEN, "client id: " + call.id() + " (expected: not that of another user)");
         }
         ClientType type = session.role().type();

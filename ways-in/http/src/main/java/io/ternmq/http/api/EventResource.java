@@ -1,6 +1,7 @@
 package io.ternmq.http.api;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.ternmq.broker.command.RefusedException;
 import io.ternmq.broker.manage.Desk;
 import io.ternmq.broker.manage.MessageQuery;
 import io.ternmq.broker.manage.Messages;
@@ -116,7 +117,7 @@ public final class EventResource {
 
         /** A browser that takes nothing misses figures, and gets the next ones; it misses no messages. */
         void tell() {
-            if (call.response().closed() || call.response().writeQueueFull()) {
+            if (call.response().closed() || call.response().writeQueueFull() || endIfUnauthorized()) {
                 return;
             }
             if (round++ % FIGURES_EVERY == 0) {
@@ -200,10 +201,27 @@ public final class EventResource {
         }
 
         private void write(String event, Object value) {
-            if (!call.response().closed()) {
-                String json = new String(Json.bytes(value), StandardCharsets.UTF_8);
-                var unused = call.response().write("event: " + event + "\ndata: " + json + "\n\n");
+            if (!call.response().closed() && !endIfUnauthorized()) {
+                var unused = call.response().write(format(event, value));
             }
+        }
+
+        /** Ends the stream with a problem event once its user has lost the right to it. Returns whether it has ended. */
+        private boolean endIfUnauthorized() {
+            if (call.response().ended()) {
+                return true;
+            }
+            try {
+                call.client().principal().toLook();
+                return false;
+            } catch (RefusedException why) {
+                var unused = call.response().end(format("problem", Problem.of(why)));
+                return true;
+            }
+        }
+
+        private static String format(String event, Object value) {
+            return "event: " + event + "\ndata: " + new String(Json.bytes(value), StandardCharsets.UTF_8) + "\n\n";
         }
     }
 }

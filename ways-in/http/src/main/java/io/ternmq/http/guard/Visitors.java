@@ -35,7 +35,7 @@ public final class Visitors {
         String authorization = request.getHeader("Authorization");
         if (authorization != null && authorization.startsWith(BEARER)) {
             Principal who = program(from, authorization);
-            return who.name().isEmpty() ? new Visitor(() -> who, "") : user(who.name());
+            return new Visitor(() -> authentication.authorizer().current(who), who.name());
         }
         Sessions.Session session = sessions.find(request);
         if (session == null) {
@@ -47,7 +47,8 @@ public final class Visitors {
     }
 
     private Visitor user(String name) {
-        return new Visitor(() -> authentication.isRequired() ? authentication.again(name) : anonymous(), name);
+        Principal login = authentication.isRequired() ? authentication.again(name) : anonymous();
+        return new Visitor(() -> authentication.authorizer().current(login), name);
     }
 
     /**

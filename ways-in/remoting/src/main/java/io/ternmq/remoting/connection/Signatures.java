@@ -22,7 +22,7 @@ final class Signatures {
     /** @return who makes the request; a stranger where it is not signed. Refuses a wrong signature */
     Principal signer(ClientConnection connection, RemotingFrame request) {
         if (!authentication.isRequired()) {
-            return Principal.OWNER;
+            return Principal.ANONYMOUS;
         }
         String name = request.get(SignedContent.ACCESS_KEY);
         if (name == null) {

@@ -53,6 +53,12 @@ public final class ReplyHandler implements RequestHandler {
             exchange.answer(ResponseCode.SYSTEM_ERROR, "the producer '" + clientId + "' that asked is not there");
             return;
         }
+        if (!access.broker().authorizer().mayDeliverReply(member.principal())) {
+            exchange.answer(
+                    ResponseCode.SYSTEM_ERROR,
+                    "the requesting producer '" + clientId + "' is not authorized to receive replies");
+            return;
+        }
         long nowMs = access.clock().time();
         properties.put(PropertyNames.PUSH_REPLY_TIME, Long.toString(nowMs));
         ClientCall call = new ClientCall(
