@@ -53,4 +53,33 @@ public interface Producer {
      * @return completes when all are stored
      */
     CompletableFuture<List<SendReceipt>> sendAsync(List<Message> messages);
+
+    /**
+     * Cancels a delayed message. On a producer from {@link TernMQ#joining}, the cancellation is part of that transaction: the
+     * message is held back while the transaction is open, and stays scheduled if it rolls back.
+     *
+     * @param receipt of a message that was sent with a delay
+     * @return whether the message was cancelled or already delivered
+     * @throws IllegalArgumentException when the receipt is not of a delayed message
+     * @throws BusyException            when another transaction that sent or cancelled the message is still open
+     */
+    default RecallResult recall(SendReceipt receipt) {
+        String handle = receipt.recallHandle()
+                .orElseThrow(() -> new IllegalArgumentException(
+                        "receipt: of a message that is not recallable (expected: one that was sent with a delay)"));
+        return recall(receipt.partition().topic(), handle);
+    }
+
+    /**
+     * As {@link #recall(SendReceipt)}, by a handle that the application has stored, for example in the row of an order.
+     *
+     * @param topic  the topic of the message
+     * @param handle the {@link SendReceipt#recallHandle} of the message
+     * @return whether the message was cancelled or already delivered
+     * @throws InvalidRequestException when the handle is malformed
+     * @throws BusyException           when another transaction that sent or cancelled the message is still open
+     */
+    default RecallResult recall(String topic, String handle) {
+        throw new UnsupportedException("recall on a " + getClass().getName() + " (expected: a producer of TernMQ)");
+    }
 }

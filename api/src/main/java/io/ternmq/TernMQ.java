@@ -122,6 +122,7 @@ public interface TernMQ extends Producer, AutoCloseable {
      * @return what became of it
      * @throws IllegalArgumentException when the receipt is not of a delayed message
      */
+    @Override
     RecallResult recall(SendReceipt receipt);
 
     /**

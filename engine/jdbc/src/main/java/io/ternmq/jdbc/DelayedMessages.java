@@ -64,7 +64,7 @@ public final class DelayedMessages {
                     while (rows.next()) {
                         long dueMs = rows.getLong(3);
                         String name = rows.getString(4);
-                        String handle = new Recalls.Handle(rows.getLong(1), rows.getInt(2), dueMs, name).toString();
+                        String handle = new RecallHandle(rows.getLong(1), 0, rows.getInt(2), dueMs, name).toString();
                         found.add(new Delayed(rows.getString(5), name, dueMs, handle));
                     }
                 }
@@ -81,7 +81,7 @@ public final class DelayedMessages {
      * @return false when it waits no longer: it was delivered or taken back
      */
     public CompletableFuture<Boolean> move(Delayed message, long dueMs) {
-        Recalls.Handle handle = Recalls.Handle.parse(message.handle());
+        RecallHandle handle = RecallHandle.parse(message.handle());
         return session.ask("moving message " + message.id(), connection -> {
             if (dueMs < message.dueMs()) {
                 markSooner(connection, handle.seq());
@@ -111,7 +111,7 @@ public final class DelayedMessages {
      *
      * @return by the database's clock; nothing when it was taken back before it was due
      */
-    Optional<Long> deliveredSince(Connection connection, Recalls.Handle handle) throws SQLException {
+    Optional<Long> deliveredSince(Connection connection, RecallHandle handle) throws SQLException {
         String select = dialect.sql("SELECT since FROM tern_once WHERE grp = " + SOONER + " AND part = 0 AND pos = ?");
         try (PreparedStatement statement = connection.prepareStatement(select)) {
             statement.setLong(1, handle.seq());

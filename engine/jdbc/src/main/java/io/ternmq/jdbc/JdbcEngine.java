@@ -76,6 +76,7 @@ final class JdbcEngine implements Engine {
     /** Does what may take long, or runs code of the application. */
     private final Session aside;
 
+    private final Session recalling;
     private final Topics topics;
     private final LogReader log;
     private final LogTail tail;
@@ -114,6 +115,7 @@ final class JdbcEngine implements Engine {
         this.reading = new Session("ternmq-read", database.source(), dialect, nanoTime);
         this.noting = new Session("ternmq-note", database.source(), dialect, nanoTime);
         this.aside = new Session("ternmq-aside", database.source(), dialect, nanoTime);
+        this.recalling = new Session("ternmq-recall", database.source(), dialect, nanoTime);
         this.topics = new Topics(noting, dialect, settings.partitions());
         this.log = new LogReader(dialect);
         this.tail = new LogTail(reading, log, topics, this::schedule, nanoTime, settings.poll());
@@ -151,7 +153,7 @@ final class JdbcEngine implements Engine {
                 new JdbcAdmin(noting, dialect, topics, log, consuming, new DatabaseHealth(appending, noting, dialect));
         this.once = new OnceRows(dialect);
         DelayedMessages delayed = new DelayedMessages(noting, dialect, databaseClock);
-        this.recalls = new Recalls(waiting, delayed, noting, log, topics);
+        this.recalls = new Recalls(recalling, dialect, delayed, log, topics, this::schedule);
         mover.start();
         this.tools = new DatabaseTools.Parts(noting, dialect, topics, consuming, waiting, delayed);
         if (settings.deletes()) {
@@ -239,7 +241,7 @@ final class JdbcEngine implements Engine {
                     row.id(),
                     partition,
                     seq,
-                    Optional.of(new Recalls.Handle(seq, partition.id(), dueMs, row.id()).toString()));
+                    Optional.of(new RecallHandle(seq, 0, partition.id(), dueMs, row.id()).toString()));
         });
     }
 
@@ -281,10 +283,17 @@ final class JdbcEngine implements Engine {
         return promised(() -> {
             Part part = topics.part(partition);
             NewMessage row = Drafts.of(message, clock.millis());
-            long delayMs = Math.max(0, delayMs(message.message()));
+            long delayMs = delayMs(message.message());
             SendReceipt receipt = Joined.with(resource, connection -> {
-                waiting.join(connection, part.id(), delayMs, row);
-                return new SendReceipt(row.id(), partition, -1, Optional.empty());
+                if (delayMs <= 0) {
+                    waiting.join(connection, part.id(), 0, row);
+                    return new SendReceipt(row.id(), partition, -1, Optional.empty());
+                }
+                long dueMs = databaseClock.nowMs() + delayMs;
+                WaitingMessages.JoinedRow stored = waiting.joinDelayed(connection, part.id(), dueMs, row);
+                RecallHandle handle =
+                        new RecallHandle(stored.seq(), stored.transaction(), partition.id(), dueMs, row.id());
+                return new SendReceipt(row.id(), partition, -1, Optional.of(handle.toString()));
             });
             mover.expect();
             return CompletableFuture.completedFuture(receipt);
@@ -345,6 +354,11 @@ final class JdbcEngine implements Engine {
     @Override
     public CompletableFuture<RecallResult> recall(String topic, String handle) {
         return promised(() -> recalls.recall(topic, handle));
+    }
+
+    @Override
+    public CompletableFuture<RecallResult> recall(String topic, String handle, Object resource) {
+        return promised(() -> Joined.with(resource, connection -> recalls.recall(connection, topic, handle)));
     }
 
     @Override
@@ -424,7 +438,7 @@ final class JdbcEngine implements Engine {
                 consuming.close();
                 appender.close();
             } finally {
-                Session.closeInTurn(reading, aside, noting, appending);
+                Session.closeInTurn(reading, aside, recalling, noting, appending);
             }
         }
     }

@@ -1,82 +1,174 @@
 package io.ternmq.jdbc;
 
-import io.ternmq.InvalidRequestException;
+import io.ternmq.BusyException;
 import io.ternmq.RecallResult;
+import io.ternmq.engine.Engine.Scheduled;
 import io.ternmq.jdbc.read.LogReader;
-import io.ternmq.jdbc.send.WaitingMessages;
+import io.ternmq.jdbc.sql.Dialect;
 import io.ternmq.jdbc.sql.Session;
+import io.ternmq.jdbc.sql.SqlFailures;
 import io.ternmq.jdbc.topic.Topic;
 import io.ternmq.jdbc.topic.Topics;
+import io.ternmq.runtime.message.Awaiting;
 import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 
-/** Takes delayed messages back: whoever deletes the row has prevented it. Thread-safe. */
+/** Cancels delayed messages by deleting their rows. Thread-safe. */
 final class Recalls {
 
-    private static final int WORDS = 4;
-
-    /** A message is in the log at this time before it is due at the earliest. */
+    /** A message can be in the log this long before it is due. */
     private static final long EARLY_MS = 1_000;
 
-    private final WaitingMessages waiting;
-    private final DelayedMessages delayed;
+    /** A row that an open transaction holds is polled, so that no connection of the engine waits for the lock. */
+    private static final Duration RETRY_PAUSE = Duration.ofMillis(100);
+
+    private static final int ATTEMPTS_MAX = 50;
+
     private final Session session;
+    private final Dialect dialect;
+    private final DelayedMessages delayed;
     private final LogReader log;
     private final Topics topics;
+    private final BiFunction<Duration, Runnable, Scheduled> schedule;
 
-    Recalls(WaitingMessages waiting, DelayedMessages delayed, Session session, LogReader log, Topics topics) {
-        this.waiting = waiting;
-        this.delayed = delayed;
+    private enum Row {
+        ABSENT,
+        PRESENT,
+        /** Inserted, deleted or being moved by an open transaction. */
+        LOCKED
+    }
+
+    /** @param session used for nothing else, since a transaction may lock a row between the probe and the delete */
+    Recalls(
+            Session session,
+            Dialect dialect,
+            DelayedMessages delayed,
+            LogReader log,
+            Topics topics,
+            BiFunction<Duration, Runnable, Scheduled> schedule) {
         this.session = session;
+        this.dialect = dialect;
+        this.delayed = delayed;
         this.log = log;
         this.topics = topics;
+        this.schedule = schedule;
     }
 
-    /**
-     * What a receipt has.
-     *
-     * @param seq       the message's number among those that wait
-     * @param partition the number of the partition where it will go
-     * @param dueMs     when, as it was at first
-     * @param id        its name
-     */
-    record Handle(long seq, int partition, long dueMs, String id) {
+    CompletableFuture<RecallResult> recall(String topic, String handle) {
+        return recall(topic, RecallHandle.parse(handle), 1);
+    }
 
-        static Handle parse(String text) {
-            String[] words = text.split(" ", WORDS);
-            try {
-                return new Handle(
-                        Long.parseLong(words[0]), Integer.parseInt(words[1]), Long.parseLong(words[2]), words[3]);
-            } catch (NumberFormatException | ArrayIndexOutOfBoundsException e) {
-                throw new InvalidRequestException("handle: '" + text + "' (expected: one of a receipt)", e);
+    private CompletableFuture<RecallResult> recall(String topic, RecallHandle handle, int attempt) {
+        return session.ask("cancelling message " + handle.id(), connection -> {
+                    boolean isVisible = isSendVisible(connection, handle);
+                    Row row = probe(connection, handle);
+                    if (row == Row.PRESENT) {
+                        return delete(connection, handle) ? Row.PRESENT : Row.ABSENT;
+                    }
+                    return isVisible ? row : Row.LOCKED;
+                })
+                .thenCompose(row -> switch (row) {
+                    case PRESENT -> CompletableFuture.completedFuture(RecallResult.CANCELLED);
+                    case ABSENT -> outcome(topic, handle);
+                    case LOCKED -> retry(topic, handle, attempt);
+                });
+    }
+
+    private CompletableFuture<RecallResult> retry(String topic, RecallHandle handle, int attempt) {
+        if (attempt == ATTEMPTS_MAX) {
+            throw new BusyException("message " + handle.id() + ": an open transaction has sent or cancelled it"
+                    + " (expected: that transaction to end first, or a recall that joins it)");
+        }
+        CompletableFuture<Boolean> paused = new CompletableFuture<>();
+        Scheduled unused = schedule.apply(RETRY_PAUSE, () -> paused.complete(true));
+        return paused.thenCompose(over -> recall(topic, handle, attempt + 1));
+    }
+
+    /** Cancels within the transaction of {@code connection}, on the caller's thread. */
+    CompletableFuture<RecallResult> recall(Connection connection, String topic, String text) {
+        RecallHandle handle = RecallHandle.parse(text);
+        try {
+            boolean isVisible = isSendVisible(connection, handle);
+            if (mayExist(handle) && delete(connection, handle)) {
+                return CompletableFuture.completedFuture(RecallResult.CANCELLED);
+            }
+            if (!isVisible) {
+                throw new BusyException("message " + handle.id() + ": sent by a transaction that this one cannot see"
+                        + " (expected: a recall in a transaction that begins after the send has committed)");
+            }
+        } catch (SQLException e) {
+            throw SqlFailures.of("cancelling within a transaction", e);
+        }
+        return outcome(topic, handle);
+    }
+
+    /** Under REPEATABLE READ, InnoDB locks the gap of a missing key, which would block other senders until the commit. */
+    private boolean mayExist(RecallHandle handle) {
+        return !dialect.family().equals("mysql")
+                || Awaiting.get(session.ask("finding message " + handle.id(), connection -> probe(connection, handle)))
+                        != Row.ABSENT;
+    }
+
+    /** PostgreSQL hides an uncommitted row even from locking reads, so it would look like one that was cancelled. */
+    private static boolean isSendVisible(Connection connection, RecallHandle handle) throws SQLException {
+        if (handle.transaction() == 0) {
+            return true;
+        }
+        try (PreparedStatement statement = connection.prepareStatement(
+                "SELECT txid_visible_in_snapshot(?, txid_current_snapshot()) OR txid_current_if_assigned() = ?")) {
+            statement.setLong(1, handle.transaction());
+            statement.setLong(2, handle.transaction());
+            try (ResultSet row = statement.executeQuery()) {
+                return row.next() && row.getBoolean(1);
             }
         }
+    }
 
-        @Override
-        public String toString() {
-            return seq + " " + partition + " " + dueMs + " " + id;
+    private Row probe(Connection connection, RecallHandle handle) throws SQLException {
+        try (PreparedStatement statement = connection.prepareStatement(
+                dialect.sql("SELECT seq FROM tern_waiting WHERE seq = ? FOR UPDATE NOWAIT"))) {
+            statement.setLong(1, handle.seq());
+            try (ResultSet row = statement.executeQuery()) {
+                return row.next() ? Row.PRESENT : Row.ABSENT;
+            }
+        } catch (SQLException e) {
+            if (SqlFailures.isLocked(e)) {
+                return Row.LOCKED;
+            }
+            throw e;
         }
     }
 
-    CompletableFuture<RecallResult> recall(String topic, String text) {
-        Handle handle = Handle.parse(text);
-        return waiting.cancel(handle.seq(), handle.id())
-                .thenCompose(isCancelled -> isCancelled
-                        ? CompletableFuture.completedFuture(RecallResult.CANCELLED)
-                        : topics.find(topic)
-                                .thenCompose(found -> session.ask(
-                                        "looking for message " + handle.id(),
-                                        connection -> outcome(connection, found, handle))));
+    private boolean delete(Connection connection, RecallHandle handle) throws SQLException {
+        try (PreparedStatement statement = connection.prepareStatement(
+                dialect.sql("DELETE FROM tern_waiting WHERE seq = ? AND id = ? AND half IS NULL"))) {
+            statement.setLong(1, handle.seq());
+            statement.setString(2, handle.id());
+            return statement.executeUpdate() == 1;
+        }
     }
 
-    private RecallResult outcome(Connection connection, Optional<Topic> topic, Handle handle) throws SQLException {
+    /** Runs on a connection of the engine: the snapshot of a caller's transaction may be older than the delivery. */
+    private CompletableFuture<RecallResult> outcome(String topic, RecallHandle handle) {
+        return topics.find(topic)
+                .thenCompose(found -> session.ask(
+                        "finding message " + handle.id(), connection -> outcome(connection, found, handle)));
+    }
+
+    private RecallResult outcome(Connection connection, Optional<Topic> topic, RecallHandle handle)
+            throws SQLException {
         Optional<Long> sinceMs = delayed.deliveredSince(connection, handle);
         if (sinceMs.isEmpty()) {
             return RecallResult.CANCELLED;
         }
         boolean isDelivered = topic.isPresent()
+                && handle.partition() >= 0
                 && handle.partition() < topic.get().parts().size()
                 && log.findSince(
                                 connection,

@@ -193,6 +193,19 @@ public interface Engine extends AutoCloseable {
     CompletableFuture<RecallResult> recall(String topic, String handle);
 
     /**
+     * Cancels a delayed message as part of the caller's transaction. May block: the resource belongs to the calling thread.
+     *
+     * @param topic    the topic of the message
+     * @param handle   from its receipt
+     * @param resource the transaction to join
+     * @return completes with the result that holds if the transaction commits
+     */
+    default CompletableFuture<RecallResult> recall(String topic, String handle, Object resource) {
+        return CompletableFuture.failedFuture(new UnsupportedException(
+                "joining a " + resource.getClass().getName() + " (expected: an engine over the same database)"));
+    }
+
+    /**
      * Joins a group.
      *
      * @param terms  which, and how

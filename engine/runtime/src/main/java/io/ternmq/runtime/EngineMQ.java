@@ -19,7 +19,6 @@ import io.ternmq.engine.StoredMessage;
 import io.ternmq.runtime.consume.EngineConsumerBuilder;
 import io.ternmq.runtime.consume.EngineReceiverBuilder;
 import io.ternmq.runtime.consume.Members;
-import io.ternmq.runtime.message.Awaiting;
 import io.ternmq.runtime.message.Converters;
 import io.ternmq.runtime.message.Inheritance;
 import io.ternmq.runtime.message.MessageIds;
@@ -187,10 +186,12 @@ public final class EngineMQ implements TernMQ {
 
     @Override
     public RecallResult recall(SendReceipt receipt) {
-        String handle = receipt.recallHandle()
-                .orElseThrow(() -> new IllegalArgumentException(
-                        "receipt: of a message that is not recallable (expected: one that was sent with a delay)"));
-        return Awaiting.get(engine.recall(receipt.partition().topic(), handle));
+        return producer.recall(receipt);
+    }
+
+    @Override
+    public RecallResult recall(String topic, String handle) {
+        return producer.recall(topic, handle);
     }
 
     @Override

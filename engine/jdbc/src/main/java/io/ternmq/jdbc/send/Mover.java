@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -34,6 +35,7 @@ public final class Mover {
     private static final Duration FIRST_PAUSE = Duration.ofMillis(5);
     private static final Duration AWAY_PAUSE = Duration.ofSeconds(1);
     private static final int COUNT_MAX = 512;
+    private static final long RETRY_MS = 20;
 
     /**
      * What commits late lies behind the place where moving is, among rows that are gone and still cost time. So a look begins a second back, and one at
@@ -51,6 +53,7 @@ public final class Mover {
     private final BiFunction<Duration, Runnable, Scheduled> schedule;
     private final LongSupplier nanoTime;
     private final Duration pauseMax;
+    private final LockedRows locked = new LockedRows();
     private long movedDueMs;
     private long allAgainNanos;
     private Duration pause = FIRST_PAUSE;
@@ -161,50 +164,80 @@ public final class Mover {
 
     private record Due(DueMessage message, long dueMs, long log) {}
 
-    /** @return when the next one is due that was seen; {@link Long#MAX_VALUE} for none */
+    /** @return the due time of the next message that was seen; {@link Long#MAX_VALUE} for none */
     private long move(Connection connection) throws SQLException {
         long beganNanos = nanoTime.getAsLong();
         boolean isAll = beganNanos - allAgainNanos >= 0;
-        List<Due> seen = seen(connection, isAll ? 0 : movedDueMs - BACK_MS);
+        List<Due> seen = seen(connection, isAll ? 0 : movedDueMs - BACK_MS, 0);
         if (isAll) {
             long cost = nanoTime.getAsLong() - beganNanos;
             allAgainNanos = nanoTime.getAsLong() + Math.max(ALL_NANOS_MIN, ALL_COST_FACTOR * cost);
         }
-        long nowMs = clock.nowMs();
-        Map<Long, List<Due>> byLog = new TreeMap<>();
-        long soonestMs = Long.MAX_VALUE;
-        for (Due each : seen) {
-            if (each.dueMs() <= nowMs) {
-                byLog.computeIfAbsent(each.log(), any -> new ArrayList<>()).add(each);
-            } else {
-                soonestMs = Math.min(soonestMs, each.dueMs());
+        while (true) {
+            long nowMs = clock.nowMs();
+            Map<Long, List<Due>> byLog = new TreeMap<>();
+            long soonestMs = Long.MAX_VALUE;
+            for (Due each : seen) {
+                if (each.dueMs() <= nowMs) {
+                    byLog.computeIfAbsent(each.log(), any -> new ArrayList<>()).add(each);
+                } else {
+                    soonestMs = Math.min(soonestMs, each.dueMs());
+                }
             }
+            int moved = 0;
+            for (Map.Entry<Long, List<Due>> each : byLog.entrySet()) {
+                int count = move(connection, each.getKey(), each.getValue());
+                if (count < 0) {
+                    return nowMs + RETRY_MS;
+                }
+                moved += count;
+            }
+            if (seen.size() < COUNT_MAX || soonestMs != Long.MAX_VALUE) {
+                return soonestMs;
+            }
+            if (moved > 0) {
+                return nowMs;
+            }
+            Due last = seen.get(COUNT_MAX - 1); // a whole page is being cancelled
+            seen = seen(connection, last.dueMs(), last.message().seq());
         }
-        for (Map.Entry<Long, List<Due>> each : byLog.entrySet()) {
-            move(connection, each.getKey(), each.getValue());
-        }
-        return seen.size() == COUNT_MAX ? nowMs : soonestMs;
     }
 
-    private void move(Connection connection, long log, List<Due> due) throws SQLException {
-        int moved = dialect.move(connection, log, due.stream().map(Due::message).toList());
+    /** @return the number of messages moved; -1 if they have to be tried again before any later ones */
+    private int move(Connection connection, long log, List<Due> due) throws SQLException {
+        List<DueMessage> messages = due.stream().map(Due::message).toList();
+        int moved = dialect.move(connection, log, messages);
+        if (moved < 0) {
+            Optional<Set<Long>> movable = dialect.movable(connection, messages);
+            if (movable.isEmpty() || !locked.maySkip(messages, movable.get(), clock.nowMs())) {
+                return -1;
+            }
+            List<DueMessage> rest = messages.stream()
+                    .filter(each -> movable.get().contains(each.seq()))
+                    .toList();
+            moved = rest.isEmpty() ? 0 : dialect.move(connection, log, rest);
+        }
         if (moved >= 0) {
             movedDueMs = Math.max(movedDueMs, due.get(due.size() - 1).dueMs());
             Set<Integer> parts = new TreeSet<>();
             due.forEach(each -> parts.add(each.message().part()));
             listener.stored(parts);
         }
+        return moved;
     }
 
-    private List<Due> seen(Connection connection, long fromMs) throws SQLException {
+    /** Reads the next page in the order of (due, seq), after the given position. */
+    private List<Due> seen(Connection connection, long fromMs, long afterSeq) throws SQLException {
         List<Due> seen = new ArrayList<>();
         String select =
                 dialect.sql("SELECT w.seq, w.part, w.due, p.log FROM tern_waiting w JOIN tern_part p ON p.id = w.part"
-                        + " WHERE w.half IS NULL AND w.due >= ? AND w.due <= ? ORDER BY w.due, w.seq LIMIT "
-                        + COUNT_MAX);
+                        + " WHERE w.half IS NULL AND w.due >= ? AND w.due <= ? AND (w.due > ? OR w.seq > ?)"
+                        + " ORDER BY w.due, w.seq LIMIT " + COUNT_MAX);
         try (PreparedStatement statement = connection.prepareStatement(select)) {
             statement.setLong(1, fromMs);
             statement.setLong(2, clock.nowMs() + pauseMax.toMillis());
+            statement.setLong(3, fromMs);
+            statement.setLong(4, afterSeq);
             try (ResultSet rows = statement.executeQuery()) {
                 while (rows.next()) {
                     seen.add(

@@ -200,6 +200,40 @@ public final class WaitingMessages {
     }
 
     /**
+     * A row that was inserted within a caller's transaction.
+     *
+     * @param seq         its key
+     * @param transaction the id of that transaction on PostgreSQL; otherwise 0
+     */
+    public record JoinedRow(long seq, long transaction) {}
+
+    /**
+     * Stores a delayed message within a caller's transaction, on the caller's thread.
+     *
+     * @param connection not in auto-commit mode
+     * @param part       the id of its partition
+     * @param dueMs      its due time, by the database's clock
+     * @param message    the message
+     * @return what a recall needs
+     */
+    public JoinedRow joinDelayed(Connection connection, int part, long dueMs, NewMessage message) {
+        try {
+            Putting row = new Putting(part, dueMs, Optional.empty(), message, new CompletableFuture<>());
+            long seq = insert(connection, List.of(row)).get(0);
+            if (!dialect.family().equals("postgresql")) {
+                return new JoinedRow(seq, 0);
+            }
+            try (PreparedStatement statement = connection.prepareStatement("SELECT txid_current()");
+                    ResultSet transaction = statement.executeQuery()) {
+                transaction.next();
+                return new JoinedRow(seq, transaction.getLong(1));
+            }
+        } catch (SQLException e) {
+            throw SqlFailures.of("sending within a transaction", e);
+        }
+    }
+
+    /**
      * Lets a prepared message go to the log.
      *
      * @param seq its number
@@ -219,17 +253,6 @@ public final class WaitingMessages {
      */
     public CompletableFuture<Boolean> rollBack(long seq, String id) {
         return decide("DELETE FROM tern_waiting WHERE", seq, id, "half IS NOT NULL");
-    }
-
-    /**
-     * Takes a delayed message back.
-     *
-     * @param seq its number
-     * @param id  its name
-     * @return false when it waits no longer
-     */
-    public CompletableFuture<Boolean> cancel(long seq, String id) {
-        return decide("DELETE FROM tern_waiting WHERE", seq, id, "half IS NULL");
     }
 
     private CompletableFuture<Boolean> decide(String what, long seq, String id, String condition) {

@@ -4,6 +4,8 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 
 /**
  * What differs between databases. Each of these is one transaction that does not wait for this process. Immutable.
@@ -85,6 +87,19 @@ public interface Dialect {
      * @throws SQLException when nothing was moved, unless {@link SqlFailures#endsConnection}
      */
     int move(Connection connection, long log, List<DueMessage> messages) throws SQLException;
+
+    /**
+     * Finds the messages that {@link #move} could move now. The others are gone, postponed, or locked by a transaction that is
+     * cancelling them.
+     *
+     * @param connection in auto-commit mode
+     * @param messages   at least one
+     * @return their keys; empty if another process is moving, or if {@code move} skips such messages by itself
+     * @throws SQLException as the driver throws it
+     */
+    default Optional<Set<Long>> movable(Connection connection, List<DueMessage> messages) throws SQLException {
+        return Optional.empty();
+    }
 
     /**
      * Has all partitions that are in one log go on in another one.

@@ -6,9 +6,11 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
@@ -206,10 +208,12 @@ public final class MySqlDialect implements Dialect {
         // Where another one moves at this moment, or one of them was taken back or put off, there is no end to add to:
         // the
         // string fails before anything is moved.
-        text.append("SELECT COUNT(*) INTO @w FROM tern_waiting WHERE half IS NULL AND due <= ")
+        text.append("SELECT COUNT(*) INTO @w FROM tern_waiting FORCE INDEX (PRIMARY)")
+                .append(" WHERE @c IS NOT NULL AND half IS NULL AND due <= ")
                 .append(NOW);
         text.append(" + ").append(CLOCK_SLACK_MS).append(" AND seq IN (").append(seqs);
-        text.append(") FOR UPDATE; SET @m = IF(@c IS NULL OR @w <> ").append(messages.size());
+        text.append(") FOR UPDATE SKIP LOCKED; SET @m = IF(@c IS NULL OR @w <> ")
+                .append(messages.size());
         text.append(", NULL, 0); ");
         lock(text, counts, log, " + @m");
         text.append("SET @t = ").append(NOW).append("; INSERT INTO tern_log_").append(log % LOG_TABLES);
@@ -224,7 +228,8 @@ public final class MySqlDialect implements Dialect {
         text.append(" w.props, w.body FROM tern_waiting w WHERE w.seq IN (")
                 .append(seqs)
                 .append("); ");
-        text.append("DELETE FROM tern_waiting WHERE seq IN (").append(seqs).append("); COMMIT");
+        messages.forEach(each -> text.append("DELETE FROM tern_waiting WHERE seq = " + each.seq() + "; "));
+        text.append("COMMIT");
         try (PreparedStatement statement = connection.prepareStatement(sql(text.toString()))) {
             finish(statement);
             return messages.size();
@@ -234,6 +239,28 @@ public final class MySqlDialect implements Dialect {
                 return -1;
             }
             throw e;
+        }
+    }
+
+    @Override
+    public Optional<Set<Long>> movable(Connection connection, List<DueMessage> messages) throws SQLException {
+        String seqs = messages.stream().map(each -> Long.toString(each.seq())).collect(Collectors.joining(", "));
+        // The mover's row comes first in the join: without its lock there is no result and no row is touched.
+        String select = "SELECT w.seq FROM tern_chore c LEFT JOIN tern_waiting w FORCE INDEX (PRIMARY) ON w.seq IN ("
+                + seqs + ") AND w.half IS NULL AND w.due <= $now + " + CLOCK_SLACK_MS
+                + " WHERE c.name = 'move' FOR UPDATE SKIP LOCKED";
+        try (Statement statement = connection.createStatement();
+                ResultSet rows = statement.executeQuery(sql(select))) {
+            Set<Long> movable = new HashSet<>();
+            boolean hasLock = false;
+            while (rows.next()) {
+                hasLock = true;
+                long seq = rows.getLong(1);
+                if (!rows.wasNull()) {
+                    movable.add(seq);
+                }
+            }
+            return hasLock ? Optional.of(movable) : Optional.empty();
         }
     }
 

@@ -114,7 +114,10 @@ public final class PostgresDialect implements Dialect {
 
     @Override
     public int move(Connection connection, long log, List<DueMessage> messages) throws SQLException {
-        String call = sql("SELECT tern_move_" + log % LOG_TABLES + "(?, ?, ?)");
+        // The rows are locked after the mover's lock, so only rows that a transaction is cancelling are skipped.
+        String call = sql("SELECT tern_move_" + log % LOG_TABLES + "(?, ARRAY(SELECT w.seq FROM tern_waiting w"
+                + " WHERE w.seq = ANY (?) AND c.name = 'move' FOR UPDATE SKIP LOCKED), ?)"
+                + " FROM (SELECT name FROM tern_chore WHERE name = 'move' FOR UPDATE SKIP LOCKED) c");
         try (PreparedStatement statement = connection.prepareStatement(call)) {
             statement.setLong(1, log);
             statement.setArray(2, array(connection, "int8", messages, Long[]::new, DueMessage::seq));
@@ -137,8 +140,7 @@ public final class PostgresDialect implements Dialect {
 
     private static int number(PreparedStatement statement) throws SQLException {
         try (ResultSet row = statement.executeQuery()) {
-            row.next();
-            return row.getInt(1);
+            return row.next() ? row.getInt(1) : -1;
         }
     }
 

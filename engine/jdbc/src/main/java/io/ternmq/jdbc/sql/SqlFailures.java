@@ -39,6 +39,16 @@ public final class SqlFailures {
     }
 
     /**
+     * Whether a statement gave up on a lock that another transaction holds.
+     *
+     * @param e the driver's exception
+     * @return true for a lock timeout, and for a failed {@code NOWAIT}
+     */
+    public static boolean isLocked(SQLException e) {
+        return state(e).equals("55P03") || e.getErrorCode() == 3572 || e.getErrorCode() == 1205;
+    }
+
+    /**
      * Whether it may succeed when it is tried again at once.
      *
      * @param e what the driver said

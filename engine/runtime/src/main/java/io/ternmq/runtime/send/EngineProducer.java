@@ -3,6 +3,7 @@ package io.ternmq.runtime.send;
 import io.ternmq.Message;
 import io.ternmq.Partition;
 import io.ternmq.Producer;
+import io.ternmq.RecallResult;
 import io.ternmq.SendReceipt;
 import io.ternmq.Transaction;
 import io.ternmq.engine.Engine;
@@ -121,6 +122,11 @@ public final class EngineProducer implements Producer {
         } catch (RuntimeException e) { // an interceptor's, a converter's, or a batch that is none
             return CompletableFuture.failedFuture(e);
         }
+    }
+
+    @Override
+    public RecallResult recall(String topic, String handle) {
+        return Awaiting.get(resource != null ? engine.recall(topic, handle, resource) : engine.recall(topic, handle));
     }
 
     private List<OutgoingMessage> batch(List<Message> messages) {

@@ -1,0 +1,31 @@
+package io.ternmq.jdbc.send;
+
+import io.ternmq.jdbc.sql.DueMessage;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Decides when the mover may skip locked rows. A mover of an earlier release also locks rows for a moment when it is not its turn, and
+ * skipping those would reorder messages. So only rows that stay locked are skipped. Not thread-safe.
+ */
+final class LockedRows {
+
+    private static final long GRACE_MS = 100;
+    private static final long FORGET_MS = 60_000;
+
+    private final Map<Long, Long> lockedSinceMs = new HashMap<>();
+
+    /** Returns whether every message outside {@code movable} has been locked long enough to be skipped. */
+    boolean maySkip(List<DueMessage> messages, Set<Long> movable, long nowMs) {
+        lockedSinceMs.values().removeIf(sinceMs -> nowMs - sinceMs > FORGET_MS);
+        boolean maySkip = true;
+        for (DueMessage each : messages) {
+            if (!movable.contains(each.seq())) {
+                maySkip &= nowMs - lockedSinceMs.computeIfAbsent(each.seq(), seq -> nowMs) >= GRACE_MS;
+            }
+        }
+        return maySkip;
+    }
+}
