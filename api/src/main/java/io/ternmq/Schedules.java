@@ -10,7 +10,8 @@ import java.util.Optional;
 public interface Schedules {
 
     /**
-     * Makes a schedule, or replaces that of the same name. To be called at each start of an application.
+     * Makes a schedule, or replaces that of the same name. To be called at each start of an application. A
+     * paused schedule stays paused until {@link #resume}.
      *
      * @param schedule what is sent when
      * @return how it is doing

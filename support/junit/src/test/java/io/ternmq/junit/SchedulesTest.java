@@ -69,6 +69,23 @@ class SchedulesTest {
     }
 
     @Test
+    void putKeepsAScheduleThatWasPausedPaused(TernMQ mq, TestClock clock) {
+        Schedule beat = Schedule.every("beat", Duration.ofMinutes(10), REPORT);
+        mq.admin().schedules().put(beat);
+        mq.admin().schedules().pause("beat");
+
+        assertThat(mq.admin().schedules().put(beat).paused()).isTrue();
+        assertThat(mq.admin().schedules().put(beat.missed(MissedTicks.ALL)).paused())
+                .isTrue();
+        clock.advance(Duration.ofMinutes(35));
+        assertThat(mq.admin().schedules().list().get(0).sent()).isZero();
+
+        mq.admin().schedules().resume("beat");
+        clock.advance(Duration.ofMinutes(10));
+        assertThat(scheduledFor(mq)).containsExactly("2026-01-01T00:40:00Z");
+    }
+
+    @Test
     void whatIsWrongIsNamed(TernMQ mq) {
         assertThatThrownBy(() -> mq.admin().schedules().put(Schedule.cron("x", CronForm.SPRING, "30 8 * * *", REPORT)))
                 .isInstanceOf(InvalidRequestException.class)

@@ -56,6 +56,21 @@ class HttpAdministrationTest {
     }
 
     @Test
+    void putResumesAScheduleOnlyIfTheBodySaysSo() throws IOException, InterruptedException {
+        String path = "/api/v1/schedules/nightly";
+        String fields = "\"cron\": \"0 3 * * *\", \"form\": \"unix\", \"topic\": \"orders\", \"body\": \"x\"";
+        try (var fixture = ServerFixture.start(folder)) {
+            ask(fixture, "PUT", path, "{" + fields + "}");
+            ask(fixture, "POST", path + "/pause", "");
+
+            assertThat(ask(fixture, "PUT", path, "{" + fields + "}").body()).contains("\"paused\":true");
+            assertThat(ask(fixture, "PUT", path, "{" + fields + ", \"paused\": false}")
+                            .body())
+                    .contains("\"paused\":false");
+        }
+    }
+
+    @Test
     void whatToolsOfRocketMqKeepAndCopyIsThereToo() throws IOException, InterruptedException {
         try (var fixture = ServerFixture.start(folder)) {
             for (int i = 0; i < 3; i++) {

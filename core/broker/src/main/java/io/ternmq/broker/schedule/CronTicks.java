@@ -1,14 +1,5 @@
 package io.ternmq.broker.schedule;
 
-import com.cronutils.model.Cron;
-import com.cronutils.model.CronType;
-import com.cronutils.model.definition.CronDefinitionBuilder;
-import com.cronutils.model.field.CronFieldName;
-import com.cronutils.model.field.expression.Always;
-import com.cronutils.model.field.expression.Every;
-import com.cronutils.model.field.expression.FieldExpression;
-import com.cronutils.model.time.ExecutionTime;
-import com.cronutils.parser.CronParser;
 import io.ternmq.broker.command.Refusal;
 import io.ternmq.broker.command.RefusedException;
 import java.time.Instant;
@@ -20,8 +11,7 @@ import java.time.zone.ZoneRules;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The moments of a cron expression. The library is only asked about days without a change of the clocks; what such a change means is decided
- * here, in two ways:
+ * The fire times of a cron expression in a time zone. Daylight saving transitions are handled in two ways:
  * <ul>
  *   <li>An expression that has every hour goes on by real time: every ten minutes is every ten minutes on any night.
  *   <li>Any other names times of the day. One that comes twice, since clocks go back, counts the first time. One that is skipped, since clocks
@@ -29,35 +19,26 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  */
 final class CronTicks implements Ticks {
-    private final ExecutionTime times;
+    private final CronExpression times;
     private final ZoneRules rules;
     private final boolean hasEveryHour;
 
-    private CronTicks(Cron cron, ZoneId zone) {
-        this.times = ExecutionTime.forCron(cron);
+    private CronTicks(CronExpression cron, ZoneId zone) {
+        this.times = cron;
         this.rules = zone.getRules();
-        this.hasEveryHour = isEvery(cron.retrieve(CronFieldName.HOUR).getExpression());
+        this.hasEveryHour = cron.hasWildcardHour();
     }
 
     /** @return the moments; refuses an expression that is none in its form */
     static CronTicks of(Timing.Cron timing) {
         try {
-            CronParser parser = new CronParser(CronDefinitionBuilder.instanceDefinitionFor(type(timing.form())));
-            return new CronTicks(parser.parse(timing.expression()).validate(), timing.zone());
+            return new CronTicks(CronExpression.parse(timing.expression(), timing.form()), timing.zone());
         } catch (IllegalArgumentException wrong) {
             throw new RefusedException(
                     Refusal.ILLEGAL,
-                    "cron: " + timing.expression() + " (expected: " + words(timing.form()) + "; "
-                            + reason(wrong.getMessage()) + ")");
+                    "cron: " + timing.expression() + " (expected: " + words(timing.form()) + "; " + wrong.getMessage()
+                            + ")");
         }
-    }
-
-    private static CronType type(CronForm form) {
-        return switch (form) {
-            case UNIX -> CronType.UNIX;
-            case QUARTZ -> CronType.QUARTZ;
-            case SPRING -> CronType.SPRING53;
-        };
     }
 
     private static String words(CronForm form) {
@@ -66,17 +47,6 @@ final class CronTicks implements Ticks {
             case QUARTZ -> "second, minute, hour, day, month, weekday, perhaps year, such as '0 30 8 ? * MON-FRI'";
             case SPRING -> "second, minute, hour, day, month, weekday, such as '0 30 8 * * MON-FRI'";
         };
-    }
-
-    private static String reason(@Nullable String message) {
-        return message == null ? "it cannot be read" : message.replace('\n', ' ');
-    }
-
-    private static boolean isEvery(FieldExpression hours) {
-        return hours instanceof Always
-                || (hours instanceof Every every
-                        && every.getPeriod().getValue() == 1
-                        && every.getExpression() instanceof Always);
     }
 
     @Override
@@ -136,8 +106,6 @@ final class CronTicks implements Ticks {
 
     /** As if there were no time zones. */
     private @Nullable LocalDateTime after(LocalDateTime local) {
-        return times.nextExecution(local.atZone(ZoneOffset.UTC))
-                .map(next -> next.toLocalDateTime())
-                .orElse(null);
+        return times.next(local);
     }
 }

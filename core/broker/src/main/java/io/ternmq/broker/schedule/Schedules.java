@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Sends messages by the clock. Everything happens on one thread of its own, which there is only while it is needed; what any thread asks is
- * answered by a future. Where there is no schedule, neither thread nor cron library is there.
+ * answered by a future. Where there is no schedule, there is no thread.
  */
 public final class Schedules implements AutoCloseable {
     /** So many schedules there are at most. */
@@ -124,16 +124,28 @@ public final class Schedules implements AutoCloseable {
     }
 
     /**
-     * Makes a schedule, or changes it. Ticks that were due before are not sent when its times change.
+     * Creates or replaces a schedule. A paused schedule stays paused, because applications put theirs at every start. Ticks
+     * that were due before are not sent when its times change.
      *
      * @param schedule what it does; an interval that begins at 0 begins now, or as before
      */
     public CompletableFuture<ScheduleView> put(Schedule schedule) {
+        return put(schedule, false);
+    }
+
+    /**
+     * Like {@link #put(Schedule)}.
+     *
+     * @param mayResume whether the caller has set {@link Schedule#paused} explicitly, so that false resumes
+     */
+    public CompletableFuture<ScheduleView> put(Schedule schedule, boolean mayResume) {
         return ask(() -> {
             long nowMs = clock.time();
             Running before = running.get(schedule.name());
             checkRoom(schedule, before);
-            return store(begun(schedule, before, nowMs), before, nowMs);
+            boolean staysPaused =
+                    !mayResume && before != null && before.schedule().paused();
+            return store(begun(staysPaused ? schedule.with(true) : schedule, before, nowMs), before, nowMs);
         });
     }
 
@@ -266,9 +278,8 @@ public final class Schedules implements AutoCloseable {
                 String progress = store.progress(name);
                 running.put(
                         name,
-                        new Running(
+                        restore(
                                 schedule,
-                                schedule.ticks(),
                                 progress == null ? Progress.from(nowMs).format() : progress,
                                 nowMs));
             } catch (RuntimeException unreadable) { // such as a time zone that this Java does not know
@@ -276,6 +287,18 @@ public final class Schedules implements AutoCloseable {
             }
         });
         loaded = true;
+    }
+
+    /** Earlier versions stored some malformed expressions. Such a schedule is listed with its error, to be replaced. */
+    private static Running restore(Schedule schedule, String progress, long nowMs) {
+        try {
+            return new Running(schedule, schedule.ticks(), progress, nowMs);
+        } catch (RefusedException invalid) {
+            LOG.error("Schedule {} sends nothing until it is replaced: {}", schedule.name(), invalid.detail());
+            Running stopped = new Running(schedule, momentMs -> Ticks.NEVER, progress, nowMs);
+            stopped.retryAt(Ticks.NEVER, invalid.detail());
+            return stopped;
+        }
     }
 
     /** Sends what is due, one message a schedule; what else is to be done on this thread comes in between. */

@@ -118,7 +118,10 @@ public final class DefinitionResource {
         }
         Definitions.Imported imported =
                 desk.definitions().read(new Definitions.Document(document.version, document.topics, document.groups));
-        newSchedules.forEach(schedule -> ShardAccess.await(schedules.put(schedule)));
+        for (int i = 0; i < newSchedules.size(); i++) {
+            boolean mayResume = all(document.schedules).get(i).paused() != null;
+            var unused = ShardAccess.await(schedules.put(newSchedules.get(i), mayResume));
+        }
         channels.forEach(alerts::putChannel);
         int ruleCount = 0;
         for (AlertRule rule : rules) {

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * @param every how long it is from one message to the next, such as 10m
  * @param start one of the moments of an interval, and the first; now when it is not given
  * @param missed what happens to ticks that could not be sent in time: one message for the latest, one for all of them, or none
- * @param paused whether it waits to be resumed
+ * @param paused true pauses the schedule, false resumes it; if absent, an existing schedule keeps its state
  * @param topic where the message is sent to
  * @param body a text; any JSON; or bytes in Base64, with encoding "base64"
  * @param encoding what the body is; when it is not given, a text is a text and anything else JSON

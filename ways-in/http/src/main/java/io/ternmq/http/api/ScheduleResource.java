@@ -55,8 +55,9 @@ public final class ScheduleResource {
                         .takes(ScheduleBody.class)
                         .noted("schedule set", "schedule")
                         .answers(Shape.of(ScheduleJson.class), call -> {
-                            Schedule schedule = call.body(ScheduleBody.class).schedule(call.path("schedule"));
-                            answer(call, name -> schedules.put(schedule));
+                            ScheduleBody body = call.body(ScheduleBody.class);
+                            Schedule schedule = body.schedule(call.path("schedule"));
+                            answer(call, name -> schedules.put(schedule, body.paused() != null));
                         }),
                 Operation.delete(SCHEDULE, "Deletes a schedule. The messages that it sent stay.")
                         .noted("schedule delete", "schedule")
