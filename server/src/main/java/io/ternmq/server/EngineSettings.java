@@ -4,6 +4,7 @@ import io.ternmq.broker.ShardSettings;
 import io.ternmq.broker.access.CreationRules;
 import io.ternmq.broker.account.SecretKeys;
 import io.ternmq.broker.catalog.Rate;
+import io.ternmq.broker.memory.MemoryBudget;
 import io.ternmq.broker.send.SendTerms;
 import io.ternmq.broker.transaction.TransactionSettings;
 import io.ternmq.grpc.GrpcSettings;
@@ -59,7 +60,14 @@ final class EngineSettings {
                 shard.mailboxBytesMax(),
                 transactions(settings),
                 settings.get(ServerSetting.QUEUE_LOCK_TIME),
-                openMessagesMax == 0 ? shard.openMessagesMax() : openMessagesMax);
+                openMessagesMax == 0 ? shard.openMessagesMax() : openMessagesMax,
+                memory(settings));
+    }
+
+    /** @return a new budget; the shards of a node must share one */
+    static MemoryBudget memory(Settings settings) {
+        long sizeBytes = settings.get(ServerSetting.MEMORY_BUDGET);
+        return sizeBytes == 0 ? MemoryBudget.ofHeap() : new MemoryBudget(sizeBytes);
     }
 
     private static TransactionSettings transactions(Settings settings) {

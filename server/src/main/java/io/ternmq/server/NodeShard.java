@@ -7,6 +7,7 @@ import io.ternmq.broker.access.OtherShard;
 import io.ternmq.broker.access.Replicas;
 import io.ternmq.broker.catalog.Catalog;
 import io.ternmq.broker.manage.FirstShard;
+import io.ternmq.broker.memory.MemoryBudget;
 import io.ternmq.broker.repeat.RecentSends;
 import io.ternmq.broker.request.CommittedReplies;
 import io.ternmq.cluster.Address;
@@ -50,6 +51,7 @@ final class NodeShard implements ShardHost, FirstShard, AutoCloseable {
     private final BooleanSupplier stopped;
     private final EpochClock clock;
     private final NanoClock nanoClock;
+    private final MemoryBudget memory;
     private final RecentSends recentSends =
             RecentSends.inHeapOf(Runtime.getRuntime().maxMemory());
     private volatile @Nullable ClusterNode node;
@@ -70,6 +72,7 @@ final class NodeShard implements ShardHost, FirstShard, AutoCloseable {
         this.settings = place.settings();
         this.place = place;
         this.all = all;
+        this.memory = all.isEmpty() ? EngineSettings.memory(settings) : all.get(0).memory;
         this.stopped = stopped;
         this.clock = clock;
         this.nanoClock = nanoClock;
@@ -216,7 +219,7 @@ final class NodeShard implements ShardHost, FirstShard, AutoCloseable {
     @Override
     public ShardLog open(long newLogId) throws IOException {
         replies = new CommittedReplies();
-        var shardSettings = EngineSettings.shard(settings, newLogId);
+        var shardSettings = EngineSettings.shard(settings, newLogId).withMemory(memory);
         var directory = DiskDirectory.open(DataFolder.shard(Path.of(settings.get(ServerSetting.DATA_DIR))));
         return ShardLog.open(shardSettings, directory, clock, events(), recentSends);
     }

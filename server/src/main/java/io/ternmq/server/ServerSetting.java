@@ -1,6 +1,7 @@
 package io.ternmq.server;
 
 import io.ternmq.broker.account.AccessMode;
+import io.ternmq.broker.memory.MemoryBudget;
 import java.util.List;
 import java.util.Optional;
 
@@ -518,6 +519,15 @@ public final class ServerSetting {
             "16MiB",
             "Bytes of all requests that have arrived in part; above it connections are closed.");
 
+    /** How much of the heap clients may occupy. */
+    public static final Setting<Long> MEMORY_BUDGET = new Setting<>(
+            MemoryBudget.SETTING,
+            Quantity.bytes(8 * MIB, 1_024 * GIB).orZeroFor("60 % of the heap"),
+            "0",
+            "Heap that clients may occupy with topics, groups, sessions, subscriptions, connections, requests and"
+                    + " deliveries, over all protocols and shards. Requests beyond it are rejected. To raise it, raise the heap"
+                    + " (TERN_HEAP): much more than 60 % of the heap is not safe.");
+
     private static final List<Setting<?>> ALL = List.of(
             DATA_DIR,
             DEFINITIONS,
@@ -587,6 +597,7 @@ public final class ServerSetting {
             IDLE_TIMEOUT,
             SEND_RATE,
             SEND_BYTE_RATE,
+            MEMORY_BUDGET,
             IN_FLIGHT_SIZE,
             UNPARSED_SIZE);
 

@@ -196,6 +196,7 @@ class ArchitectureTest {
             "io.ternmq.broker.catalog",
             "io.ternmq.broker.manage",
             "io.ternmq.broker.member",
+            "io.ternmq.broker.memory",
             "io.ternmq.broker.receive",
             "io.ternmq.broker.request",
             "io.ternmq.broker.schedule",

@@ -12,6 +12,8 @@ import io.ternmq.broker.command.RefusedException;
 import io.ternmq.broker.delay.DelayedDelivery;
 import io.ternmq.broker.delivery.Waiters;
 import io.ternmq.broker.lease.Leases;
+import io.ternmq.broker.memory.MemoryAccount;
+import io.ternmq.broker.memory.MemoryUse;
 import io.ternmq.broker.record.ControlRecord;
 import io.ternmq.broker.record.RecordOutput;
 import io.ternmq.broker.record.TopicDeleted;
@@ -26,6 +28,7 @@ import io.ternmq.log.LogFailedException;
 import java.util.ArrayDeque;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import org.agrona.collections.IntArrayList;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,7 +44,9 @@ final class Batch implements Decision, StagedChanges.Target {
     private final DelayedDelivery delayed;
     private final TimedDelivery timed;
     private final Leases leases;
+    private final ShardMemory memory;
     private final Consumer<Throwable> failed;
+    private final IntArrayList appendedQueues = new IntArrayList();
     private final RecordOutput recordOutput = new RecordOutput();
     private final StagedChanges staged = new StagedChanges();
     private final ArrayDeque<MadeTopic> madeTopics = new ArrayDeque<>();
@@ -69,7 +74,9 @@ final class Batch implements Decision, StagedChanges.Target {
             DelayedDelivery delayed,
             TimedDelivery timed,
             Leases leases,
+            ShardMemory memory,
             Consumer<Throwable> failed) {
+        this.memory = memory;
         this.log = log;
         this.state = state;
         this.progress = progress;
@@ -118,6 +125,7 @@ final class Batch implements Decision, StagedChanges.Target {
             isWhole = false;
         }
         deciding = null;
+        memory.update();
         if (waiting != command) {
             answered.add(command);
         }
@@ -214,6 +222,16 @@ final class Batch implements Decision, StagedChanges.Target {
     /** @return messages appended since the shard was opened; any thread */
     long appendedMessages() {
         return appendedMessages.get();
+    }
+
+    /** @return the queues that were appended to since the caller last cleared the list */
+    IntArrayList appendedQueues() {
+        return appendedQueues;
+    }
+
+    @Override
+    public MemoryAccount memory() {
+        return memory.account();
     }
 
     @Override
@@ -326,6 +344,9 @@ final class Batch implements Decision, StagedChanges.Target {
 
     @Override
     public void messageAppended(int queueNo, int tagHash, long offset) {
+        if (appendedQueues.isEmpty() || appendedQueues.getInt(appendedQueues.size() - 1) != queueNo) {
+            appendedQueues.addInt(queueNo);
+        }
         waiters.messageAppended(queueNo, tagHash);
         delayed.messageAppended(queueNo, nowMs);
         timed.messageAppended(queueNo, tagHash, offset);
@@ -346,6 +367,7 @@ final class Batch implements Decision, StagedChanges.Target {
         if (!state.topics().isLive(waiter.queueNo()) || nextOffset(waiter.queueNo()) > waiter.offset()) {
             return;
         }
+        requireMemory(MemoryUse.WAITING, waiter.heapBytes());
         waiters.add(waiter);
         waiting = waiter;
     }

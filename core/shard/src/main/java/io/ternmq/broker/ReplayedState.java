@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /** Ties the state to the log: replays into it, and cuts it into slices for checkpoints. Shard thread only. */
 final class ReplayedState implements LogState, StateEffects {
     private final ShardState state = new ShardState(this);
-    private final RecordOutput sliceOutput = new RecordOutput();
+
     private final @Nullable RecentSends recentSends;
     private @Nullable CommitLog log;
 
@@ -54,7 +54,8 @@ final class ReplayedState implements LogState, StateEffects {
 
     @Override
     public void writeSlice(int slice, SliceOutput out) {
-        state.writeSlice(slice, sliceOutput.clear());
+        RecordOutput sliceOutput = new RecordOutput((bytes, length) -> out.writeBytes(bytes, 0, length));
+        state.writeSlice(slice, sliceOutput);
         out.writeBytes(sliceOutput.buffer(), 0, sliceOutput.length());
     }
 

@@ -5,7 +5,9 @@ import io.ternmq.broker.catalog.Catalog;
 import io.ternmq.broker.claim.QueueClaims;
 import io.ternmq.broker.command.Command;
 import io.ternmq.broker.lease.Leases;
+import io.ternmq.broker.memory.MemoryAccount;
 import io.ternmq.broker.repeat.Repeats;
+import io.ternmq.broker.tail.QueueWatch;
 import io.ternmq.broker.transaction.Transactions;
 import io.ternmq.log.CommandLimits;
 import io.ternmq.log.CommitLog;
@@ -47,6 +49,7 @@ public final class Shard implements AutoCloseable {
     private final Mailbox mailbox;
     private final Catalog catalog;
     private final Thread thread;
+    private final MemoryAccount memory;
     private final int borrowedCommandsMax;
     private final ReentrantLock turn = new ReentrantLock();
     private final CountDownLatch stopped = new CountDownLatch(1);
@@ -61,6 +64,7 @@ public final class Shard implements AutoCloseable {
         this.borrowedCommandsMax = opened.isCommittedElsewhere() ? NO_COMMANDS : quickCommandsMax;
         this.log = opened.log();
         this.loop = loop;
+        this.memory = opened.memory();
         this.mailbox = mailbox;
         this.catalog = catalog;
         this.thread = new Thread(this::run, "tern-shard");
@@ -195,6 +199,16 @@ public final class Shard implements AutoCloseable {
         return catalog;
     }
 
+    /** @return the account that this shard and its clients charge their memory to; any thread */
+    public MemoryAccount memory() {
+        return memory;
+    }
+
+    /** From now on the watch hears of committed messages in its queues, until it is closed. Any thread. */
+    public void watch(QueueWatch watch) {
+        loop.watch(watch);
+    }
+
     /** @return how transactions begin and end; what any thread may call of it */
     public Transactions transactions() {
         return loop.transactions();
@@ -303,6 +317,7 @@ public final class Shard implements AutoCloseable {
         } else {
             finish();
         }
+        memory.close();
         try {
             log.close();
         } catch (IOException e) {

@@ -1,6 +1,9 @@
 package io.ternmq.broker;
 
 import io.ternmq.broker.catalog.Catalog;
+import io.ternmq.broker.memory.Charge;
+import io.ternmq.broker.memory.MemoryAccount;
+import io.ternmq.broker.memory.MemoryUse;
 import io.ternmq.broker.repeat.RecentSends;
 import io.ternmq.broker.repeat.Repeats;
 import io.ternmq.broker.state.Progress;
@@ -26,8 +29,14 @@ public final class ShardLog implements AutoCloseable {
     private boolean isSettled = true;
 
     private final @Nullable RecentSends recentSends;
+    private final MemoryAccount memory;
+    private final Charge metadata;
+    private final Charge transactions;
 
-    private ShardLog(CommitLog log, ShardState state, @Nullable RecentSends recentSends) {
+    private ShardLog(CommitLog log, ShardState state, @Nullable RecentSends recentSends, MemoryAccount memory) {
+        this.memory = memory;
+        this.metadata = memory.newCharge(MemoryUse.METADATA);
+        this.transactions = memory.newCharge(MemoryUse.TRANSACTIONS);
         this.log = log;
         this.state = state;
         this.recentSends = recentSends;
@@ -59,7 +68,20 @@ public final class ShardLog implements AutoCloseable {
             throws IOException {
         ReplayedState replayed = new ReplayedState(recentSends);
         CommitLog log = CommitLog.open(directory, settings.log(), replayed, clock, listener);
-        return new ShardLog(log, replayed.state(), recentSends);
+        ShardLog opened = new ShardLog(
+                log, replayed.state(), recentSends, settings.memory().open(clock));
+        opened.chargeState();
+        return opened;
+    }
+
+    /** Charges the state as it is now. It is never rejected: what was stored must open, whatever the budget. */
+    void chargeState() {
+        metadata.resize(state.metadataBytes());
+        transactions.resize(state.transactionBytes());
+    }
+
+    MemoryAccount memory() {
+        return memory;
     }
 
     /**
@@ -83,11 +105,12 @@ public final class ShardLog implements AutoCloseable {
     /** Tells the catalog everything. For who follows, before it does. */
     public void publishAll() {
         state.markAllChanged();
-        state.publish(catalog);
+        publish();
     }
 
     /** Tells the catalog what has changed. For who follows, between batches. */
     public void publish() {
+        chargeState();
         state.publish(catalog);
     }
 
@@ -155,6 +178,7 @@ public final class ShardLog implements AutoCloseable {
     /** Gives the folder back; for a log that no shard was made of. */
     @Override
     public void close() throws IOException {
+        memory.close();
         log.close();
     }
 }

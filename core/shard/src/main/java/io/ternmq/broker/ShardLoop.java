@@ -19,12 +19,15 @@ import io.ternmq.broker.lease.Leases;
 import io.ternmq.broker.repeat.Repeats;
 import io.ternmq.broker.state.PendingProgress;
 import io.ternmq.broker.state.ShardState;
+import io.ternmq.broker.tail.QueueWatch;
 import io.ternmq.broker.timer.TimedDelivery;
 import io.ternmq.broker.transaction.Transactions;
 import io.ternmq.log.CommitLog;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import org.agrona.collections.IntArrayList;
 import org.agrona.concurrent.EpochClock;
 import org.agrona.concurrent.NanoClock;
 import org.jspecify.annotations.Nullable;
@@ -66,6 +69,8 @@ final class ShardLoop {
     private final TimeWatch timeWatch;
     private final UnseenTime unseenTime;
     private final Batch batch;
+    private final ShardMemory memory;
+    private final List<QueueWatch> watches = new CopyOnWriteArrayList<>();
     private final GroupCommit groupCommit;
     private final @Nullable Repeats repeats;
     private long nowMs;
@@ -119,7 +124,8 @@ final class ShardLoop {
         List<Carrier> carriers = List.of(timed, transactions.carrier(), compaction);
         Trimming trimming = new Trimming(log, unseenTime, delayed, timed, compaction, carriers, listener, nowMs);
         this.housekeeping = new Housekeeping(settings, log, progress, leases, trimming);
-        this.batch = new Batch(log, state, progress, waiters, delayed, timed, leases, listener::commandFailed);
+        this.memory = new ShardMemory(opened, progress, claims, waiters, leases);
+        this.batch = new Batch(log, state, progress, waiters, delayed, timed, leases, memory, listener::commandFailed);
     }
 
     /** Makes what every shard has and publishes what the log remembers; before the first round. */
@@ -136,6 +142,7 @@ final class ShardLoop {
             timed.begin();
             makeRoomForLeases();
             leases.begin(nowMs);
+            memory.update();
         }
     }
 
@@ -234,6 +241,11 @@ final class ShardLoop {
         log.checkpointNow(nowMs);
     }
 
+    /** Any thread. */
+    void watch(QueueWatch watch) {
+        watches.add(watch);
+    }
+
     Leases leases() {
         return leases;
     }
@@ -282,7 +294,7 @@ final class ShardLoop {
         timeWatch.look(nowMs);
         batch.clear(nowMs);
         writers = 0;
-        int done = batch.addAgain();
+        int done = batch.addAgain() + memory.purgeAbandoned(nowMs);
         if (!isReadOnly()) {
             done += lookForUnseenTime();
             done += leases.serve(nowMs, batch::add);
@@ -298,6 +310,7 @@ final class ShardLoop {
             done += housekeeping.decide(nowMs, batch::add);
         }
         done += waiters.expire(nowMs);
+        memory.update();
         if (done > 0) {
             commit();
         }
@@ -398,12 +411,22 @@ final class ShardLoop {
             replication.confirm(log);
         }
         state.publish(catalog);
+        notifyWatches();
         int arrived = mailbox.count();
         answer();
         if (syncFlush) {
             groupCommit.answered(writers + arrived);
         }
         replication.answered(log);
+    }
+
+    private void notifyWatches() {
+        IntArrayList queueNos = batch.appendedQueues();
+        if (!queueNos.isEmpty() && !watches.isEmpty()) {
+            watches.removeIf(QueueWatch::isClosed);
+            watches.forEach(watch -> watch.committed(queueNos));
+        }
+        queueNos.clear();
     }
 
     private void answer() {

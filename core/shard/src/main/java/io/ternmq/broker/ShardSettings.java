@@ -1,6 +1,7 @@
 package io.ternmq.broker;
 
 import io.ternmq.broker.claim.QueueClaims;
+import io.ternmq.broker.memory.MemoryBudget;
 import io.ternmq.broker.transaction.TransactionSettings;
 import io.ternmq.log.LogSettings;
 
@@ -16,6 +17,7 @@ import io.ternmq.log.LogSettings;
  * @param queueLockMs how long those who consume a queue may be silent before others of their group who do it in the other way, by
  *     offset or by lease, get it; 1 to 600,000
  * @param openMessagesMax messages that all groups together may have taken by lease and not done; 1,024 or more
+ * @param memory the budget that the shard and its clients are charged to; the shards of one process share it
  */
 public record ShardSettings(
         LogSettings log,
@@ -25,7 +27,8 @@ public record ShardSettings(
         long mailboxBytesMax,
         TransactionSettings transactions,
         long queueLockMs,
-        int openMessagesMax) {
+        int openMessagesMax,
+        MemoryBudget memory) {
     /** When a message counts as stored. */
     public enum Flush {
         /** Once it is forced to the disk: it survives a power cut. */
@@ -81,7 +84,8 @@ public record ShardSettings(
                 mailboxBytesMax,
                 transactions,
                 queueLockMs,
-                openMessagesMax(Runtime.getRuntime().maxMemory()));
+                openMessagesMax(Runtime.getRuntime().maxMemory()),
+                MemoryBudget.ofHeap());
     }
 
     /** @return the defaults */
@@ -111,13 +115,36 @@ public record ShardSettings(
                 mailboxBytesMax,
                 transactions,
                 queueLockMs,
-                openMessagesMax);
+                openMessagesMax,
+                memory);
     }
 
     /** @return the same with that many open messages at most */
     public ShardSettings withOpenMessagesMax(int countMax) {
         return new ShardSettings(
-                log, flush, flushIntervalMs, mailboxCountMax, mailboxBytesMax, transactions, queueLockMs, countMax);
+                log,
+                flush,
+                flushIntervalMs,
+                mailboxCountMax,
+                mailboxBytesMax,
+                transactions,
+                queueLockMs,
+                countMax,
+                memory);
+    }
+
+    /** @return the same with that memory budget */
+    public ShardSettings withMemory(MemoryBudget newMemory) {
+        return new ShardSettings(
+                log,
+                flush,
+                flushIntervalMs,
+                mailboxCountMax,
+                mailboxBytesMax,
+                transactions,
+                queueLockMs,
+                openMessagesMax,
+                newMemory);
     }
 
     /** @return the same with these settings of transactions */
@@ -130,6 +157,7 @@ public record ShardSettings(
                 mailboxBytesMax,
                 newTransactions,
                 queueLockMs,
-                openMessagesMax);
+                openMessagesMax,
+                memory);
     }
 }

@@ -12,8 +12,10 @@ import io.ternmq.broker.command.Outcome;
 import io.ternmq.broker.command.Refusal;
 import io.ternmq.broker.delivery.ReadableQueues;
 import io.ternmq.broker.member.Membership;
+import io.ternmq.broker.memory.MemoryAccount;
 import io.ternmq.broker.request.ClientLoop;
 import io.ternmq.broker.request.CommittedReplies;
+import io.ternmq.broker.tail.QueueWatch;
 import io.ternmq.broker.traffic.GroupThrottles;
 import io.ternmq.broker.traffic.Traffic;
 import io.ternmq.log.DiskSpace;
@@ -71,6 +73,7 @@ public final class Broker implements AutoCloseable {
         this.readers = readers;
         this.shard = shard;
         this.membership = membership;
+        membership.chargeTo(shard.memory());
         this.replies = replies;
         this.clock = clock;
         this.pageCache = new PageCache(shard.reader()::endPosition, readers);
@@ -191,6 +194,16 @@ public final class Broker implements AutoCloseable {
     /** @return where messages are kept; not for ways in */
     public Shard shard() {
         return shard;
+    }
+
+    /** @return the account that clients' memory is charged to */
+    public MemoryAccount memory() {
+        return shard.memory();
+    }
+
+    /** From now on the watch hears of committed messages in its queues, until it is closed. */
+    public void watch(QueueWatch watch) {
+        shard.watch(watch);
     }
 
     /** @return who is there */

@@ -8,6 +8,8 @@ import io.ternmq.broker.command.RefusedException;
 import io.ternmq.broker.command.StateCommands;
 import io.ternmq.broker.member.ConsumerGroupView;
 import io.ternmq.broker.member.ConsumerKind;
+import io.ternmq.broker.memory.MemoryUse;
+import io.ternmq.broker.state.HeapBytes;
 import org.jspecify.annotations.Nullable;
 
 /** Which groups may consume which topics, whatever protocol they speak. Thread-safe. */
@@ -29,6 +31,9 @@ public final class ConsumerRules {
      */
     public GroupConfig group(String name) {
         GroupConfig group = find(name);
+        if (group == null && creation.groups(name) && !hasRoomFor(name)) {
+            throw RefusedException.overBudget(broker.memory(), MemoryUse.METADATA);
+        }
         if (group == null) {
             throw new RefusedException(Refusal.UNKNOWN_GROUP, "the group '" + name + "' does not exist");
         }
@@ -76,7 +81,7 @@ public final class ConsumerRules {
     /** @return the group, which is made if clients may make groups; null where there is none */
     public @Nullable GroupConfig find(String name) {
         GroupConfig known = broker.shard().catalog().group(name);
-        if (known != null || !creation.groups(name)) {
+        if (known != null || !creation.groups(name) || !hasRoomFor(name)) {
             return known;
         }
         try {
@@ -85,6 +90,15 @@ public final class ConsumerRules {
             return made;
         } catch (IllegalArgumentException e) {
             return null;
+        }
+    }
+
+    /** A name that no group can have needs no room: it is rejected for what it is. */
+    private boolean hasRoomFor(String group) {
+        try {
+            return broker.memory().hasRoom(MemoryUse.METADATA, HeapBytes.of(GroupConfig.of(group)));
+        } catch (IllegalArgumentException invalidName) {
+            return true;
         }
     }
 

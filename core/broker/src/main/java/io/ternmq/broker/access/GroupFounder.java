@@ -9,8 +9,10 @@ import io.ternmq.broker.command.Command;
 import io.ternmq.broker.command.Outcome;
 import io.ternmq.broker.command.Refusal;
 import io.ternmq.broker.command.StateCommands;
+import io.ternmq.broker.memory.MemoryUse;
 import io.ternmq.broker.request.Completion;
 import io.ternmq.broker.request.LoopReplies;
+import io.ternmq.broker.state.HeapBytes;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -65,6 +67,10 @@ public final class GroupFounder {
         }
         try {
             GroupConfig wanted = group == null ? GroupConfig.of(name) : group;
+            if (group == null && !shard.memory().hasRoom(MemoryUse.METADATA, HeapBytes.of(wanted))) {
+                String unused = shard.memory().reportRejection(MemoryUse.METADATA);
+                return;
+            }
             if (group == null) {
                 commands.add(StateCommands.putGroupIfAbsent(wanted, founding.step()));
             }

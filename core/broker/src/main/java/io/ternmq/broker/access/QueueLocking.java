@@ -11,6 +11,7 @@ import io.ternmq.broker.member.QueueLocks;
 import io.ternmq.broker.member.QueueLocks.GroupQueue;
 import io.ternmq.broker.member.QueueLocks.Locked;
 import io.ternmq.broker.member.QueueLocks.LockedQueue;
+import io.ternmq.broker.memory.MemoryUse;
 import io.ternmq.broker.record.SettingPut;
 import io.ternmq.broker.request.Answer;
 import io.ternmq.broker.request.Client;
@@ -103,13 +104,18 @@ public final class QueueLocking {
         Locked locked = locks.lock(group, clientId, queues);
         Settings settings = decision.state().settings();
         List<LockedQueue> unnoted = new ArrayList<>();
+        long growthBytes = 0;
         for (LockedQueue queue : locked.taken()) {
             SettingKey key = key(new GroupQueue(group, queue));
             Optional<SettingPut> noted = settings.decidePut(key, clientId);
             boolean isNew = settings.get(key) == null;
-            if (noted.isPresent() && ((isNew && settings.isFull()) || !decision.hasRoom(Decision.RECORDS_BYTES))) {
+            boolean isFull = settings.isFull()
+                    || !decision.memory()
+                            .hasHeadroom(MemoryUse.METADATA, growthBytes + settings.growthBytes(key, clientId));
+            if (noted.isPresent() && ((isNew && isFull) || !decision.hasRoom(Decision.RECORDS_BYTES))) {
                 unnoted.add(queue);
             } else {
+                growthBytes += settings.growthBytes(key, clientId);
                 noted.ifPresent(decision::append);
             }
         }

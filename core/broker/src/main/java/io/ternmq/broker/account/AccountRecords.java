@@ -4,6 +4,7 @@ import io.ternmq.broker.catalog.SettingKey;
 import io.ternmq.broker.command.Decision;
 import io.ternmq.broker.command.Refusal;
 import io.ternmq.broker.command.RefusedException;
+import io.ternmq.broker.memory.MemoryUse;
 import io.ternmq.broker.record.SettingDeleted;
 import io.ternmq.broker.state.Settings;
 import java.util.ArrayList;
@@ -19,6 +20,9 @@ import org.jspecify.annotations.Nullable;
 public final class AccountRecords {
     /** There are so many users at most, and so many tokens. */
     public static final int COUNT_MAX = 10_000;
+
+    /** Users can be disabled, and their secrets replaced, even when the memory budget is overdrawn. */
+    private static final int UNCHECKED_GROWTH_BYTES = 512;
 
     private final SecretKeys keys;
     private final PasswordHashing hashing;
@@ -193,7 +197,12 @@ public final class AccountRecords {
     }
 
     private static void put(Decision decision, SettingKey key, String value) {
-        decision.state().settings().decidePut(key, value).ifPresent(decision::append);
+        Settings settings = decision.state().settings();
+        long growthBytes = settings.growthBytes(key, value);
+        if (growthBytes > UNCHECKED_GROWTH_BYTES) {
+            decision.requireHeadroom(MemoryUse.METADATA, growthBytes);
+        }
+        settings.decidePut(key, value).ifPresent(decision::append);
     }
 
     /** Somebody has to be left who can change users; {@code now} is what becomes of the one of that name, or null when he is deleted. */

@@ -1,6 +1,8 @@
 package io.ternmq.broker.member;
 
 import io.ternmq.broker.claim.Connection;
+import io.ternmq.broker.memory.MemoryAccount;
+import io.ternmq.broker.memory.MemoryUse;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -43,6 +45,7 @@ public final class Membership {
     private final MemberMemory memory;
     private final NanoClock clock;
     private long heldBytes;
+    private @Nullable MemoryAccount account;
 
     /** @param clock tells since when a member was not heard of; it never goes back */
     public Membership(NanoClock clock) {
@@ -65,6 +68,20 @@ public final class Membership {
     /** @return the consumers that poll by lease without joining their group */
     public Pollers pollers() {
         return pollers;
+    }
+
+    /** Charges members and their subscriptions to the memory budget. Call it before the first member joins. */
+    public void chargeTo(MemoryAccount newAccount) {
+        synchronized (lock) {
+            account = newAccount;
+        }
+    }
+
+    private void addBytes(long bytes) {
+        heldBytes += bytes;
+        if (account != null) {
+            account.charge(MemoryUse.SUBSCRIPTIONS, bytes);
+        }
     }
 
     /** @return which members consume which queues in order */
@@ -112,6 +129,9 @@ public final class Membership {
                 return "groups and subscriptions: " + (known.heldBytes() + newBytes)
                         + " bytes for one connection (expected: at most " + memory.connectionBytesMax() + ")";
             }
+            if (account != null && !account.hasRoom(MemoryUse.SUBSCRIPTIONS, newBytes)) {
+                return account.reportRejection(MemoryUse.SUBSCRIPTIONS);
+            }
             return newBytes > 0 && heldBytes + newBytes > memory.allBytesMax()
                     ? "too much memory for the groups and subscriptions of all clients (expected: at most "
                             + memory.allBytesMax() + " bytes)"
@@ -134,7 +154,7 @@ public final class Membership {
             if (!join.abridged()) {
                 long before = group.heldBytes();
                 changed |= group.subscribe(join.subscriptions());
-                heldBytes += group.heldBytes() - before;
+                addBytes(group.heldBytes() - before);
             }
             if (!join.abridged() || !own.consumers().containsKey(join.group())) {
                 long bytes =
@@ -157,7 +177,7 @@ public final class Membership {
             if (found != null && heldBytes + MemberMemory.of(subscriptions) <= memory.allBytesMax()) {
                 long before = found.heldBytes();
                 found.renew(subscriptions);
-                heldBytes += found.heldBytes() - before;
+                addBytes(found.heldBytes() - before);
             }
         }
     }
@@ -328,8 +348,8 @@ public final class Membership {
     /** @return the member as it was behind that connection; null when it was not there */
     private @Nullable Member replace(MemberTable members, Member member, String group) {
         Member before = members.heardOf(member, nowMs());
-        heldBytes += MemberMemory.ofPlace(member.clientId(), group)
-                - (before == null ? 0 : MemberMemory.ofPlace(before.clientId(), group));
+        addBytes(MemberMemory.ofPlace(member.clientId(), group)
+                - (before == null ? 0 : MemberMemory.ofPlace(before.clientId(), group)));
         return before;
     }
 
@@ -358,11 +378,11 @@ public final class Membership {
         if (group == null || left == null) {
             return null;
         }
-        heldBytes -= MemberMemory.ofPlace(left.clientId(), name);
+        addBytes(-MemberMemory.ofPlace(left.clientId(), name));
         forget(connection, own -> own.remove(own.consumers(), name));
         if (group.members().isEmpty()) {
             consumers.remove(name);
-            heldBytes -= group.heldBytes();
+            addBytes(-group.heldBytes());
             return List.of();
         }
         return group.notifyMembers() ? group.members().connections() : List.of();
@@ -374,7 +394,7 @@ public final class Membership {
         if (members == null || left == null) {
             return;
         }
-        heldBytes -= MemberMemory.ofPlace(left.clientId(), group);
+        addBytes(-MemberMemory.ofPlace(left.clientId(), group));
         if (members.isEmpty()) {
             producers.remove(group);
         }

@@ -10,6 +10,7 @@ import io.ternmq.broker.claim.QueueClaim;
 import io.ternmq.broker.command.RefusedException;
 import io.ternmq.broker.command.StateCommands;
 import io.ternmq.broker.lease.QueueRef;
+import io.ternmq.broker.memory.MemoryUse;
 import io.ternmq.broker.request.Client;
 import io.ternmq.broker.request.Completion;
 import io.ternmq.broker.request.LoopAnswer;
@@ -85,6 +86,10 @@ final class ReadJob {
     /** Answers, now or later. */
     void start() {
         client.whenReady(this::enter);
+    }
+
+    int subscriptionBytes() {
+        return request.subscription().heldBytes();
     }
 
     Client client() {
@@ -221,7 +226,9 @@ final class ReadJob {
         if (leftMs <= 0) {
             end(kind, offset);
         } else if (client.beginWaiting()) {
-            client.later(Math.min(delayMs, leftMs), this::held);
+            if (!receiving.delay(client, Math.min(delayMs, leftMs), subscriptionBytes(), this::held)) {
+                notWaiting(RefusedException.overBudget(broker().memory(), MemoryUse.WAITING));
+            }
         } else {
             answer.refused(RefusedException.busy());
         }
@@ -323,7 +330,7 @@ final class ReadJob {
     private void nothingFound(long nextOffset) {
         offset = nextOffset;
         boolean isPassedOver = nextOffset > request.offset();
-        if ((isPassedOver && !waited) || request.waitMs() == 0 || isOver()) {
+        if ((isPassedOver && !waited) || request.waitMs() == 0 || isOver() || (waited && !isWanted())) {
             end(isPassedOver ? ReadEnd.Kind.PASSED_OVER : ReadEnd.Kind.NOTHING, nextOffset);
         } else {
             await();

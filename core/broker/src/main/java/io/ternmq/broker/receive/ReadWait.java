@@ -18,6 +18,11 @@ final class ReadWait extends AwaitMessages implements Completion {
     }
 
     @Override
+    public int heapBytes() {
+        return super.heapBytes() + job.subscriptionBytes();
+    }
+
+    @Override
     public boolean isAbandoned() {
         return !job.isWanted();
     }

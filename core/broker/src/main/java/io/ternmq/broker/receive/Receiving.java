@@ -11,6 +11,7 @@ import io.ternmq.broker.claim.QueueClaim;
 import io.ternmq.broker.command.Command;
 import io.ternmq.broker.command.RefusedException;
 import io.ternmq.broker.lease.LaneMember;
+import io.ternmq.broker.memory.MemoryUse;
 import io.ternmq.broker.record.CommittedOffset;
 import io.ternmq.broker.request.Answer;
 import io.ternmq.broker.request.Client;
@@ -27,6 +28,8 @@ import org.jspecify.annotations.Nullable;
 public final class Receiving {
     /** So often it is looked whether clients have taken what was written to them, in milliseconds. */
     static final long LOOK_FOR_ROOM_MS = 50;
+
+    private static final int DELAYED_REQUEST_BYTES = 1_024;
 
     private final Broker broker;
     private final ConsumerRules rules;
@@ -212,6 +215,19 @@ public final class Receiving {
 
     RecentReads recent() {
         return recent;
+    }
+
+    /** Runs the step after the delay, and charges its request until then. @return false when that does not fit */
+    boolean delay(Client client, long delayMs, int subscriptionBytes, Completion step) {
+        long bytes = (long) DELAYED_REQUEST_BYTES + subscriptionBytes;
+        if (!broker.memory().tryCharge(MemoryUse.WAITING, bytes)) {
+            return false;
+        }
+        client.later(delayMs, () -> {
+            broker.memory().release(MemoryUse.WAITING, bytes);
+            step.finish();
+        });
+        return true;
     }
 
     /** Hands a command to the shard, or answers that there is too much to do. */

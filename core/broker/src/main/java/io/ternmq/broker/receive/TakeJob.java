@@ -9,6 +9,7 @@ import io.ternmq.broker.lease.Returned;
 import io.ternmq.broker.lease.TakenMessages;
 import io.ternmq.broker.lease.TakenRead;
 import io.ternmq.broker.lease.TakenSink;
+import io.ternmq.broker.memory.MemoryUse;
 import io.ternmq.broker.request.Client;
 import io.ternmq.broker.request.Completion;
 import io.ternmq.broker.traffic.Gate;
@@ -67,6 +68,10 @@ final class TakeJob {
         client.whenReady(this::take);
     }
 
+    int subscriptionBytes() {
+        return request.subscription().heldBytes();
+    }
+
     Client client() {
         return client;
     }
@@ -106,7 +111,9 @@ final class TakeJob {
         if (nowMs >= heldUntilMs) {
             end(TakeEnd.Kind.NOTHING);
         } else if (client.beginWaiting()) {
-            client.later(Math.min(holdMs, heldUntilMs - nowMs), this::held);
+            if (!receiving.delay(client, Math.min(holdMs, heldUntilMs - nowMs), subscriptionBytes(), this::held)) {
+                notTaken(RefusedException.overBudget(broker().memory(), MemoryUse.WAITING));
+            }
         } else {
             end(TakeEnd.Kind.TOO_MANY_WAIT);
         }

@@ -18,6 +18,11 @@ final class TakeWait extends TakeMessages implements Completion {
     }
 
     @Override
+    public int heapBytes() {
+        return super.heapBytes() + job.subscriptionBytes();
+    }
+
+    @Override
     public boolean isAbandoned() {
         return !job.isWanted();
     }

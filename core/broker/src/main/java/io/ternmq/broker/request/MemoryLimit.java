@@ -1,6 +1,9 @@
 package io.ternmq.broker.request;
 
+import io.ternmq.broker.memory.MemoryAccount;
+import io.ternmq.broker.memory.MemoryUse;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Bounds what clients make the server keep in memory: all of them together, and each one, so that a client that takes nothing is refused
@@ -19,6 +22,7 @@ public final class MemoryLimit {
 
     private final long bytesMax;
     private final long shareMax;
+    private final @Nullable MemoryAccount account;
     private final AtomicLong heldBytes = new AtomicLong();
 
     /**
@@ -26,11 +30,33 @@ public final class MemoryLimit {
      * @param shareMax of one client; at most {@code bytesMax}
      */
     public MemoryLimit(long bytesMax, long shareMax) {
+        this(bytesMax, shareMax, null);
+    }
+
+    /**
+     * The same for responses on the heap, which also count as {@link MemoryUse#DELIVERIES} of the memory budget.
+     *
+     * @param account null for memory outside the heap
+     */
+    public MemoryLimit(long bytesMax, long shareMax, @Nullable MemoryAccount account) {
         if (shareMax < 1 || shareMax > bytesMax) {
             throw new IllegalArgumentException("shareMax: " + shareMax + " (expected: 1.." + bytesMax + ")");
         }
         this.bytesMax = bytesMax;
         this.shareMax = shareMax;
+        this.account = account;
+    }
+
+    private long restBytes() {
+        long rest = bytesMax - heldBytes.get();
+        return account == null ? rest : Math.min(rest, account.availableWithHeadroom(MemoryUse.DELIVERIES));
+    }
+
+    private long add(long bytes) {
+        if (account != null) {
+            account.charge(MemoryUse.DELIVERIES, bytes);
+        }
+        return heldBytes.addAndGet(bytes);
     }
 
     /** @return the share of one more client, which closes it when it goes */
@@ -57,13 +83,14 @@ public final class MemoryLimit {
 
         /** @return how long the client may leave unread what is held for it: as long as usual, unless others need the room */
         public long patienceMs(long usualMs) {
-            boolean isTight = heldBytes.get() > bytesMax - bytesMax / TIGHT_REST;
+            long rest = restBytes();
+            boolean isTight = rest < (heldBytes.get() + rest) / TIGHT_REST;
             return isTight ? Math.min(PATIENCE_MS, usualMs) : usualMs;
         }
 
         /** @return how many bytes more may be held for the client; 0 when its share or the whole is used up */
         public synchronized long room() {
-            long rest = bytesMax - heldBytes.get();
+            long rest = restBytes();
             return rest <= 0 ? 0 : Math.max(0, Math.min(shareMax, rest / SHARE_OF_REST + 1) - held);
         }
 
@@ -76,8 +103,11 @@ public final class MemoryLimit {
             if (closed || (held > 0 && held + bytes > shareMax)) {
                 return false;
             }
-            if (heldBytes.addAndGet(bytes) > bytesMax) {
-                heldBytes.addAndGet(-bytes);
+            if (account != null && !account.hasHeadroom(MemoryUse.DELIVERIES, bytes)) {
+                return false;
+            }
+            if (add(bytes) > bytesMax) {
+                add(-bytes);
                 return false;
             }
             held += bytes;
@@ -88,7 +118,7 @@ public final class MemoryLimit {
         public synchronized void hold(long bytes) {
             if (!closed) {
                 held += bytes;
-                heldBytes.addAndGet(bytes);
+                add(bytes);
             }
         }
 
@@ -96,7 +126,7 @@ public final class MemoryLimit {
         public synchronized void release(long bytes) {
             if (!closed) {
                 held -= bytes;
-                heldBytes.addAndGet(-bytes);
+                add(-bytes);
             }
         }
 
@@ -105,7 +135,7 @@ public final class MemoryLimit {
         public synchronized void close() {
             if (!closed) {
                 closed = true;
-                heldBytes.addAndGet(-held);
+                add(-held);
                 held = 0;
             }
         }

@@ -4,6 +4,7 @@ import io.ternmq.broker.catalog.SettingKey;
 import io.ternmq.broker.command.Decision;
 import io.ternmq.broker.command.StateCommand;
 import io.ternmq.broker.manage.ShardAccess;
+import io.ternmq.broker.memory.MemoryUse;
 import io.ternmq.broker.record.SettingDeleted;
 import io.ternmq.broker.record.SettingPut;
 import java.util.Map;
@@ -45,7 +46,10 @@ final class ScheduleStore {
     void put(Schedule schedule, String progress) {
         String text = TextFields.format(ScheduleText.fields(schedule));
         change(decision -> {
-            decision.append(new SettingPut(new SettingKey(SCHEDULES, schedule.name()), text));
+            SettingKey key = new SettingKey(SCHEDULES, schedule.name());
+            decision.requireMemory(
+                    MemoryUse.METADATA, decision.state().settings().growthBytes(key, text));
+            decision.append(new SettingPut(key, text));
             decision.append(new SettingPut(progressKey(schedule.name()), progress));
         });
     }

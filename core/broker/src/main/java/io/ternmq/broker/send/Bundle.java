@@ -31,7 +31,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 /**
  * Changes that belong together: after a crash all of them are there, or none is. It is for what a way in keeps of its own clients, such as their
  * sessions. It is stored by {@link Sending#store}, or with a message that names it by {@link Draft#alongside}. For one use; it is not to be changed
- * once it was handed over.
+ * once it was handed over. It is not checked against the memory budget: the adapter does that before it adds to it.
  */
 public final class Bundle implements AppendRule {
     /** What a short message takes, about. */
@@ -83,9 +83,9 @@ public final class Bundle implements AppendRule {
         long length = RECORD_BYTES + key.key().length() + 2L * value.length();
         return change(length, decision -> {
             Settings settings = decision.state().settings();
-            if (settings.isFull() && settings.get(key) == null) {
-                throw new RefusedException(
-                        Refusal.BUSY, "settings: full (expected: at most " + Settings.COUNT_MAX + ")");
+            String problem = settings.problem(key, value);
+            if (problem != null) {
+                throw new RefusedException(Refusal.BUSY, problem);
             }
             settings.decidePut(key, value).ifPresent(decision::append);
         });

@@ -18,10 +18,14 @@ public final class QueueClaims {
      */
     static final long DONE_KEPT_MS = 600_000;
 
+    private static final int TOPIC_BYTES = 512;
+    private static final int CLAIM_BYTES = 96;
+
     private static final QueueClaim[] NO_CLAIMS = {};
 
     private final Map<String, GroupClaims> groups = new ConcurrentHashMap<>();
     private final long lockMs;
+    private long heapBytes;
 
     private static final class GroupClaims {
         private final Map<String, @Nullable QueueClaim[]> topics = new ConcurrentHashMap<>();
@@ -71,8 +75,28 @@ public final class QueueClaims {
         @Nullable QueueClaim[] queues = Arrays.copyOf(old, Math.max(old.length, queueId + 1));
         QueueClaim claim = new QueueClaim(lockMs);
         queues[queueId] = claim;
+        heapBytes += CLAIM_BYTES + slotBytes(queues.length) - slotBytes(old.length);
         topics.put(topic, queues);
         return claim;
+    }
+
+    /** Shard thread. @return the heap estimate of all claims, in bytes */
+    public long heapBytes() {
+        return heapBytes;
+    }
+
+    /** @return an upper bound of what a new claim to that queue adds to {@link #heapBytes} */
+    public static long growthBytes(int queueId) {
+        return CLAIM_BYTES + slotBytes(queueId + 1);
+    }
+
+    private static long slotBytes(int queueCount) {
+        return queueCount == 0 ? 0 : TOPIC_BYTES + (long) Integer.BYTES * queueCount;
+    }
+
+    private void released(@Nullable QueueClaim[] queues) {
+        heapBytes -= slotBytes(queues.length);
+        forEach(queues, claim -> heapBytes -= CLAIM_BYTES);
     }
 
     /** Shard thread: the group is gone. */
@@ -80,6 +104,7 @@ public final class QueueClaims {
         GroupClaims claims = groups.remove(group);
         if (claims != null) {
             forEach(claims, QueueClaim::revoke);
+            claims.topics.values().forEach(this::released);
         }
     }
 
@@ -89,6 +114,7 @@ public final class QueueClaims {
         @Nullable QueueClaim[] queues = claims == null ? null : claims.topics.remove(topic);
         if (queues != null) {
             forEach(queues, QueueClaim::revoke);
+            released(queues);
         }
     }
 
@@ -100,11 +126,15 @@ public final class QueueClaims {
     /** Shard thread: forgets what nobody claims. */
     public void sweep(long nowMs) {
         for (GroupClaims claims : groups.values()) {
-            claims.topics
-                    .values()
-                    .removeIf(queues -> Arrays.stream(queues)
-                            .filter(Objects::nonNull)
-                            .allMatch(claim -> claim.retire(nowMs, DONE_KEPT_MS)));
+            claims.topics.values().removeIf(queues -> {
+                boolean isRetired = Arrays.stream(queues)
+                        .filter(Objects::nonNull)
+                        .allMatch(claim -> claim.retire(nowMs, DONE_KEPT_MS));
+                if (isRetired) {
+                    released(queues);
+                }
+                return isRetired;
+            });
         }
         groups.values().removeIf(claims -> claims.topics.isEmpty());
     }

@@ -4,6 +4,8 @@ import org.jspecify.annotations.Nullable;
 
 /** One request to a shard. Any thread makes it and submits it once; from then on it belongs to the shard thread. */
 public abstract class Command {
+    private static final int WAITING_REQUEST_BYTES = 1_024;
+
     private @Nullable Refusal refusal;
     private String refusalDetail = "";
     private boolean outOfSight;
@@ -22,6 +24,11 @@ public abstract class Command {
     /** @return how many bytes outside the heap it holds until it is answered; counted against the mailbox's limit */
     public int heldBytes() {
         return 0;
+    }
+
+    /** @return an estimate of the heap that its whole request takes while it waits for messages, in bytes */
+    public int heapBytes() {
+        return WAITING_REQUEST_BYTES;
     }
 
     /** Refuses the command; {@code detail} names the thing, its value and what was expected. */

@@ -1,5 +1,7 @@
 package io.ternmq.broker.command;
 
+import io.ternmq.broker.memory.MemoryAccount;
+import io.ternmq.broker.memory.MemoryUse;
 import io.ternmq.broker.record.ControlRecord;
 import io.ternmq.broker.state.PendingProgress;
 import io.ternmq.broker.state.ShardState;
@@ -60,6 +62,27 @@ public interface Decision {
     default void requireRoom(long bytes) {
         if (!hasRoom(bytes)) {
             throw new RefusedException(Refusal.DISK_FULL, space() + ": full (expected: room for " + bytes + " bytes)");
+        }
+    }
+
+    /** @return the shard's memory account; what a command adds to the state is charged when the command ends */
+    MemoryAccount memory();
+
+    /** @throws RefusedException when that many more bytes do not fit into the memory budget */
+    default void requireMemory(MemoryUse use, long bytes) {
+        if (!memory().hasRoom(use, bytes)) {
+            throw RefusedException.overBudget(memory(), use);
+        }
+    }
+
+    /**
+     * The same for work that keeps existing clients going, and so may use the budget's headroom.
+     *
+     * @throws RefusedException when even that is used up
+     */
+    default void requireHeadroom(MemoryUse use, long bytes) {
+        if (!memory().hasHeadroom(use, bytes)) {
+            throw RefusedException.overBudget(memory(), use);
         }
     }
 

@@ -2,10 +2,12 @@ package io.ternmq.broker.command;
 
 import io.ternmq.broker.catalog.Deduplication;
 import io.ternmq.broker.catalog.Topic;
+import io.ternmq.broker.memory.MemoryUse;
 import io.ternmq.broker.record.FirstSend;
 import io.ternmq.broker.record.FirstSendNoted;
 import io.ternmq.broker.record.MessageId;
 import io.ternmq.broker.state.FirstSends;
+import io.ternmq.broker.state.HeapBytes;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.PropertyNames;
 import java.util.HashMap;
@@ -65,9 +67,13 @@ public final class OnceRule implements StoredBefore {
     @Override
     public boolean admits(Command command, Decision decision) {
         FirstSends known = decision.state().firstSends();
-        if (known.count() + ids.length > IDS_MAX) {
+        long bytes = (long) HeapBytes.DEDUPLICATION_ID * ids.length;
+        if (known.count() + ids.length > IDS_MAX || !decision.memory().hasRoom(MemoryUse.TRANSACTIONS, bytes)) {
+            int before = known.count();
             decision.state().expireFirstSends(decision.nowMs());
+            bytes -= (long) HeapBytes.DEDUPLICATION_ID * (before - known.count());
         }
+        decision.requireMemory(MemoryUse.TRANSACTIONS, bytes);
         if (known.count() + ids.length > IDS_MAX) {
             command.refuse(
                     Refusal.BUSY,

@@ -1,5 +1,8 @@
 package io.ternmq.broker.command;
 
+import io.ternmq.broker.memory.MemoryAccount;
+import io.ternmq.broker.memory.MemoryUse;
+
 /**
  * A request was refused. It is an answer, not a fault: thrown or handed on by whoever finds the reason, and without a stack trace.
  */
@@ -16,6 +19,11 @@ public final class RefusedException extends RuntimeException {
     /** @return what is answered when a queue inside the server is full */
     public static RefusedException busy() {
         return new RefusedException(Refusal.BUSY, "the server has too much to do, try again later");
+    }
+
+    /** @return the rejection of a request that does not fit into the memory budget; it is also logged */
+    public static RefusedException overBudget(MemoryAccount memory, MemoryUse use) {
+        return new RefusedException(Refusal.BUSY, memory.reportRejection(use));
     }
 
     /** @return why */

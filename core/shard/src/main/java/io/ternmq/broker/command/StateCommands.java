@@ -7,13 +7,16 @@ import io.ternmq.broker.catalog.Names;
 import io.ternmq.broker.catalog.SettingKey;
 import io.ternmq.broker.catalog.Topic;
 import io.ternmq.broker.catalog.TopicConfig;
+import io.ternmq.broker.memory.MemoryUse;
 import io.ternmq.broker.record.CommittedOffset;
 import io.ternmq.broker.record.ControlRecord;
 import io.ternmq.broker.record.HalfMessage;
 import io.ternmq.broker.record.LeasesForgotten;
 import io.ternmq.broker.record.OffsetsCommitted;
+import io.ternmq.broker.state.HeapBytes;
 import io.ternmq.broker.state.PendingProgress;
 import io.ternmq.broker.state.Settings;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -137,6 +140,7 @@ public final class StateCommands {
                 true,
                 d -> {
                     offsets.forEach(offset -> checkOffset(d, offset));
+                    admitOffsets(d, offsets);
                     goOnAt(d, offsets);
                     return offsets;
                 },
@@ -179,10 +183,11 @@ public final class StateCommands {
                 true,
                 d -> {
                     Settings settings = d.state().settings();
-                    if (settings.isFull() && settings.get(key) == null) {
-                        throw new RefusedException(
-                                Refusal.BUSY, "settings: full (expected: at most " + Settings.COUNT_MAX + ")");
+                    String problem = settings.problem(key, value);
+                    if (problem != null) {
+                        throw new RefusedException(Refusal.BUSY, problem);
                     }
+                    d.requireMemory(MemoryUse.METADATA, settings.growthBytes(key, value));
                     settings.decidePut(key, value).ifPresent(record -> append(d, record));
                     return value;
                 },
@@ -205,13 +210,60 @@ public final class StateCommands {
         Topic known = decision.state().topics().get(config.name());
         refuse(Attributes.problem(
                 config, known == null ? Map.of() : known.config().attributes()));
+        requireMemory(decision, config);
         decision.state().topics().decidePut(config).ifPresent(record -> append(decision, record));
         return Objects.requireNonNull(decision.state().topics().get(config.name()));
+    }
+
+    /**
+     * Admits the creation or change of a topic. Retry and dead-letter topics of existing groups may use the headroom.
+     *
+     * @throws RefusedException when it does not fit into the memory budget
+     */
+    public static void requireMemory(Decision decision, TopicConfig config) {
+        String name = config.name();
+        Topic known = decision.state().topics().get(name);
+        int queueCount = Math.max(config.queueCount(), known == null ? 0 : known.queueCount());
+        long bytes = HeapBytes.ofTopic(config, queueCount) - HeapBytes.of(known);
+        String group = Names.isRetryTopic(name)
+                ? Names.groupOfRetryTopic(name)
+                : Names.isDeadLetterTopic(name) ? name.substring(Names.DEAD_LETTER_PREFIX.length()) : "";
+        requireMemory(decision, group, bytes);
+    }
+
+    private static void requireMemory(Decision decision, String group, long bytes) {
+        if (decision.state().groups().get(group) == null) {
+            decision.requireMemory(MemoryUse.METADATA, bytes);
+        } else {
+            decision.requireHeadroom(MemoryUse.METADATA, bytes);
+        }
+    }
+
+    /** @param earlierBytes what the offsets before it in the same command need; @return the same including this one */
+    private static long admitOffset(Decision decision, CommittedOffset offset, long earlierBytes) {
+        long bytes = decision.state().progress().growthBytes(offset.group(), offset.topic(), offset.queueId());
+        if (bytes > 0) {
+            requireMemory(decision, offset.group(), earlierBytes + bytes);
+        }
+        return earlierBytes + bytes;
+    }
+
+    /** A group's offsets in one topic are one array, so only the highest partition of each counts. */
+    private static void admitOffsets(Decision decision, List<CommittedOffset> offsets) {
+        Map<List<String>, CommittedOffset> highest = new HashMap<>();
+        for (CommittedOffset offset : offsets) {
+            highest.merge(List.of(offset.group(), offset.topic()), offset, (a, b) -> a.queueId() > b.queueId() ? a : b);
+        }
+        long bytes = 0;
+        for (CommittedOffset offset : highest.values()) {
+            bytes = admitOffset(decision, offset, bytes);
+        }
     }
 
     private static GroupConfig putGroup(Decision decision, GroupConfig config) {
         GroupConfig known = decision.state().groups().get(config.name());
         refuse(Attributes.problem(config, known == null ? Map.of() : known.attributes()));
+        decision.requireMemory(MemoryUse.METADATA, HeapBytes.of(config) - HeapBytes.of(known));
         decision.state().groups().decidePut(config).ifPresent(record -> append(decision, record));
         return config;
     }
@@ -242,6 +294,7 @@ public final class StateCommands {
     /** What was gathered cannot become a record on a full disk: there is a limit to that. */
     private static void checkGathered(Decision decision, CommittedOffset offset) {
         checkOffset(decision, offset);
+        long unused = admitOffset(decision, offset, 0);
         if (decision.progress().isFull()) {
             decision.requireRoom(Decision.RECORDS_BYTES);
         }

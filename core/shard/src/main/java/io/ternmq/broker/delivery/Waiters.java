@@ -20,6 +20,7 @@ public final class Waiters {
     private final Deadlines deadlines = new Deadlines();
     private final List<Command> ready = new ArrayList<>();
     private int count;
+    private long heapBytes;
 
     private final class Waiting implements Deadlines.Timed {
         private final AwaitMessages command;
@@ -49,6 +50,7 @@ public final class Waiters {
             return;
         }
         count++;
+        heapBytes += command.heapBytes();
         List<Waiting> waiting = byQueue.computeIfAbsent(command.queueNo(), queueNo -> new ArrayList<>(1));
         waiting.add(new Waiting(command, waiting.size()));
     }
@@ -89,6 +91,26 @@ public final class Waiters {
         return count == 0;
     }
 
+    /** Makes those ready whose clients have gone. @return how many */
+    public int wakeAbandoned() {
+        List<Waiting> abandoned = byQueue.values().stream()
+                .flatMap(List::stream)
+                .filter(one -> one.command.isAbandoned())
+                .toList();
+        for (Waiting one : abandoned) {
+            List<Waiting> waiting = byQueue.get(one.command.queueNo());
+            remove(waiting, one);
+            forgetIfEmpty(one.command.queueNo(), waiting);
+            wake(one);
+        }
+        return abandoned.size();
+    }
+
+    /** @return the heap estimate of all waiting requests, in bytes */
+    public long heapBytes() {
+        return heapBytes;
+    }
+
     /** @return how many wait */
     public int count() {
         return count;
@@ -126,6 +148,7 @@ public final class Waiters {
 
     private void isReady(Waiting one) {
         count--;
+        heapBytes -= one.command.heapBytes();
         ready.add(one.command);
     }
 

@@ -5,6 +5,7 @@ import io.ternmq.broker.catalog.Topic;
 import io.ternmq.broker.claim.QueueClaim;
 import io.ternmq.broker.claim.QueueClaims;
 import io.ternmq.broker.command.Decision;
+import io.ternmq.broker.memory.MemoryUse;
 import io.ternmq.broker.record.CommittedOffset;
 import io.ternmq.broker.record.ControlRecord;
 import io.ternmq.broker.record.GroupDeleted;
@@ -23,6 +24,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
@@ -33,6 +35,12 @@ import org.jspecify.annotations.Nullable;
 
 /** What each group takes by lease, found by group, by topic and by queue. Shard thread only. */
 final class LeaseTopics {
+    /** The heap estimate of one group's lease state in one queue, without its open messages. */
+    private static final int QUEUE_BYTES = 900;
+
+    /** Left free by new queues, so that groups that are consuming already can still open messages. */
+    private static final int OPEN_MESSAGES_ROOM_BYTES = 256 * OpenMessageLimit.MESSAGE_BYTES;
+
     private final Leases leases;
     private final CommitLog log;
     private final PendingProgress progress;
@@ -41,6 +49,7 @@ final class LeaseTopics {
     private volatile LongPredicate recent = position -> true;
     private final Map<String, Map<String, TopicLeases>> groups = new HashMap<>();
     private final Int2ObjectHashMap<List<TopicLeases>> byQueueNo = new Int2ObjectHashMap<>();
+    private int queueCount;
 
     LeaseTopics(
             Leases leases, CommitLog log, PendingProgress progress, QueueClaims claims, OpenMessageLimit openMessages) {
@@ -59,6 +68,35 @@ final class LeaseTopics {
     TopicLeases getOrAdd(String group, String topic) {
         return groups.computeIfAbsent(group, name -> new HashMap<>())
                 .computeIfAbsent(topic, name -> new TopicLeases(leases, openMessages.of(group), group, name));
+    }
+
+    long heapBytes() {
+        return (long) QUEUE_BYTES * queueCount + (long) OpenMessageLimit.MESSAGE_BYTES * openMessages.count();
+    }
+
+    /**
+     * Admits the state that a request needs in queues its group does not lease yet, and limits what it may take.
+     *
+     * @throws io.ternmq.broker.command.RefusedException when that does not fit into the memory budget
+     */
+    void admit(LeaseWait.Request request, Decision decision) {
+        TopicLeases known = get(request.group(), request.topic());
+        int wantedCount = Objects.requireNonNull(decision.state().topics().get(request.topic()))
+                .queueCount();
+        int missingCount = wantedCount - (known == null ? 0 : known.queueCount());
+        int lastQueueId = wantedCount - 1;
+        if (request.queueId() != LeaseWait.ANY_QUEUE) {
+            missingCount = known == null || known.queue(request.queueId()) == null ? 1 : 0;
+            lastQueueId = request.queueId();
+        }
+        if (missingCount > 0) {
+            long bytes = (long) QUEUE_BYTES * missingCount + QueueClaims.growthBytes(lastQueueId);
+            decision.requireMemory(MemoryUse.LEASES, bytes + OPEN_MESSAGES_ROOM_BYTES);
+            decision.requireHeadroom(
+                    MemoryUse.METADATA,
+                    decision.state().progress().growthBytes(request.group(), request.topic(), lastQueueId));
+        }
+        openMessages.limitBy(decision.memory().availableWithHeadroom(MemoryUse.LEASES));
     }
 
     /** @return those that take from the queue */
@@ -143,6 +181,7 @@ final class LeaseTopics {
     private QueueLeases add(TopicLeases topic, int queueId, int queueNo, long floorOffset) {
         QueueLeases queue = new QueueLeases(topic, queueId, queueNo, floorOffset);
         topic.put(queue);
+        queueCount++;
         byQueueNo.computeIfAbsent(queueNo, no -> new ArrayList<>(1)).add(topic);
         progress.lease(topic.group(), topic.name(), queueId, queue);
         return queue;
@@ -192,6 +231,7 @@ final class LeaseTopics {
         TopicLeases topic = queue.topic();
         queue.forget();
         topic.remove(queue);
+        queueCount--;
         progress.endLease(topic.group(), topic.name(), queue.queueId());
         List<TopicLeases> others = byQueueNo.get(queue.queueNo());
         others.remove(topic);

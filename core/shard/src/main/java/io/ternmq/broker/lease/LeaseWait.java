@@ -70,6 +70,7 @@ public abstract class LeaseWait extends Command implements Deadlines.Timed {
     private boolean toSearchOn;
     private long timerId = Deadlines.NONE;
     private boolean over;
+    private boolean hasWaited;
     private Result result = Result.NOTHING;
 
     LeaseWait(Leases leases, Request request) {
@@ -150,7 +151,12 @@ public abstract class LeaseWait extends Command implements Deadlines.Timed {
         return seat;
     }
 
+    final boolean hasWaited() {
+        return hasWaited;
+    }
+
     final void beginWaiting(Deadlines deadlines) {
+        hasWaited = true;
         timerId = deadlines.schedule(this, request.deadlineMs);
         if (seat != null) {
             seat.beginWaiting();

@@ -3,7 +3,9 @@ package io.ternmq.broker.lease;
 import io.ternmq.broker.catalog.Names;
 import io.ternmq.broker.command.Command;
 import io.ternmq.broker.command.Decision;
+import io.ternmq.broker.command.Refusal;
 import io.ternmq.broker.delivery.Deadlines;
+import io.ternmq.broker.memory.MemoryUse;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -26,6 +28,7 @@ final class LeaseWaits {
     private final ArrayDeque<TopicLeases> news = new ArrayDeque<>();
     private final ArrayDeque<LeaseWait> over = new ArrayDeque<>();
     private int waitingCount;
+    private long waitingBytes;
     private boolean appendedUnseen;
     private boolean stopped;
 
@@ -129,6 +132,7 @@ final class LeaseWaits {
         if (wait.isWaiting()) {
             wait.endWaiting(decision.nowMs(), deadlines);
             waitingCount--;
+            waitingBytes -= wait.heapBytes();
         }
         if (wait.isAbandoned()) {
             return;
@@ -147,6 +151,7 @@ final class LeaseWaits {
         if (!decision.admitsRecords(wait, Decision.RECORDS_BYTES)) {
             return;
         }
+        topics.admit(wait.request(), decision);
         TopicLeases topic =
                 topics.getOrAdd(wait.request().group(), wait.request().topic());
         topic.asked(decision.nowMs());
@@ -162,7 +167,12 @@ final class LeaseWaits {
             wait.end(LeaseWait.Result.TOO_MANY_WAIT);
             return;
         }
+        if (!wait.hasWaited() && !decision.memory().hasRoom(MemoryUse.WAITING, wait.heapBytes())) {
+            wait.refuse(Refusal.BUSY, decision.memory().reportRejection(MemoryUse.WAITING));
+            return;
+        }
         waitingCount++;
+        waitingBytes += wait.heapBytes();
         wait.beginWaiting(deadlines);
         topic.waiting().add(wait);
         decision.postpone(wait);
@@ -177,9 +187,34 @@ final class LeaseWaits {
         if (topic != null) {
             topic.waiting().remove(wait);
         }
+        end(wait);
+    }
+
+    /** Ends the waits of clients that have gone. @return how many */
+    int endAbandoned() {
+        int before = waitingCount;
+        topics.forEach(topic -> {
+            for (int left = topic.waiting().size(); left > 0; left--) {
+                LeaseWait wait = topic.waiting().remove();
+                if (wait.isAbandoned()) {
+                    end(wait);
+                } else {
+                    topic.waiting().add(wait);
+                }
+            }
+        });
+        return before - waitingCount;
+    }
+
+    long waitingBytes() {
+        return waitingBytes;
+    }
+
+    private void end(LeaseWait wait) {
         wait.endWaiting(wait.request().deadlineMs(), deadlines);
         wait.isOver();
         waitingCount--;
+        waitingBytes -= wait.heapBytes();
         over.add(wait);
     }
 
@@ -192,6 +227,7 @@ final class LeaseWaits {
             topic.waiting().clear();
         });
         waitingCount = 0;
+        waitingBytes = 0;
         return all;
     }
 }

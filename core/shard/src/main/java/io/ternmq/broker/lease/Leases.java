@@ -179,7 +179,7 @@ public final class Leases {
      * @param outcome whether the queue is the member's now; else it may ask again a little later
      */
     public Command giveToReader(QueueRef queue, Connection member, Outcome<Boolean> outcome) {
-        return new StateCommand<>(false, d -> readers.give(queue, member, d.nowMs()), outcome);
+        return new StateCommand<>(false, d -> readers.give(queue, member, d), outcome);
     }
 
     /**
@@ -366,6 +366,21 @@ public final class Leases {
         } else {
             topics.dropIfIdle(queue, decision.nowMs());
         }
+    }
+
+    /** @return the heap estimate of leased queues and open messages, in bytes */
+    public long heapBytes() {
+        return topics.heapBytes();
+    }
+
+    /** @return the heap estimate of the requests that wait for messages, in bytes */
+    public long waitingBytes() {
+        return waits.waitingBytes();
+    }
+
+    /** Ends the waits of clients that have gone. @return how many */
+    public int endAbandonedWaits() {
+        return waits.endAbandoned();
     }
 
     LeaseWaits waits() {

@@ -14,9 +14,13 @@ final class OpenMessageLimit {
     /** Those who found no room are asked again once so many messages are done, or none of their group is left. */
     private static final int WAKE_COUNT = 256;
 
+    /** The heap estimate of one open message. */
+    static final int MESSAGE_BYTES = 250;
+
     private final int countMax;
     private final Map<String, OfGroup> groups = new HashMap<>();
     private int count;
+    private long budgetCountMax = Long.MAX_VALUE;
 
     /** @param countMax how many messages may be open at once */
     OpenMessageLimit(int countMax) {
@@ -30,6 +34,11 @@ final class OpenMessageLimit {
     /** @return the open messages of all groups */
     int count() {
         return count;
+    }
+
+    /** Lowers the limit to what the memory budget has left, until the next call. */
+    void limitBy(long availableBytes) {
+        budgetCountMax = count + availableBytes / MESSAGE_BYTES;
     }
 
     OfGroup of(String group) {
@@ -49,7 +58,7 @@ final class OpenMessageLimit {
 
         /** @return whether one more may be opened; where not, those who wait for messages of the topic are asked again later */
         boolean hasRoom(TopicLeases topic) {
-            if (ownCount < countMax - count) {
+            if (ownCount < Math.min(countMax, budgetCountMax) - count) {
                 return true;
             }
             refused.add(topic);

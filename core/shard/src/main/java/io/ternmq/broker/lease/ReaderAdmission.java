@@ -4,6 +4,8 @@ import io.ternmq.broker.catalog.Names;
 import io.ternmq.broker.claim.Connection;
 import io.ternmq.broker.claim.QueueClaim;
 import io.ternmq.broker.claim.QueueClaims;
+import io.ternmq.broker.command.Decision;
+import io.ternmq.broker.memory.MemoryUse;
 import java.util.stream.Stream;
 
 /**
@@ -23,7 +25,11 @@ final class ReaderAdmission {
     }
 
     /** @return whether the queue is the member's now; else consumers by lease use it */
-    boolean give(QueueRef ref, Connection member, long nowMs) {
+    boolean give(QueueRef ref, Connection member, Decision decision) {
+        long nowMs = decision.nowMs();
+        if (claims.find(ref.group(), ref.topic(), ref.queueId()) == null) {
+            decision.requireMemory(MemoryUse.LEASES, QueueClaims.growthBytes(ref.queueId()));
+        }
         QueueClaim claim = claims.getOrAdd(ref.group(), ref.topic(), ref.queueId());
         TopicLeases topic = topics.get(ref.group(), ref.topic());
         QueueLeases queue = topic == null ? null : topic.queue(ref.queueId());

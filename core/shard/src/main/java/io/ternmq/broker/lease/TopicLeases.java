@@ -24,6 +24,7 @@ final class TopicLeases {
     private final OpenMessageLimit.OfGroup openMessages;
     private final ArrayDeque<LeaseWait> waiting = new ArrayDeque<>();
     private QueueLeases[] queues = NO_QUEUES;
+    private int queueCount;
     private int rotation;
     private int priorityTurns;
     private long askedMs;
@@ -81,10 +82,17 @@ final class TopicLeases {
             queues = Arrays.copyOf(queues, queue.queueId() + 1);
         }
         queues[queue.queueId()] = queue;
+        queueCount++;
     }
 
     void remove(QueueLeases queue) {
         queues[queue.queueId()] = null;
+        queueCount--;
+    }
+
+    /** @return how many of its queues have lease state */
+    int queueCount() {
+        return queueCount;
     }
 
     List<QueueLeases> queues() {
@@ -96,8 +104,8 @@ final class TopicLeases {
     }
 
     /** @return the queue to begin with, another one each time, so that none is kept waiting by the others */
-    int nextRotation(int queueCount) {
-        rotation = (rotation + 1) % queueCount;
+    int nextRotation(int count) {
+        rotation = (rotation + 1) % count;
         return rotation;
     }
 

@@ -4,13 +4,28 @@ import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.ObjIntConsumer;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
+import org.jspecify.annotations.Nullable;
 
 /** Writes the fields of control records, big-endian, one behind the other. Grows as needed; one thread. */
 public final class RecordOutput {
+    private static final int OVERFLOW_BYTES = 64 * 1024;
+
     private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer(256);
+    private final @Nullable ObjIntConsumer<DirectBuffer> overflow;
     private int length;
+
+    /** Keeps everything that is written. */
+    public RecordOutput() {
+        this.overflow = null;
+    }
+
+    /** @param overflow takes the bytes written so far, and their count, whenever they are many; they are then cleared */
+    public RecordOutput(ObjIntConsumer<DirectBuffer> overflow) {
+        this.overflow = overflow;
+    }
 
     /** Forgets what was written. */
     public RecordOutput clear() {
@@ -51,6 +66,10 @@ public final class RecordOutput {
 
     /** Writes the length in 4 bytes and the text in UTF-8. */
     public RecordOutput string(String value) {
+        if (overflow != null && length >= OVERFLOW_BYTES) {
+            overflow.accept(buffer, length);
+            length = 0;
+        }
         byte[] bytes = value.getBytes(StandardCharsets.UTF_8);
         intValue(bytes.length);
         buffer.putBytes(length, bytes);

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 /** The settings of the consumer groups. Shard thread only. */
 public final class GroupTable {
     private final List<Map<String, GroupConfig>> partitions = Partitions.maps();
+    private long heapBytes;
 
     /** @return the group's settings, or null where it has none */
     public @Nullable GroupConfig get(String name) {
@@ -30,12 +31,18 @@ public final class GroupTable {
         return get(name) == null ? Optional.empty() : Optional.of(new GroupDeleted(name));
     }
 
+    long heapBytes() {
+        return heapBytes;
+    }
+
     void apply(GroupPut put) {
-        partition(put.config().name()).put(put.config().name(), put.config());
+        GroupConfig config = put.config();
+        heapBytes +=
+                HeapBytes.of(config) - HeapBytes.of(partition(config.name()).put(config.name(), config));
     }
 
     void apply(GroupDeleted deleted) {
-        partition(deleted.group()).remove(deleted.group());
+        heapBytes -= HeapBytes.of(partition(deleted.group()).remove(deleted.group()));
     }
 
     void write(int partition, RecordOutput out) {

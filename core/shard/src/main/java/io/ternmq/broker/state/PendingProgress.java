@@ -34,7 +34,9 @@ public final class PendingProgress {
     private final Progress committed;
     private final Map<Key, Long> pending = new HashMap<>();
     private final Map<Key, LeasedQueue> leased = new HashMap<>();
+    private final Map<Key, Long> growthByTopic = new HashMap<>();
     private final QueueClaims claims;
+    private long growthBytes;
 
     /**
      * @param committed what the records have made of it
@@ -114,9 +116,20 @@ public final class PendingProgress {
         Key key = new Key(offset.group(), offset.topic(), offset.queueId());
         if (committed.get(offset.group(), offset.topic(), offset.queueId()) == offset.offset()) {
             pending.remove(key);
-        } else {
-            pending.put(key, offset.offset());
+            forgetGrowthIfEmpty();
+        } else if (pending.put(key, offset.offset()) == null) {
+            long bytes = committed.growthBytes(offset.group(), offset.topic(), offset.queueId());
+            if (bytes > 0) { // a group's offsets in one topic are one array, so only the highest partition counts
+                Key array = new Key(offset.group(), offset.topic(), 0);
+                growthBytes += Math.max(0, bytes - growthByTopic.getOrDefault(array, 0L));
+                growthByTopic.merge(array, bytes, Math::max);
+            }
         }
+    }
+
+    /** @return an upper bound of how much the heap estimate grows when the pending commits are applied, in bytes */
+    public long growthBytes() {
+        return growthBytes;
     }
 
     /**
@@ -199,12 +212,14 @@ public final class PendingProgress {
         List<CommittedOffset> rows = new ArrayList<>(pending.size());
         pending.forEach((key, offset) -> rows.add(new CommittedOffset(key.group, key.topic, key.queueId, offset)));
         pending.clear();
+        forgetGrowthIfEmpty();
         return OffsetsCommitted.inParts(rows);
     }
 
     /** Drops what was gathered for this queue of the group: somebody decided otherwise. */
     public void forget(CommittedOffset offset) {
         pending.remove(new Key(offset.group(), offset.topic(), offset.queueId()));
+        forgetGrowthIfEmpty();
         QueueClaim claim = claims.find(offset.group(), offset.topic(), offset.queueId());
         if (claim != null) {
             claim.forgetDone();
@@ -223,5 +238,13 @@ public final class PendingProgress {
 
     private void forget(Predicate<Key> condition) {
         pending.keySet().removeIf(condition);
+        forgetGrowthIfEmpty();
+    }
+
+    private void forgetGrowthIfEmpty() {
+        if (growthBytes > 0 && pending.isEmpty()) {
+            growthBytes = 0;
+            growthByTopic.clear();
+        }
     }
 }

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** How far each group has come in each queue, as committed by its members. Shard thread only. */
 public final class Progress {
@@ -24,6 +25,7 @@ public final class Progress {
     private static final long[] NO_OFFSETS = new long[0];
 
     private final List<Map<String, Map<String, long[]>>> partitions = Partitions.maps();
+    private long heapBytes;
 
     /** @return the next offset that the group will consume, or {@link #NONE} */
     public long get(String group, String topic, int queueId) {
@@ -64,7 +66,28 @@ public final class Progress {
         return known ? Optional.of(new OffsetsDeleted(group, topic)) : Optional.empty();
     }
 
+    /** @return by how many bytes the heap estimate would grow with that offset; 0 when its partition has a slot */
+    public long growthBytes(String group, String topic, int queueId) {
+        Map<String, long[]> topics = ofGroup(group);
+        long[] offsets = topics.get(topic);
+        if (offsets != null && queueId < offsets.length) {
+            return 0;
+        }
+        return (topics.isEmpty() ? HeapBytes.ofOffsets(group, 0) : 0)
+                + HeapBytes.ofOffsets(topic, queueId + 1)
+                - heapBytes(topic, offsets);
+    }
+
+    long heapBytes() {
+        return heapBytes;
+    }
+
+    private static long heapBytes(String topic, long @Nullable [] offsets) {
+        return offsets == null ? 0 : HeapBytes.ofOffsets(topic, offsets.length);
+    }
+
     void apply(CommittedOffset row) {
+        heapBytes += growthBytes(row.group(), row.topic(), row.queueId());
         Map<String, long[]> topics =
                 partitions.get(Partitions.of(row.group())).computeIfAbsent(row.group(), g -> new HashMap<>());
         long[] offsets = topics.getOrDefault(row.topic(), NO_OFFSETS);
@@ -79,18 +102,28 @@ public final class Progress {
 
     void apply(OffsetsDeleted deleted) {
         Map<String, Map<String, long[]>> groups = partitions.get(Partitions.of(deleted.group()));
-        Map<String, long[]> topics = groups.getOrDefault(deleted.group(), Map.of());
-        if (deleted.topic().isEmpty() || (topics.size() == 1 && topics.containsKey(deleted.topic()))) {
-            groups.remove(deleted.group());
-        } else if (!topics.isEmpty()) {
-            topics.remove(deleted.topic());
+        Map<String, long[]> topics = groups.get(deleted.group());
+        if (topics != null) {
+            for (String topic : deleted.topic().isEmpty() ? List.copyOf(topics.keySet()) : List.of(deleted.topic())) {
+                if (remove(deleted.group(), topics, topic)) {
+                    groups.remove(deleted.group());
+                }
+            }
         }
+    }
+
+    /** @return whether it was the group's last topic, so that the caller must remove the group */
+    private boolean remove(String group, Map<String, long[]> topics, String topic) {
+        heapBytes -= heapBytes(topic, topics.remove(topic));
+        if (topics.isEmpty()) {
+            heapBytes -= HeapBytes.ofOffsets(group, 0);
+        }
+        return topics.isEmpty();
     }
 
     /** The topic is gone; every group starts anew should another of that name come. */
     void forgetTopic(int partition, String topic) {
-        partitions.get(partition).values().forEach(topics -> topics.remove(topic));
-        partitions.get(partition).values().removeIf(Map::isEmpty);
+        partitions.get(partition).entrySet().removeIf(group -> remove(group.getKey(), group.getValue(), topic));
     }
 
     void write(int partition, RecordOutput out) {

@@ -14,9 +14,17 @@ import org.jspecify.annotations.Nullable;
 /** Key-value settings that clients and tools keep in the broker. Shard thread only. */
 public final class Settings {
     /** Most settings there may be, over all namespaces. */
-    public static final int COUNT_MAX = 100_000;
+    public static final int COUNT_MAX = 200_000;
+
+    /** Their total size in bytes beyond which none is added. They are one slice of a checkpoint, which holds 64 MiB. */
+    public static final long BYTES_MAX = 32L * 1024 * 1024;
+
+    /** Counters in existing values may still grow by this much when the settings are full. */
+    private static final int SMALL_GROWTH_BYTES = 64;
 
     private final Map<SettingKey, String> values = new HashMap<>();
+    private long heapBytes;
+    private long storedBytes;
 
     /** @return the value, or null where none was set */
     public @Nullable String get(SettingKey key) {
@@ -25,7 +33,27 @@ public final class Settings {
 
     /** @return whether one more key would be one too many */
     public boolean isFull() {
-        return values.size() >= COUNT_MAX;
+        return values.size() >= COUNT_MAX || storedBytes >= BYTES_MAX;
+    }
+
+    /** @return why the value cannot be stored, whatever the memory budget; null when it can */
+    public @Nullable String problem(SettingKey key, String value) {
+        String known = values.get(key);
+        boolean isRejected = known == null
+                ? isFull()
+                : storedBytes >= BYTES_MAX && value.length() > known.length() + SMALL_GROWTH_BYTES;
+        return isRejected
+                ? "settings: full (expected: at most " + COUNT_MAX + ", of " + BYTES_MAX + " bytes together)"
+                : null;
+    }
+
+    /** @return by how many bytes the heap estimate would grow with that value; negative when it would shrink */
+    public long growthBytes(SettingKey key, String value) {
+        return HeapBytes.ofSetting(key, value) - HeapBytes.ofSetting(key, values.get(key));
+    }
+
+    long heapBytes() {
+        return heapBytes;
     }
 
     /** @return the change, or empty when it is so already */
@@ -39,11 +67,16 @@ public final class Settings {
     }
 
     void apply(SettingPut put) {
-        values.put(put.key(), put.value());
+        changed(put.key(), values.put(put.key(), put.value()), put.value());
     }
 
     void apply(SettingDeleted deleted) {
-        values.remove(deleted.key());
+        changed(deleted.key(), values.remove(deleted.key()), null);
+    }
+
+    private void changed(SettingKey key, @Nullable String before, @Nullable String now) {
+        heapBytes += HeapBytes.ofSetting(key, now) - HeapBytes.ofSetting(key, before);
+        storedBytes += HeapBytes.storedBytes(key, now) - HeapBytes.storedBytes(key, before);
     }
 
     void write(RecordOutput out) {
@@ -54,7 +87,8 @@ public final class Settings {
     void restore(RecordInput in) {
         int count = in.count(1);
         for (int i = 0; i < count; i++) {
-            apply(new SettingPut(new SettingKey(in.string(), in.string()), in.string()));
+            String namespace = in.string().intern(); // a few names, shared by all rows
+            apply(new SettingPut(new SettingKey(namespace, in.string()), in.string()));
         }
     }
 

@@ -125,6 +125,17 @@ public final class ShardState {
         return new StateDigest(nextOffset).of(partition, topics, progress);
     }
 
+    /** @return the heap estimate of topics, groups, offsets and settings, in bytes */
+    public long metadataBytes() {
+        return topics.heapBytes() + groups.heapBytes() + progress.heapBytes() + settings.heapBytes();
+    }
+
+    /** @return the heap estimate of pending transactions and deduplication ids, in bytes */
+    public long transactionBytes() {
+        return (long) HeapBytes.HALF_MESSAGE * halfMessages.count()
+                + (long) HeapBytes.DEDUPLICATION_ID * firstSends.count();
+    }
+
     /** Drops ids whose topics have no use for them any more, which changes no decision. */
     public void expireFirstSends(long nowMs) {
         firstSends.expire(this::deduplicationMs, nowMs);

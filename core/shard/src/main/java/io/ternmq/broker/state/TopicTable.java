@@ -23,6 +23,7 @@ public final class TopicTable {
     private final BitSet liveQueues = new BitSet();
     private final BitSet compactedQueues = new BitSet();
     private int nextQueueNo;
+    private long heapBytes;
 
     /** @return the topic, or null where there is none */
     public @Nullable Topic get(String name) {
@@ -75,8 +76,13 @@ public final class TopicTable {
         return topic == null ? Optional.empty() : Optional.of(new TopicDeleted(name, topic.queueNos()));
     }
 
+    long heapBytes() {
+        return heapBytes;
+    }
+
     void apply(TopicPut put) {
-        partition(put.config().name()).put(put.config().name(), new Topic(put.config(), put.queueNos()));
+        Topic topic = new Topic(put.config(), put.queueNos());
+        heapBytes += HeapBytes.of(topic) - HeapBytes.of(partition(topic.name()).put(topic.name(), topic));
         noteQueueNumbers(put.queueNos());
         for (int queueNo : put.queueNos()) {
             liveQueues.set(queueNo);
@@ -93,7 +99,7 @@ public final class TopicTable {
     }
 
     void apply(TopicDeleted deleted) {
-        partition(deleted.topic()).remove(deleted.topic());
+        heapBytes -= HeapBytes.of(partition(deleted.topic()).remove(deleted.topic()));
         for (int queueNo : deleted.queueNos()) {
             liveQueues.clear(queueNo);
             compactedQueues.clear(queueNo);

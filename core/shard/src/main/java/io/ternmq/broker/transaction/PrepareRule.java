@@ -5,8 +5,10 @@ import io.ternmq.broker.command.Command;
 import io.ternmq.broker.command.Decision;
 import io.ternmq.broker.command.EncodedMessage;
 import io.ternmq.broker.command.Refusal;
+import io.ternmq.broker.memory.MemoryUse;
 import io.ternmq.broker.record.HalfMessage;
 import io.ternmq.broker.record.HalfPrepared;
+import io.ternmq.broker.state.HeapBytes;
 
 /** Makes an appended message an undecided one. */
 final class PrepareRule implements AppendRule {
@@ -22,6 +24,7 @@ final class PrepareRule implements AppendRule {
 
     @Override
     public boolean admits(Command command, Decision decision) {
+        decision.requireMemory(MemoryUse.TRANSACTIONS, HeapBytes.HALF_MESSAGE);
         int count = decision.state().halfMessages().count();
         if (count >= undecidedMax) {
             command.refuse(

@@ -1,0 +1,62 @@
+package io.ternmq.broker;
+
+import io.ternmq.broker.claim.QueueClaims;
+import io.ternmq.broker.delivery.Waiters;
+import io.ternmq.broker.lease.Leases;
+import io.ternmq.broker.memory.Charge;
+import io.ternmq.broker.memory.MemoryAccount;
+import io.ternmq.broker.memory.MemoryUse;
+import io.ternmq.broker.state.PendingProgress;
+
+/** Keeps the memory budget up to date with what a leading shard holds. Shard thread only. */
+final class ShardMemory {
+    private static final long PURGE_INTERVAL_MS = 1_000;
+
+    private final ShardLog opened;
+    private final PendingProgress progress;
+    private final QueueClaims claims;
+    private final Waiters waiters;
+    private final Leases leases;
+    private final Charge pendingOffsets;
+    private final Charge leased;
+    private final Charge waiting;
+    private long purgeDueMs;
+
+    ShardMemory(ShardLog opened, PendingProgress progress, QueueClaims claims, Waiters waiters, Leases leases) {
+        this.opened = opened;
+        this.progress = progress;
+        this.claims = claims;
+        this.waiters = waiters;
+        this.leases = leases;
+        this.pendingOffsets = opened.memory().newCharge(MemoryUse.METADATA);
+        this.leased = opened.memory().newCharge(MemoryUse.LEASES);
+        this.waiting = opened.memory().newCharge(MemoryUse.WAITING);
+    }
+
+    MemoryAccount account() {
+        return opened.memory();
+    }
+
+    /** Called after each command, so that the next one is admitted against current totals. */
+    void update() {
+        opened.chargeState();
+        pendingOffsets.resize(progress.growthBytes());
+        leased.resize(leases.heapBytes() + claims.heapBytes());
+        waiting.resize(waiters.heapBytes() + leases.waitingBytes());
+    }
+
+    /**
+     * Ends the waits of clients that have gone, while waits take much memory. Otherwise they last until their deadline.
+     *
+     * @return how many were ended
+     */
+    int purgeAbandoned(long nowMs) {
+        if (nowMs < purgeDueMs || waiting.bytes() < account().budget().reservedBytes(MemoryUse.WAITING) / 2) {
+            return 0;
+        }
+        purgeDueMs = nowMs + PURGE_INTERVAL_MS;
+        int count = waiters.wakeAbandoned() + leases.endAbandonedWaits();
+        update();
+        return count;
+    }
+}

@@ -1,0 +1,104 @@
+package io.ternmq.broker.memory;
+
+import java.util.concurrent.atomic.AtomicLongArray;
+import org.agrona.concurrent.EpochClock;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * What one shard and its clients have charged to the {@link MemoryBudget}. Closing it releases everything at once, so
+ * a shard that stops leaks nothing. All sizes are in bytes. Thread-safe.
+ */
+@SuppressWarnings("EnumOrdinal") // indexes arrays that are never stored
+public final class MemoryAccount implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(MemoryAccount.class);
+    private static final long LOG_INTERVAL_MS = 10_000;
+    private static final int KIB = 1024;
+
+    private final MemoryBudget budget;
+    private final EpochClock clock;
+    private final AtomicLongArray charged = new AtomicLongArray(MemoryUse.values().length);
+    private final AtomicLongArray nextLogMs = new AtomicLongArray(MemoryUse.values().length);
+
+    MemoryAccount(MemoryBudget budget, EpochClock clock) {
+        this.budget = budget;
+        this.clock = clock;
+    }
+
+    /** @return the budget that all shards of the process share */
+    public MemoryBudget budget() {
+        return budget;
+    }
+
+    /** @return an empty charge, for an owner whose size changes */
+    public Charge newCharge(MemoryUse use) {
+        return new Charge(this, use);
+    }
+
+    /** @return whether that much more fits now; always true for 0 or less */
+    public boolean hasRoom(MemoryUse use, long bytes) {
+        return bytes <= 0 || budget.fits(use, bytes, false);
+    }
+
+    /** @return whether that much more fits with the headroom, which is only for keeping existing clients going */
+    public boolean hasHeadroom(MemoryUse use, long bytes) {
+        return bytes <= 0 || budget.fits(use, bytes, true);
+    }
+
+    /** @return how much more fits now; 0 or more */
+    public long availableBytes(MemoryUse use) {
+        return Math.max(0, budget.balance(use, false));
+    }
+
+    /** @return how much more fits with the headroom; 0 or more */
+    public long availableWithHeadroom(MemoryUse use) {
+        return Math.max(0, budget.balance(use, true));
+    }
+
+    /** @return whether the bytes fit and were charged; the caller must then {@link #release} them */
+    public boolean tryCharge(MemoryUse use, long bytes) {
+        charge(use, bytes); // before the check, so that two threads cannot both take the last bytes
+        if (bytes <= 0 || budget.fits(use, 0, false)) {
+            return true;
+        }
+        release(use, bytes);
+        return false;
+    }
+
+    /** Charges memory that is in use already, whether it fits or not. */
+    public void charge(MemoryUse use, long bytes) {
+        charged.addAndGet(use.ordinal(), bytes);
+    }
+
+    /** Releases bytes that were charged. */
+    public void release(MemoryUse use, long bytes) {
+        charged.addAndGet(use.ordinal(), -bytes);
+    }
+
+    long ownBytes(MemoryUse use) {
+        return charged.get(use.ordinal());
+    }
+
+    /**
+     * Logs that a request was rejected, at most every ten seconds for each use.
+     *
+     * @return the reason for the client; it names the setting
+     */
+    public String reportRejection(MemoryUse use) {
+        String reason = "memory budget exhausted: " + budget.usedBytes(use) / KIB + " KiB for " + use.description()
+                + " (expected: room in " + MemoryBudget.SETTING + ", " + budget.sizeBytes() / KIB
+                + " KiB; it follows the heap, TERN_HEAP)";
+        long nowMs = clock.time();
+        long dueMs = nextLogMs.get(use.ordinal());
+        if (nowMs >= dueMs && nextLogMs.compareAndSet(use.ordinal(), dueMs, nowMs + LOG_INTERVAL_MS)) {
+            LOG.warn("Rejecting requests: {}", reason);
+        }
+        return reason;
+    }
+
+    /** Releases everything; later charges count for nothing. */
+    @Override
+    public void close() {
+        budget.close(this);
+    }
+}
