@@ -29,7 +29,7 @@ final class AlertStore {
         /** Rules by name. */
         RULE(AlertRule.class),
         /** Channels by name. */
-        CHANNEL(Channel.class),
+        CHANNEL(StoredChannel.class),
         /** Silences by id. */
         SILENCE(Silence.class),
         /** What each channel was told. */

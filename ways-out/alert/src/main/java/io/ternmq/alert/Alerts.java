@@ -1,5 +1,6 @@
 package io.ternmq.alert;
 
+import io.ternmq.broker.account.Authentication;
 import io.ternmq.alert.AlertStore.Part;
 import io.ternmq.alert.channel.Channel;
 import io.ternmq.alert.channel.Delivery;
@@ -59,6 +60,7 @@ public final class Alerts implements AutoCloseable {
     private final String server;
     private final Schedules schedules;
     private final AlertStore store;
+    private final Authentication authentication;
     private final EpochClock clock;
     private final Gauge gauge;
     private final Figures figures = new Figures();
@@ -67,6 +69,9 @@ public final class Alerts implements AutoCloseable {
     private final ActiveAlerts active = new ActiveAlerts();
     private final Map<String, AlertRule> rules = new TreeMap<>();
     private final Map<String, Messenger> messengers = new TreeMap<>();
+    /** Channels that this node cannot decrypt yet. Their messengers have no secrets. */
+    private final Map<String, StoredChannel> sealed = new TreeMap<>();
+
     private final Map<String, Silence> silences = new TreeMap<>();
     private volatile Supplier<List<Reading>> otherShards = List::of;
 
@@ -82,6 +87,7 @@ public final class Alerts implements AutoCloseable {
         this.server = server;
         this.schedules = schedules;
         this.store = new AlertStore(new ShardAccess(broker));
+        this.authentication = broker.authentication();
         this.clock = broker.clock();
         this.gauge = new Gauge(server, broker, folder);
         this.delivery = new Delivery(clock);
@@ -96,11 +102,43 @@ public final class Alerts implements AutoCloseable {
         rules.putAll(store.all(Part.RULE, AlertRule.class));
         silences.putAll(store.all(Part.SILENCE, Silence.class));
         Map<String, Told> told = store.all(Part.TOLD, Told.class);
-        store.all(Part.CHANNEL, Channel.class).forEach((name, channel) -> {
-            Messenger messenger = new Messenger(channel, told.getOrDefault(name, Told.NOTHING));
-            messengers.put(name, messenger);
-            messenger.told().alerts().forEach(entry -> active.restore(entry.alert(), clock.time()));
-        });
+        store.all(Part.CHANNEL, StoredChannel.class).forEach((name, stored) -> restore(stored, told.getOrDefault(name, Told.NOTHING)));
+    }
+
+    private synchronized void restore(StoredChannel stored, Told told) {
+        try {
+            messengers.put(stored.name(), new Messenger(stored.withoutSecrets(), told));
+        } catch (RefusedException invalid) {
+            LOG.error("Alert channel {} is invalid and is not used: {}", stored.name(), invalid.detail());
+            return;
+        }
+        sealed.put(stored.name(), stored);
+        told.alerts().forEach(entry -> active.restore(entry.alert(), clock.time()));
+        String problem = unseal(stored.name());
+        if (problem != null) {
+            LOG.error("Alert channel {} cannot be decrypted: {}", stored.name(), problem);
+        }
+    }
+
+    /**
+     * Decrypts a channel unless that has been done. Called before each use, so that a key file copied later takes effect.
+     *
+     * @return why it cannot be decrypted, or null
+     */
+    private synchronized @Nullable String unseal(String name) {
+        StoredChannel stored = sealed.get(name);
+        Messenger messenger = messengers.get(name);
+        if (stored == null || messenger == null) {
+            return null;
+        }
+        try {
+            messengers.put(name, new Messenger(stored.unseal(authentication.records()), messenger.told()));
+            sealed.remove(name);
+            return null;
+        } catch (RefusedException noKey) {
+            messenger.report(noKey.detail());
+            return noKey.detail();
+        }
     }
 
     /**
@@ -150,8 +188,9 @@ public final class Alerts implements AutoCloseable {
     private synchronized void tell(long nowMs) {
         List<Alert> wrong = active.list();
         List<Silence> quiet = List.copyOf(silences.values());
+        List.copyOf(sealed.keySet()).forEach(this::unseal);
         for (Messenger messenger : messengers.values()) {
-            Notice notice = messenger.next(server, wrong, rules, quiet, nowMs);
+            Notice notice = sealed.containsKey(messenger.channel().name()) ? null : messenger.next(server, wrong, rules, quiet, nowMs);
             if (notice != null) {
                 try {
                     threads.execute(() -> deliver(messenger, notice));
@@ -167,9 +206,10 @@ public final class Alerts implements AutoCloseable {
         if (!notice.begun().isEmpty()) {
             note(messenger, messenger.told().with(notice.begun(), List.of(), 0));
         }
-        String problem = attempt(messenger.channel(), notice);
+        Attempt attempt = attempt(messenger.channel(), notice);
+        String problem = attempt.problem();
         synchronized (this) {
-            if (problem != null) {
+            if (problem != null && !attempt.isDelivered()) {
                 messenger.failed(problem, clock.time());
                 LOG.warn(
                         "Channel {} could not be told of alerts, which is tried again: {}",
@@ -178,6 +218,10 @@ public final class Alerts implements AutoCloseable {
                 return;
             }
             messenger.delivered(notice, clock.time());
+            if (problem != null) { // not retried: the other recipients would get the message again and again
+                messenger.report(problem);
+                LOG.warn("Alert channel {}: {}", messenger.channel().name(), problem);
+            }
         }
         note(messenger, messenger.told());
     }
@@ -196,15 +240,18 @@ public final class Alerts implements AutoCloseable {
         }
     }
 
-    private @Nullable String attempt(Channel channel, Notice notice) {
+    /** The outcome of a delivery. One that reached only some recipients is delivered and has a problem. */
+    private record Attempt(boolean isDelivered, @Nullable String problem) {}
+
+    private Attempt attempt(Channel channel, Notice notice) {
         try {
             delivery.send(channel, notice);
-            return null;
+            return new Attempt(true, null);
         } catch (DeliveryException refused) {
-            return refused.getMessage();
+            return new Attempt(refused.isPartial(), refused.getMessage());
         } catch (RuntimeException failed) { // or the channel would be busy for ever
             LOG.error("Channel {} failed", channel.name(), failed);
-            return failed.toString();
+            return new Attempt(false, failed.toString());
         }
     }
 
@@ -270,9 +317,9 @@ public final class Alerts implements AutoCloseable {
         return known("channel", name, messengers.get(name)).view();
     }
 
-    /** @return the channel of that name, for whom some of it is to stay; null when there is none */
+    /** @return the channel of that name, for whom some of it is to stay; null when there is none, or it cannot be decrypted */
     public synchronized @Nullable Channel find(String name) {
-        Messenger known = messengers.get(name);
+        Messenger known = unseal(name) == null ? messengers.get(name) : null;
         return known == null ? null : known.channel();
     }
 
@@ -282,8 +329,9 @@ public final class Alerts implements AutoCloseable {
         synchronized (this) {
             checkRoom("channels", messengers, name);
         }
-        store.put(Part.CHANNEL, name, channel);
+        store.put(Part.CHANNEL, name, StoredChannel.seal(channel, authentication.records()));
         synchronized (this) {
+            sealed.remove(name);
             Messenger before = messengers.get(name);
             Messenger now = new Messenger(channel, before == null ? Told.NOTHING : before.told());
             messengers.put(name, now);
@@ -305,6 +353,7 @@ public final class Alerts implements AutoCloseable {
         store.delete(Part.TOLD, name);
         synchronized (this) {
             messengers.remove(name);
+            sealed.remove(name);
         }
         return last;
     }
@@ -315,11 +364,15 @@ public final class Alerts implements AutoCloseable {
      * @return completes with why it could not be delivered, or with an empty text; fails when there is no such channel
      */
     public CompletableFuture<String> test(String name) {
+        String keyProblem = unseal(name);
+        if (keyProblem != null) {
+            return CompletableFuture.completedFuture(keyProblem);
+        }
         Channel channel = channel(name).channel();
         CompletableFuture<String> result = new CompletableFuture<>();
         try {
             threads.execute(() -> {
-                String problem = attempt(channel, new Notice(server, List.of(), List.of()));
+                String problem = attempt(channel, new Notice(server, List.of(), List.of())).problem();
                 result.complete(problem == null ? "" : problem);
             });
         } catch (RejectedExecutionException full) {

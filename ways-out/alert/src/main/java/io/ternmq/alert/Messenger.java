@@ -91,6 +91,11 @@ final class Messenger {
         busy = false;
     }
 
+    /** Shows a problem that needs no retry. */
+    void report(String newProblem) {
+        problem = newProblem;
+    }
+
     void failed(String why, long nowMs) {
         problem = why;
         notBeforeMs = nowMs + retryMs;

@@ -1,5 +1,8 @@
 package io.ternmq.broker.account;
 
+import java.security.GeneralSecurityException;
+import java.nio.charset.StandardCharsets;
+import java.io.UncheckedIOException;
 import io.ternmq.broker.catalog.SettingKey;
 import io.ternmq.broker.command.Decision;
 import io.ternmq.broker.command.Refusal;
@@ -71,6 +74,35 @@ public final class AccountRecords {
                 password == null || password.isEmpty() ? password : hashing.hash(Secrets.checked("password", password)),
                 box == null ? secret : box.seal(name, Secrets.checked("secret", secret == null ? "" : secret)),
                 box == null ? null : box.fingerprint());
+    }
+
+    /**
+     * Encrypts a secret that is not a user's, with the same key. Creates the key if there is none yet.
+     *
+     * @param context names what the secret belongs to, and contains a {@code /} so that it is no user name
+     * @throws RefusedException if this node lacks the key of the users' secrets
+     */
+    public String seal(String context, String secret) {
+        return box().seal(context, secret);
+    }
+
+    /** Decrypts the result of {@link #seal}. Throws {@link RefusedException} if the key is missing or another one. */
+    public String unseal(String context, String sealed) {
+        String cause;
+        try {
+            byte[] key = keys.find();
+            if (key.length > 0) {
+                return new String(new SecretBox(key).open(context, sealed), StandardCharsets.UTF_8);
+            }
+            cause = "missing";
+        } catch (GeneralSecurityException | IllegalArgumentException otherKey) {
+            cause = "another one";
+        } catch (IllegalStateException | UncheckedIOException unreadable) {
+            cause = "unreadable";
+        }
+        throw new RefusedException(
+                Refusal.NOT_PERMITTED,
+                "key file: " + cause + " (expected: the access.key that encrypted the secret; restore it, or set the secret again)");
     }
 
     private SecretBox box() {

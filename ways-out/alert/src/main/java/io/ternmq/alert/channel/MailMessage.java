@@ -1,5 +1,10 @@
 package io.ternmq.alert.channel;
 
+import org.eclipse.angus.mail.smtp.SMTPAddressFailedException;
+import jakarta.mail.internet.AddressException;
+import jakarta.mail.SendFailedException;
+import java.util.ArrayList;
+import java.util.List;
 import jakarta.mail.Message.RecipientType;
 import jakarta.mail.MessagingException;
 import jakarta.mail.Session;
@@ -20,15 +25,21 @@ final class MailMessage {
 
     private MailMessage() {}
 
-    /** Sends it to all receivers. */
+    /** Sends it to every recipient that the server accepts. The exception names the others. */
     static void send(Channel channel, Notice notice, long nowMs) throws DeliveryException {
         MailServer server = Objects.requireNonNull(channel.mail());
         Session session = Session.getInstance(properties(server));
+        List<String> rejected = new ArrayList<>();
+        boolean isSent = false;
         try {
             MimeMessage message = new MimeMessage(session);
             message.setFrom(new InternetAddress(server.from(), true));
             for (String address : server.to()) {
-                message.addRecipient(RecipientType.TO, new InternetAddress(address, true));
+                try {
+                    message.addRecipient(RecipientType.TO, new InternetAddress(address, true));
+                } catch (AddressException malformed) {
+                    rejected.add(address + " (" + malformed.getMessage() + ")");
+                }
             }
             String keyword = channel.keyword() == null ? "" : channel.keyword() + " ";
             message.setSubject(keyword + notice.title(), StandardCharsets.UTF_8.name());
@@ -41,10 +52,34 @@ final class MailMessage {
             try (Transport transport = session.getTransport()) {
                 transport.connect(server.host(), server.port(), server.user(), channel.secret());
                 transport.sendMessage(message, message.getAllRecipients());
+                isSent = true;
+            }
+        } catch (SendFailedException failed) {
+            isSent = failed.getValidSentAddresses() != null && failed.getValidSentAddresses().length > 0;
+            boolean hasRejections = addRejections(failed, rejected);
+            if (!hasRejections && rejected.size() < server.to().size()) {
+                throw new DeliveryException(words(failed), isSent);
             }
         } catch (MessagingException refused) {
             throw new DeliveryException(words(refused));
         }
+        if (!rejected.isEmpty()) {
+            throw new DeliveryException(
+                    "rejected recipients: " + String.join(", ", rejected) + (isSent ? "; sent to the others" : ""), isSent);
+        }
+    }
+
+    /** Adds the recipients that the server rejected, each with its response. Returns whether there were any. */
+    private static boolean addRejections(SendFailedException failed, List<String> rejected) {
+        int before = rejected.size();
+        Exception next = failed.getNextException();
+        while (next instanceof MessagingException cause) {
+            if (cause instanceof SMTPAddressFailedException address) {
+                rejected.add(address.getAddress() + " (" + String.valueOf(address.getMessage()).strip() + ")");
+            }
+            next = cause.getNextException();
+        }
+        return rejected.size() > before;
     }
 
     private static Properties properties(MailServer server) {
@@ -54,6 +89,7 @@ final class MailMessage {
         properties.setProperty("mail.transport.protocol", protocol);
         String prefix = "mail." + protocol + ".";
         properties.setProperty(prefix + "auth", Boolean.toString(server.user() != null));
+        properties.setProperty(prefix + "sendpartial", "true");
         properties.setProperty(prefix + "connectiontimeout", TIMEOUT_MS);
         properties.setProperty(prefix + "timeout", TIMEOUT_MS);
         properties.setProperty(prefix + "writetimeout", TIMEOUT_MS);
