@@ -21,8 +21,6 @@ import java.util.TreeMap;
 final class EtcdRegistry implements Registry {
 
     private static final String READY = "ready";
-    private static final int UNAUTHORIZED = 401;
-    private static final String WRONG_TOKEN = "invalid auth token";
     /** The first says that etcd watches, the second that something has changed. */
     private static final int WATCH_LINES = 2;
 
@@ -149,15 +147,18 @@ final class EtcdRegistry implements Registry {
                 .body());
     }
 
-    /** Logs in when that is needed, which it is again after some minutes. */
+    /**
+     * Logs in if necessary, and once more after any rejection: etcd reports an expired token, and a JWT that predates a
+     * change of users or roles, with different statuses and texts from version to version.
+     */
     private Answer send(String target, String body, Duration timeout, int linesMax)
             throws IOException, InterruptedException {
-        if (!credentials.isEmpty() && token.isEmpty()) {
+        boolean isNewLogin = !credentials.isEmpty() && token.isEmpty();
+        if (isNewLogin) {
             logIn();
         }
         Answer answer = post(target, body, timeout, linesMax);
-        if (!token.isEmpty()
-                && (answer.status() == UNAUTHORIZED || answer.body().contains(WRONG_TOKEN))) {
+        if (!token.isEmpty() && !isNewLogin && !answer.isGood()) {
             logIn();
             answer = post(target, body, timeout, linesMax);
         }

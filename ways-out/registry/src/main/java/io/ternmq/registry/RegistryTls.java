@@ -1,5 +1,10 @@
 package io.ternmq.registry;
 
+import java.nio.charset.StandardCharsets;
+import java.util.stream.Collectors;
+import java.util.regex.Pattern;
+import java.util.regex.MatchResult;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -30,6 +35,10 @@ final class RegistryTls {
 
     private static final List<String> KEY_KINDS = List.of("EC", "RSA", "Ed25519");
     private static final char[] NO_PASSWORD = new char[0];
+
+    /** Up to the end of the file if the block is truncated, so that it is reported and not skipped. */
+    private static final Pattern CERTIFICATE =
+            Pattern.compile("-----BEGIN CERTIFICATE-----.*?(-----END CERTIFICATE-----|\\z)", Pattern.DOTALL);
 
     private RegistryTls() {}
 
@@ -95,7 +104,7 @@ final class RegistryTls {
 
     private static Collection<? extends Certificate> certificates(Path file)
             throws GeneralSecurityException, IOException {
-        try (InputStream bytes = Files.newInputStream(file)) {
+        try (InputStream bytes = certificateBlocks(file)) {
             Collection<? extends Certificate> found =
                     CertificateFactory.getInstance("X.509").generateCertificates(bytes);
             if (found.isEmpty()) {
@@ -105,9 +114,26 @@ final class RegistryTls {
         }
     }
 
+    /** Opens the file's certificates without what surrounds them, such as a private key or a byte order mark. */
+    private static InputStream certificateBlocks(Path file) throws IOException {
+        String blocks = CERTIFICATE.matcher(ascii(file)).results().map(MatchResult::group).collect(Collectors.joining("\n"));
+        return blocks.isEmpty() // it may be DER or PKCS#7
+                ? Files.newInputStream(file)
+                : new ByteArrayInputStream(blocks.getBytes(StandardCharsets.ISO_8859_1));
+    }
+
+    /** PEM blocks are ASCII, so dropping NUL bytes decodes them from UTF-16 too. */
+    private static String ascii(Path file) throws IOException {
+        return Files.readString(file, StandardCharsets.ISO_8859_1).replace("\0", "");
+    }
+
     /** The text between the marks does not say what kind of key it is: each is tried. */
     private static PrivateKey privateKey(Path file) throws GeneralSecurityException, IOException {
-        String text = Files.readString(file).replaceAll("(?s).*-----BEGIN PRIVATE KEY-----|-----END.*", "");
+        String pem = ascii(file);
+        if (!pem.contains("-----BEGIN PRIVATE KEY-----")) {
+            throw new IOException(file + " has no private key in PKCS#8 without a password");
+        }
+        String text = pem.replaceAll("(?s).*-----BEGIN PRIVATE KEY-----|-----END.*", "");
         PKCS8EncodedKeySpec encoded;
         try {
             encoded = new PKCS8EncodedKeySpec(Base64.getMimeDecoder().decode(text));

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
 import io.ternmq.tls.PemFiles;
 import java.io.File;
 import java.io.IOException;
@@ -109,6 +111,27 @@ final class RegistryProcess implements AutoCloseable {
         return start(Kind.CONSUL, folder, List.of("-https-port=" + tlsPort, "-hcl=" + files));
     }
 
+    /** An etcd whose tokens are JWTs, which any change of users invalidates. */
+    static RegistryProcess startEtcdWithJwt(Path folder) throws IOException {
+        Path key = Files.writeString(folder.resolve("jwt.key"), "the key that signs tokens");
+        return start(Kind.ETCD, folder, List.of("--auth-token=jwt,sign-method=HS256,ttl=1h,priv-key=" + key));
+    }
+
+    /** Adds a user to an etcd that was {@link #secure secured}. */
+    void addUser(String name) throws IOException, InterruptedException {
+        send("POST", "/v3/auth/user/add", ROOT.replace("root", name), "Authorization", rootToken());
+    }
+
+    /** Looks for a key in an etcd that was {@link #secure secured}. */
+    boolean hasKey(String key) throws IOException, InterruptedException {
+        String request = "{\"key\": \"" + Base64.getEncoder().encodeToString(key.getBytes(StandardCharsets.UTF_8)) + "\"}";
+        return send("POST", "/v3/kv/range", request, "Authorization", rootToken()).contains("kvs");
+    }
+
+    private String rootToken() throws IOException, InterruptedException {
+        return send("POST", "/v3/auth/authenticate", ROOT).replaceAll("(?s).*\"token\":\"([^\"]+).*", "$1");
+    }
+
     static int freePort() throws IOException {
         try (var socket = new ServerSocket(0)) {
             return socket.getLocalPort();
@@ -156,11 +179,13 @@ final class RegistryProcess implements AutoCloseable {
         return send("GET", target, "");
     }
 
-    private String send(String method, String target, String body) throws IOException, InterruptedException {
-        HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + target))
-                .method(method, HttpRequest.BodyPublishers.ofString(body))
-                .build();
-        HttpResponse<String> answer = http.send(request, HttpResponse.BodyHandlers.ofString());
+    private String send(String method, String target, String body, String... header) throws IOException, InterruptedException {
+        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + target))
+                .method(method, HttpRequest.BodyPublishers.ofString(body));
+        if (header.length > 0) {
+            request.headers(header);
+        }
+        HttpResponse<String> answer = http.send(request.build(), HttpResponse.BodyHandlers.ofString());
         assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
         return answer.body();
     }

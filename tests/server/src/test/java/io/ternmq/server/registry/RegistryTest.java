@@ -4,6 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.ternmq.registry.ServiceInstance;
+import io.ternmq.registry.ServiceAddress;
+import io.ternmq.registry.RegistryAccess;
+import io.ternmq.registry.Registration;
+import java.util.concurrent.atomic.AtomicInteger;
 import io.ternmq.Health;
 import io.ternmq.Message;
 import io.ternmq.TernMQ;
@@ -85,14 +90,35 @@ class RegistryTest {
     }
 
     @Test
+    void logsInAgainWhenAChangeOfUsersInvalidatesEtcdsJwt() throws Exception {
+        try (RegistryProcess etcd = RegistryProcess.startEtcdWithJwt(folder)) {
+            Map<String, String> access = Map.of("registry.credentials", etcd.secure());
+            AtomicInteger port = new AtomicInteger(1);
+            ServiceAddress address = ServiceAddress.parse(etcd.address());
+            try (Registration unused = Registration.start(
+                    address, RegistryAccess.read(access), Duration.ofSeconds(3),
+                    () -> new ServiceInstance("127.0.0.1", port.get(), true, Map.of()))) {
+                await().atMost(PATIENCE).until(() -> etcd.hasKey("shop/127.0.0.1:1"));
+
+                etcd.addUser("newcomer");
+                port.set(2);
+
+                await().atMost(PATIENCE).until(() -> etcd.hasKey("shop/127.0.0.1:2"));
+            }
+        }
+    }
+
+    @Test
     void serversAndClientsShowTheirCertificateWhereTheRegistryWantsOne() throws Exception {
         PemFiles pem = PemFiles.make(folder, "registry", System.currentTimeMillis());
         int port = RegistryProcess.freePort();
         String address = "consul://127.0.0.1:" + port + "/shop";
+        String combined = "\uFEFF" + Files.readString(pem.certificate()) + Files.readString(pem.key());
+        Path both = Files.writeString(folder.resolve("both.pem"), combined);
         Map<String, String> files = Map.of(
                 "registry.tls-authorities", pem.certificate().toString(),
-                "registry.tls-certificate", pem.certificate().toString(),
-                "registry.tls-key", pem.key().toString());
+                "registry.tls-certificate", both.toString(),
+                "registry.tls-key", both.toString());
         TernMQBuilder builder = TernMQ.at("tern+" + address);
         files.forEach(builder::set);
         String[] settings = Stream.concat(
