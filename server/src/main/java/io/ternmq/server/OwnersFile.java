@@ -1,5 +1,6 @@
 package io.ternmq.server;
 
+import io.ternmq.log.storage.OwnerOnly;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -13,8 +14,6 @@ import java.util.Set;
 /** Makes files with secrets: from their first moment only their owner may read them. */
 public final class OwnersFile {
 
-    private static final String OWNER_ONLY = "rw-------";
-
     private OwnersFile() {}
 
     /**
@@ -27,14 +26,7 @@ public final class OwnersFile {
      */
     public static void create(Path file, String text) throws IOException {
         Set<StandardOpenOption> newOne = Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
-        boolean hasPermissions =
-                file.getFileSystem().supportedFileAttributeViews().contains("posix");
-        FileAttribute<?>[] attributes = hasPermissions
-                ? new FileAttribute<?>[] {
-                    PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(OWNER_ONLY))
-                }
-                : new FileAttribute<?>[0];
-        try (FileChannel channel = FileChannel.open(file, newOne, attributes)) {
+        try (FileChannel channel = OwnerOnly.open(file, newOne)) {
             ByteBuffer bytes = ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8));
             while (bytes.hasRemaining()) {
                 int unused = channel.write(bytes);

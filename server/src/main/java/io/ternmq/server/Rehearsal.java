@@ -1,5 +1,6 @@
 package io.ternmq.server;
 
+import io.ternmq.log.storage.OwnerOnly;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,7 +21,7 @@ final class Rehearsal {
         Path folder = DataFolder.cluster(Path.of(settings.get(ServerSetting.DATA_DIR)))
                 .resolve("rehearsal");
         delete(folder);
-        Files.createDirectories(folder);
+        OwnerOnly.createDirectories(folder);
         Settings alone = settings.with(ServerSetting.DATA_DIR, folder.toString())
                 .with(ServerSetting.HOST, "127.0.0.1")
                 .with(ServerSetting.ADVERTISE, "127.0.0.1")

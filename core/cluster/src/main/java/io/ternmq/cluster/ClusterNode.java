@@ -1,5 +1,6 @@
 package io.ternmq.cluster;
 
+import io.ternmq.log.storage.OwnerOnly;
 import io.ternmq.broker.catalog.Catalog;
 import io.ternmq.broker.tail.FoundRecord;
 import io.ternmq.broker.tail.LogTail;
@@ -133,7 +134,7 @@ public final class ClusterNode implements AutoCloseable {
     public static ClusterNode start(
             ClusterSettings settings, ShardHost host, BooleanSupplier stopped, EpochClock clock, NanoClock nanoClock)
             throws IOException {
-        Files.createDirectories(settings.folder());
+        OwnerOnly.createDirectories(settings.folder());
         Membership known = Membership.read(settings.folder());
         if (known != null && !known.hasReplica()) {
             ShardFiles.delete(settings); // what is left of a shard that has moved to other nodes

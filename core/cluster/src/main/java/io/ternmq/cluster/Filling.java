@@ -1,5 +1,7 @@
 package io.ternmq.cluster;
 
+import java.util.Set;
+import io.ternmq.log.storage.OwnerOnly;
 import io.ternmq.broker.ShardLog;
 import io.ternmq.log.CommitLog;
 import io.ternmq.log.ForeignEntryException;
@@ -151,7 +153,7 @@ final class Filling {
 
     private void clear() throws IOException {
         if (!Files.exists(folder)) {
-            Files.createDirectories(folder);
+            OwnerOnly.createDirectories(folder);
             return;
         }
         try (Stream<Path> all = Files.walk(folder)) {
@@ -170,7 +172,7 @@ final class Filling {
             aside = folder.resolveSibling(folder.getFileName() + ".replaced-" + i);
         }
         Files.move(folder, aside);
-        Files.createDirectories(folder);
+        OwnerOnly.createDirectories(folder);
         LOG.warn(
                 "The log in this node's folder is damaged, or not the cluster's; it is in {} now, for you to delete",
                 aside);
@@ -182,7 +184,7 @@ final class Filling {
                 node.getId(),
                 (there.end().position() - there.startPosition()) >> 20);
         copyCheckpoint(node, peers);
-        Files.createDirectories(folder.resolve("log"));
+        OwnerOnly.createDirectories(folder.resolve("log"));
         long position = there.startPosition();
         while (position < there.end().position()) {
             ByteBuffer bytes = logBytes(node, position, peers);
@@ -220,7 +222,7 @@ final class Filling {
 
     private static int append(Path file, long offset, ByteBuffer bytes) throws IOException {
         int count = bytes.remaining();
-        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+        try (FileChannel channel = OwnerOnly.open(file, Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE))) {
             long at = offset;
             while (bytes.hasRemaining()) {
                 at += channel.write(bytes, at);

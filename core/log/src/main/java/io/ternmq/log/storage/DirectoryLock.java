@@ -52,7 +52,7 @@ final class DirectoryLock implements Closeable {
 
     private static FileChannel lock(Path file) throws IOException {
         FileChannel channel =
-                FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
+                OwnerOnly.open(file, Set.of(StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE));
         try {
             if (channel.tryLock() == null) {
                 throw lockedBy(file, ownerOf(channel));

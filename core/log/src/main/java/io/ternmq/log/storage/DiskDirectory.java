@@ -22,7 +22,7 @@ public final class DiskDirectory implements LogDirectory {
 
     /** @return the folder; made with its parents when it is missing */
     public static DiskDirectory open(Path path) throws IOException {
-        Files.createDirectories(path);
+        OwnerOnly.createDirectories(path);
         return new DiskDirectory(path);
     }
 
@@ -38,14 +38,14 @@ public final class DiskDirectory implements LogDirectory {
                         StandardOpenOption.CREATE,
                         StandardOpenOption.TRUNCATE_EXISTING);
         };
-        return new DiskFile(FileChannel.open(path.resolve(name), options));
+        return new DiskFile(OwnerOnly.open(path.resolve(name), options));
     }
 
     @Override
     public LogDirectory child(String name) throws IOException {
         Path child = path.resolve(name);
         if (!Files.isDirectory(child)) {
-            Files.createDirectory(child);
+            OwnerOnly.createDirectories(child);
             force();
         }
         return new DiskDirectory(child);

@@ -1,5 +1,7 @@
 package io.ternmq.http.guard;
 
+import java.util.Set;
+import io.ternmq.log.storage.OwnerOnly;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -24,7 +26,9 @@ public final class Token {
     /** @return the token of the file, which is made with a random one when it is not there */
     public static Token keptIn(Path file) throws IOException {
         if (Files.exists(file)) {
-            String kept = Files.readString(file).strip();
+            byte[] bytes = Files.readAllBytes(file);
+            boolean isUtf16 = bytes.length > 0 && Byte.toUnsignedInt(bytes[0]) >= 0xFE; // its byte order mark
+            String kept = new String(bytes, isUtf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8).replace("\uFEFF", "").strip();
             if (kept.length() < CHARS_MIN) {
                 throw new IOException(
                         file + ": " + kept.length() + " characters (expected: a secret of at least " + CHARS_MIN + ")");
@@ -32,7 +36,7 @@ public final class Token {
             return new Token(kept);
         }
         String made = Base64.getUrlEncoder().withoutPadding().encodeToString(random());
-        create(file);
+        OwnerOnly.open(file, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)).close();
         Files.writeString(file, made + System.lineSeparator(), StandardOpenOption.WRITE);
         return new Token(made);
     }
@@ -42,14 +46,6 @@ public final class Token {
         byte[] random = new byte[RANDOM_BYTES];
         new SecureRandom().nextBytes(random);
         return random;
-    }
-
-    private static void create(Path file) throws IOException {
-        if (file.getFileSystem().supportedFileAttributeViews().contains("posix")) {
-            Files.createFile(file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-        } else {
-            Files.createFile(file);
-        }
     }
 
     /** @return whether that is the token; takes as long for any text of a length */

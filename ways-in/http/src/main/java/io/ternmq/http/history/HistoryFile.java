@@ -1,5 +1,7 @@
 package io.ternmq.http.history;
 
+import java.util.Set;
+import io.ternmq.log.storage.OwnerOnly;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -42,6 +44,7 @@ final class HistoryFile {
 
     /** @return an empty file, whatever was there */
     static HistoryFile create(Path path) throws IOException {
+        OwnerOnly.open(path, Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE)).close();
         Files.write(path, MAGIC);
         HistoryFile file = new HistoryFile(path);
         file.wholeBytes = MAGIC.length;

@@ -1,5 +1,6 @@
 package io.ternmq.http.history;
 
+import io.ternmq.log.storage.OwnerOnly;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -44,7 +45,7 @@ final class HistoryFolder {
 
     /** Finds what is there, and makes the folder where there is none. */
     static HistoryFolder open(Path folder, Span span) throws IOException {
-        HistoryFolder opened = new HistoryFolder(Files.createDirectories(folder), span);
+        HistoryFolder opened = new HistoryFolder(OwnerOnly.createDirectories(folder), span);
         try (Stream<Path> files = Files.list(folder)) {
             for (Path file : files.toList()) {
                 String name = file.getFileName().toString();
