@@ -30,7 +30,7 @@ final class SecretKeyFile implements SecretKeys {
         }
         try {
             byte[] key = Base64.getDecoder()
-                    .decode(Files.readString(file, StandardCharsets.US_ASCII).trim());
+                    .decode(TextFile.read(file).trim());
             if (key.length == KEY_BYTES) {
                 known = key;
                 return key;
@@ -38,7 +38,7 @@ final class SecretKeyFile implements SecretKeys {
         } catch (IllegalArgumentException e) { // without its cause, which would show a part of the file
             throw damaged();
         } catch (IOException e) {
-            throw new UncheckedIOException(e);
+            throw new UncheckedIOException("key file " + file + ": " + e.getMessage(), e);
         }
         throw damaged();
     }

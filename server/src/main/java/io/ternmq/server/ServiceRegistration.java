@@ -133,10 +133,10 @@ public final class ServiceRegistration {
 
     private static String credentials(String file) {
         try {
-            return file.isEmpty() ? "" : Files.readString(Path.of(file)).strip();
+            return file.isEmpty() ? "" : TextFile.read(Path.of(file)).strip();
         } catch (IOException unreadable) {
             throw new SettingException(ServerSetting.REGISTRY_CREDENTIALS_FILE.key() + ": '" + file
-                    + "' (expected: a file that can be read): " + unreadable);
+                    + "' (expected: a file that can be read): " + unreadable.getMessage());
         }
     }
 }

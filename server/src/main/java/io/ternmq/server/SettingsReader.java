@@ -1,5 +1,8 @@
 package io.ternmq.server;
 
+import java.util.regex.Matcher;
+import java.io.StringReader;
+import java.util.regex.Pattern;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -13,7 +16,7 @@ import java.util.TreeSet;
 /** Collects settings from their sources; what is read later wins. One thread. */
 public final class SettingsReader {
 
-    private static final char BYTE_ORDER_MARK = '\uFEFF';
+    private static final Pattern URL = Pattern.compile("(?i)(jdbc:|[a-z][a-z0-9+]+://).*", Pattern.DOTALL);
 
     private final Map<String, Object> valueByKey = new HashMap<>();
     private final Map<String, Settings.Written> writtenByKey = new HashMap<>();
@@ -27,25 +30,16 @@ public final class SettingsReader {
      */
     public SettingsReader file(Path file) {
         Properties properties = new Properties();
-        try (BufferedReader reader = Files.newBufferedReader(file, StandardCharsets.UTF_8)) {
-            skipByteOrderMark(reader);
-            properties.load(reader);
+        try {
+            properties.load(new StringReader(TextFile.read(file)));
         } catch (IOException | IllegalArgumentException unreadable) {
             throw new SettingException("--config: '" + file + "' (expected: a properties file in UTF-8): "
-                    + unreadable.getClass().getSimpleName());
+                    + unreadable.getMessage());
         }
         for (String key : new TreeSet<>(properties.stringPropertyNames())) {
             text(key, properties.getProperty(key, ""), file.toString());
         }
         return this;
-    }
-
-    /** Some editors begin each file with it; it is no part of the first key. */
-    private static void skipByteOrderMark(BufferedReader reader) throws IOException {
-        reader.mark(1);
-        if (reader.read() != BYTE_ORDER_MARK) {
-            reader.reset();
-        }
     }
 
     /**
@@ -63,9 +57,22 @@ public final class SettingsReader {
                         + NearestWord.of(key, ServerSetting.keys())
                                 .map(nearest -> " (did you mean '" + nearest + "'?)")
                                 .orElse(" ('tern server --help' lists all)")));
+        if (setting.equals(ServerSetting.DATA_DIR)) {
+            rejectUrl(text.trim(), source);
+        }
         valueByKey.put(key, setting.parse(text.trim(), source));
         writtenByKey.put(key, new Settings.Written(text.trim(), source));
         return this;
+    }
+
+    /** A URL would be a valid directory name. Only its scheme is shown, because the rest may contain a password. */
+    private static void rejectUrl(String dataDir, String source) {
+        Matcher url = URL.matcher(dataDir);
+        if (url.matches()) {
+            throw new SettingException(ServerSetting.DATA_DIR.key() + ": '" + url.group(1) + "...' in " + source
+                    + " (expected: the path of a directory; a server cannot serve a queue in a database or at another"
+                    + " address, applications and commands connect to those directly)");
+        }
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.ternmq.server.cli;
 
+import io.ternmq.server.TextFile;
 import io.ternmq.client.json.JsonObject;
 import io.ternmq.client.json.JsonText;
 import io.ternmq.server.cli.Listing.Column;
@@ -183,13 +184,16 @@ final class AlertCommands {
             @Option(names = "--user", paramLabel = "USER", description = "who logs in there") @Nullable String user,
             @Option(names = "--from", paramLabel = "ADDRESS", description = "the sender") @Nullable String from,
             @Option(names = "--to", paramLabel = "ADDRESS", description = "a receiver") @Nullable List<String> to,
-            @Option(names = "--off", description = "do not use it") boolean off)
-            throws IOException {
+            @Option(names = "--off", description = "do not use it") boolean off) {
         Map<String, Object> body = new LinkedHashMap<>();
         put(body, "kind", kind);
         put(body, "url", url);
         if (secretFile != null) {
-            put(body, "secret", new String(BodyOptions.read(secretFile), StandardCharsets.UTF_8).strip());
+            try {
+                put(body, "secret", TextFile.read(secretFile).strip());
+            } catch (IOException unreadable) {
+                throw new UsageException("--secret-file: cannot read " + secretFile + ": " + unreadable.getMessage());
+            }
         }
         put(body, "keyword", keyword);
         put(body, "host", host);

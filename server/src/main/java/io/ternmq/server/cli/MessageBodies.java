@@ -1,5 +1,8 @@
 package io.ternmq.server.cli;
 
+import java.nio.charset.StandardCharsets;
+import java.util.regex.Pattern;
+import io.ternmq.server.TextFile;
 import io.ternmq.InvalidRequestException;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
@@ -41,13 +44,18 @@ interface MessageBodies extends AutoCloseable {
         };
     }
 
-    /** Each line that is not empty, its bytes as they are; LF or CR LF ends it. */
+    /** Each line that is not empty, its bytes as they are; LF or CR LF ends it. A leading UTF-8 byte order mark is dropped. */
     static MessageBodies lines(InputStream in, int bytesMax) {
         return new Lines(in, bytesMax);
     }
 
     /** What {@link #lines} makes. */
     final class Lines implements MessageBodies {
+
+        private static final byte[] UTF_8_MARK = {(byte) 0xEF, (byte) 0xBB, (byte) 0xBF};
+
+        /** Two or more ASCII characters in UTF-16, with the half of the line feed that precedes its byte. */
+        private static final Pattern UNMARKED_UTF_16 = Pattern.compile("\\x00?(?:[\\t\\r -~]\\x00){2,}+");
 
         private final InputStream in;
         private final int bytesMax;
@@ -66,7 +74,7 @@ interface MessageBodies extends AutoCloseable {
             while (next >= 0) {
                 if (next == '\n') {
                     lineCount++;
-                    byte[] body = checked(withoutReturn(line.toByteArray()));
+                    byte[] body = checked(withoutMark(withoutReturn(line.toByteArray())));
                     if (body.length > 0) {
                         return body;
                     }
@@ -77,7 +85,7 @@ interface MessageBodies extends AutoCloseable {
                 next = in.read();
             }
             lineCount++;
-            return checked(line.toByteArray());
+            return checked(withoutMark(line.toByteArray()));
         }
 
         private void add(ByteArrayOutputStream line, int next) {
@@ -86,6 +94,20 @@ interface MessageBodies extends AutoCloseable {
                 throw tooLong();
             }
             line.write(next);
+        }
+
+        /** Splitting UTF-16 at single bytes would send garbage, and converting it would alter the bodies. */
+        private byte[] withoutMark(byte[] line) {
+            if (lineCount > 1) {
+                return line;
+            }
+            if (TextFile.hasUtf16Mark(line) || UNMARKED_UTF_16.matcher(new String(line, StandardCharsets.ISO_8859_1)).matches()) {
+                throw new InvalidRequestException("standard input: UTF-16 (expected: UTF-8; convert it with 'iconv -f UTF-16"
+                        + " -t UTF-8', or send it whole with --file)");
+            }
+            int length = UTF_8_MARK.length;
+            boolean hasMark = line.length >= length && Arrays.equals(line, 0, length, UTF_8_MARK, 0, length);
+            return hasMark ? Arrays.copyOfRange(line, length, line.length) : line;
         }
 
         private byte[] checked(byte[] line) {

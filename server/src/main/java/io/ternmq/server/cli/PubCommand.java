@@ -22,7 +22,7 @@ import picocli.CommandLine.Parameters;
         name = "pub",
         description = {
             "Sends messages: one with --body, --file or --size, or one for each line of standard input. Bodies are"
-                    + " sent byte by byte as they are given.",
+                    + " sent byte by byte as they are given. On standard input, a leading UTF-8 byte order mark is dropped and UTF-16 is rejected.",
             "While the server is away, lines of standard input wait and are sent once it is back (--retry-for).",
             "With --json it prints a line for each message: topic, broker, queue, offset, id, offsetId; and"
                     + " recallHandle where it is delivered later."

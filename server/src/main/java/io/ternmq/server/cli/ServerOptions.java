@@ -99,7 +99,7 @@ final class ServerOptions {
             try {
                 return Optional.of(CredentialsFile.read(Path.of(credentials)));
             } catch (IOException unreadable) {
-                throw new UsageException("--credentials: cannot read " + credentials + ": " + unreadable);
+                throw new UsageException("--credentials: cannot read " + credentials + ": " + unreadable.getMessage());
             } catch (IllegalArgumentException namesNobody) {
                 throw new UsageException("--credentials: " + namesNobody.getMessage());
             }

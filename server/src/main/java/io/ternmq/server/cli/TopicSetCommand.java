@@ -16,8 +16,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "set",
         description = {
-            "Changes a topic that exists: what is named, and nothing else. With fewer queues, what lies in the last"
-                    + " ones is not read until they are back.",
+            "Changes a topic that exists: what is named, and nothing else. With fewer queues, the removed ones get no"
+                    + " new messages, and consumers still read what is in them.",
             "With --json it prints an object: topic, queues, type, permission, cleanup, deduplicate."
         },
         footer = {

@@ -1,5 +1,6 @@
 package io.ternmq.server.cli;
 
+import io.ternmq.server.TextFile;
 import io.ternmq.Credentials;
 import io.ternmq.broker.account.Secrets;
 import io.ternmq.client.json.JsonObject;
@@ -285,15 +286,13 @@ final class UserCommands {
 
         private static String firstLine(String option, String file, Console console) {
             try {
-                String text = file.equals("-")
-                        ? new String(console.in().readAllBytes(), StandardCharsets.UTF_8)
-                        : Files.readString(Path.of(file));
+                String text = file.equals("-") ? TextFile.read(console.in()) : TextFile.read(Path.of(file));
                 return text.lines()
                         .findFirst()
                         .filter(line -> !line.isEmpty())
                         .orElseThrow(() -> new UsageException(option + ": " + file + " is empty (expected: a line)"));
             } catch (IOException unreadable) {
-                throw new UsageException(option + ": cannot read " + file + ": " + unreadable);
+                throw new UsageException(option + ": cannot read " + file + ": " + unreadable.getMessage());
             }
         }
     }

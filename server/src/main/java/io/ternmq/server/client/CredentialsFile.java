@@ -1,5 +1,8 @@
 package io.ternmq.server.client;
 
+import java.util.regex.Pattern;
+import java.io.StringReader;
+import io.ternmq.server.TextFile;
 import io.ternmq.Credentials;
 import io.ternmq.server.OwnersFile;
 import java.io.IOException;
@@ -16,6 +19,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CredentialsFile {
 
+    private static final Pattern QUOTED = Pattern.compile("^([\"'])(.*)\\1\\s*$");
+
     private CredentialsFile() {}
 
     /**
@@ -28,9 +33,7 @@ public final class CredentialsFile {
      */
     public static Credentials read(Path file) throws IOException {
         var lines = new Properties();
-        try (Reader reader = Files.newBufferedReader(file, StandardCharsets.UTF_8)) {
-            lines.load(reader);
-        }
+        lines.load(new StringReader(TextFile.read(file)));
         String user = value(lines, "user", "accessKey");
         String secret = value(lines, "secret", "secretKey");
         if (user == null || secret == null) {
@@ -42,8 +45,12 @@ public final class CredentialsFile {
 
     private static @Nullable String value(Properties lines, String name, String rocketMqName) {
         String value =
-                lines.getProperty(name, lines.getProperty(rocketMqName, "")).strip();
+                lines.getProperty(name, unquoted(lines.getProperty(rocketMqName, ""))).strip();
         return value.isEmpty() ? null : value;
+    }
+
+    private static String unquoted(String yamlValue) {
+        return QUOTED.matcher(yamlValue).replaceFirst("$2");
     }
 
     /**
@@ -54,6 +61,6 @@ public final class CredentialsFile {
      * @throws IOException when it exists, or cannot be written
      */
     public static void write(Path file, Credentials who) throws IOException {
-        OwnersFile.create(file, "user=" + who.accessKey() + "\nsecret=" + who.secretKey() + "\n");
+        OwnersFile.create(file, "user=" + who.accessKey() + "\nsecret=" + who.secretKey().replace("\\", "\\\\") + "\n");
     }
 }

@@ -1,5 +1,9 @@
 package io.ternmq.tls;
 
+import java.security.cert.CertificateException;
+import java.util.stream.Collectors;
+import java.util.regex.MatchResult;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -28,6 +32,11 @@ record IdentityFiles(List<X509Certificate> chain, PrivateKey key) {
     private static final Pattern KEY =
             Pattern.compile("-----BEGIN PRIVATE KEY-----([A-Za-z0-9+/=\\s]+)-----END PRIVATE KEY-----");
 
+    private static final Pattern OTHER_KEY = Pattern.compile("-----BEGIN ([A-Z]+ PRIVATE KEY)-----");
+    /** Up to the end of the file if the block is truncated, so that it is reported and not skipped. */
+    private static final Pattern CERTIFICATE =
+            Pattern.compile("-----BEGIN CERTIFICATE-----.*?(-----END CERTIFICATE-----|\\z)", Pattern.DOTALL);
+
     private static final byte[] PROBE = "probe".getBytes(StandardCharsets.US_ASCII);
 
     /**
@@ -39,7 +48,7 @@ record IdentityFiles(List<X509Certificate> chain, PrivateKey key) {
     static IdentityFiles read(Path certificates, Path key) throws IOException, GeneralSecurityException {
         List<X509Certificate> chain = certificates(certificates);
         String algorithm = chain.get(0).getPublicKey().getAlgorithm();
-        IdentityFiles read = new IdentityFiles(chain, key(Files.readString(key), algorithm));
+        IdentityFiles read = new IdentityFiles(chain, key(ascii(key), algorithm));
         if (!read.belongTogether(algorithm)) {
             throw new GeneralSecurityException("the key is not the certificate's");
         }
@@ -49,10 +58,12 @@ record IdentityFiles(List<X509Certificate> chain, PrivateKey key) {
     /** @return those in the file, at least one */
     static List<X509Certificate> certificates(Path file) throws IOException, GeneralSecurityException {
         List<X509Certificate> found = new ArrayList<>();
-        try (InputStream in = Files.newInputStream(file)) {
+        try (InputStream in = certificateBlocks(file)) {
             CertificateFactory.getInstance("X.509")
                     .generateCertificates(in)
                     .forEach(certificate -> found.add((X509Certificate) certificate));
+        } catch (CertificateException malformed) {
+            throw new CertificateException("no valid certificate in " + file + ": " + malformed.getMessage(), malformed);
         }
         if (found.isEmpty()) {
             throw new GeneralSecurityException("no certificate in " + file);
@@ -60,10 +71,26 @@ record IdentityFiles(List<X509Certificate> chain, PrivateKey key) {
         return found;
     }
 
+    /** Opens the file's certificates without what surrounds them, such as a private key or a byte order mark. */
+    private static InputStream certificateBlocks(Path file) throws IOException {
+        String blocks = CERTIFICATE.matcher(ascii(file)).results().map(MatchResult::group).collect(Collectors.joining("\n"));
+        return blocks.isEmpty() // it may be DER or PKCS#7
+                ? Files.newInputStream(file)
+                : new ByteArrayInputStream(blocks.getBytes(StandardCharsets.ISO_8859_1));
+    }
+
+    /** PEM blocks are ASCII, so dropping NUL bytes decodes them from UTF-16 too. */
+    private static String ascii(Path file) throws IOException {
+        return Files.readString(file, StandardCharsets.ISO_8859_1).replace("\0", "");
+    }
+
     private static PrivateKey key(String text, String algorithm) throws GeneralSecurityException {
         Matcher found = KEY.matcher(text);
         if (!found.find()) {
-            throw new GeneralSecurityException("no private key in PKCS#8 without a password");
+            Matcher other = OTHER_KEY.matcher(text);
+            throw new GeneralSecurityException(other.find()
+                    ? "the key file has '" + other.group(1) + "'; convert it with: openssl pkcs8 -topk8 -nocrypt -in FILE"
+                    : "no private key in PKCS#8 without a password");
         }
         byte[] content = Base64.getMimeDecoder().decode(found.group(1));
         return KeyFactory.getInstance(algorithm).generatePrivate(new PKCS8EncodedKeySpec(content));

@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.nio.charset.Charset;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -57,6 +60,34 @@ class ServerTlsTest {
         Files.move(next.key(), files.key(), StandardCopyOption.REPLACE_EXISTING);
 
         assertThat(tls.identity(NOW_MS + 180_000).chain()).isNotEqualTo(old.chain());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
+    void readsOneFileWithCertificateAndKeyInEitherOrderAndAByteOrderMark(Charset charset) throws Exception {
+        PemFiles files = PemFiles.make(folder, "server", NOW_MS);
+        ServerIdentity expected = files.tls(false).identity(NOW_MS);
+        String certificate = Files.readString(files.certificate());
+        String key = Files.readString(files.key());
+
+        for (String text : List.of(certificate + key, key + "subject=M\u00fcller\n" + certificate)) {
+            Path both = Files.writeString(folder.resolve("both.pem"), "\uFEFF" + text.replace("\n", "\r\n"), charset);
+            ServerIdentity read = new PemFiles(both, both).tls(false).identity(NOW_MS);
+
+            assertThat(read.chain()).isEqualTo(expected.chain());
+            assertThat(read.key()).isEqualTo(expected.key());
+        }
+    }
+
+    @Test
+    void aTruncatedChainAndAKeyInAnotherFormatAreRejectedWithTheCause() throws Exception {
+        PemFiles files = PemFiles.make(folder, "server", NOW_MS);
+        String certificate = Files.readString(files.certificate());
+        Path truncated = Files.writeString(folder.resolve("truncated.pem"), certificate + certificate.substring(0, 100));
+        Path other = Files.writeString(folder.resolve("other.key"), Files.readString(files.key()).replace("PRIVATE", "EC PRIVATE"));
+
+        assertThatThrownBy(() -> new PemFiles(truncated, files.key()).tls(false)).hasMessageContaining("no valid certificate in " + truncated);
+        assertThatThrownBy(() -> new PemFiles(files.certificate(), other).tls(false)).hasMessageContaining("has 'EC PRIVATE KEY'; convert it");
     }
 
     @Test

@@ -4,6 +4,9 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.nio.charset.Charset;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import io.ternmq.InvalidRequestException;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -23,6 +26,24 @@ class MessageBodiesTest {
     @Test
     void keepsBytesThatAreNoTextAndReturnsWithinALine() throws IOException {
         assertThat(lines("caf\u00e9\n10%\r20%\nend\r")).containsExactly("caf\u00e9", "10%\r20%", "end\r");
+    }
+
+    @Test
+    void dropsOnlyTheLeadingByteOrderMarkOfUtf8() throws IOException {
+        String mark = "\u00ef\u00bb\u00bf";
+
+        assertThat(lines(mark + "a\r\n" + mark + "b")).containsExactly("a", mark + "b");
+        assertThat(lines(mark + "\na")).containsExactly("a");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-16", "x-UTF-16LE-BOM", "UTF-16LE", "UTF-16BE"})
+    void rejectsUtf16BeforeAnyMessageIsSent(Charset charset) {
+        byte[] input = "a long first line\r\nb\r\n".getBytes(charset);
+
+        assertThatThrownBy(() -> MessageBodies.lines(new ByteArrayInputStream(input), 100).next())
+                .isInstanceOf(InvalidRequestException.class)
+                .hasMessageStartingWith("standard input: UTF-16 (expected: UTF-8");
     }
 
     @Test

@@ -1,0 +1,69 @@
+package io.ternmq.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ternmq.Credentials;
+import io.ternmq.http.guard.Token;
+import io.ternmq.server.client.CredentialsFile;
+import java.io.IOException;
+import java.nio.charset.Charset;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Base64;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Text files as editors and shells save them. */
+class UserFilesTest {
+    @TempDir
+    private Path directory;
+
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
+    void areReadWithAByteOrderMarkAndWindowsLineEnds(Charset charset) throws IOException {
+        byte[] key = new byte[32];
+
+        assertThat(new SettingsReader().file(write("\uFEFFdata.dir=d\u00e4ta\r\n", charset)).settings().get(ServerSetting.DATA_DIR))
+                .isEqualTo("d\u00e4ta");
+        assertThat(CredentialsFile.read(write("\uFEFFuser=shop\r\nsecret=shop-secret\r\n", charset)))
+                .isEqualTo(new Credentials("shop", "shop-secret"));
+        assertThat(new SecretKeyFile(write("\uFEFF" + Base64.getEncoder().encodeToString(key) + "\r\n", charset)).find())
+                .isEqualTo(key);
+        assertThat(Token.keptIn(write("\uFEFF0123456789abcdef\r\n", charset)).is("0123456789abcdef")).isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"ISO-8859-1,line 2 is not valid UTF-8", "UTF-16LE,UTF-16 without a byte order mark"})
+    void otherEncodingsAreRejectedWithTheCause(Charset charset, String cause) throws IOException {
+        Path file = write("# settings\ndata.dir=d\u00e4ta\n", charset);
+
+        assertThatThrownBy(() -> new SettingsReader().file(file)).isInstanceOf(SettingException.class).hasMessageContaining(cause);
+    }
+
+    @Test
+    void credentialsKeepBackslashesAndLoseTheQuotesOfYaml() throws IOException {
+        Credentials credentials = new Credentials("shop", "back\\slash-secret");
+        CredentialsFile.write(directory.resolve("saved"), credentials);
+
+        assertThat(CredentialsFile.read(directory.resolve("saved"))).isEqualTo(credentials);
+        assertThat(CredentialsFile.read(Files.writeString(directory.resolve("tools.yml"), "accessKey: 'shop'\nsecretKey: \"12345678\"\n")))
+                .isEqualTo(new Credentials("shop", "12345678"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"jdbc:postgresql://db/shop?password=hidden", "JDBC:mysql://db/hidden", "tern://hidden:9876"})
+    void aUrlIsNoDataDirectoryAndIsNotEchoed(String url) {
+        assertThatThrownBy(() -> new SettingsReader().value(ServerSetting.DATA_DIR, url, "--data"))
+                .isInstanceOf(SettingException.class)
+                .hasMessageContaining("expected: the path of a directory")
+                .hasMessageNotContaining("hidden");
+    }
+
+    private Path write(String text, Charset charset) throws IOException {
+        return Files.writeString(directory.resolve("file"), text, charset);
+    }
+}
