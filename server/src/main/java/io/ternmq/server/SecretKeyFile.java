@@ -3,7 +3,6 @@ package io.ternmq.server;
 import io.ternmq.broker.account.SecretKeys;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,8 +28,7 @@ final class SecretKeyFile implements SecretKeys {
             return known;
         }
         try {
-            byte[] key = Base64.getDecoder()
-                    .decode(TextFile.read(file).trim());
+            byte[] key = Base64.getDecoder().decode(TextFile.read(file).trim());
             if (key.length == KEY_BYTES) {
                 known = key;
                 return key;

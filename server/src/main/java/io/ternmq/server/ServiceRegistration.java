@@ -6,7 +6,6 @@ import io.ternmq.registry.RegistryAccess;
 import io.ternmq.registry.ServiceAddress;
 import io.ternmq.registry.ServiceInstance;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;

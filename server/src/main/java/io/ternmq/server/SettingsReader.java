@@ -1,17 +1,14 @@
 package io.ternmq.server;
 
-import java.util.regex.Matcher;
-import java.io.StringReader;
-import java.util.regex.Pattern;
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
+import java.io.StringReader;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Properties;
 import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Collects settings from their sources; what is read later wins. One thread. */
 public final class SettingsReader {
@@ -33,8 +30,8 @@ public final class SettingsReader {
         try {
             properties.load(new StringReader(TextFile.read(file)));
         } catch (IOException | IllegalArgumentException unreadable) {
-            throw new SettingException("--config: '" + file + "' (expected: a properties file in UTF-8): "
-                    + unreadable.getMessage());
+            throw new SettingException(
+                    "--config: '" + file + "' (expected: a properties file in UTF-8): " + unreadable.getMessage());
         }
         for (String key : new TreeSet<>(properties.stringPropertyNames())) {
             text(key, properties.getProperty(key, ""), file.toString());

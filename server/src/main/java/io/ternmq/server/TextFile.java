@@ -48,7 +48,8 @@ public final class TextFile {
         }
         Charset charset = hasUtf16Mark(bytes) ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8;
         CharBuffer chars = CharBuffer.allocate(bytes.length);
-        boolean isMalformed = charset.newDecoder().decode(ByteBuffer.wrap(bytes), chars, true).isError();
+        boolean isMalformed =
+                charset.newDecoder().decode(ByteBuffer.wrap(bytes), chars, true).isError();
         String text = chars.flip().toString();
         if (text.indexOf('\0') >= 0) {
             throw new IOException("it contains NUL bytes, as UTF-16 without a byte order mark does; save it as UTF-8");
@@ -67,7 +68,9 @@ public final class TextFile {
      * @return whether they begin with the mark, in either byte order
      */
     public static boolean hasUtf16Mark(byte[] bytes) {
-        int mark = bytes.length < 2 ? 0 : Short.toUnsignedInt(ByteBuffer.wrap(bytes).getShort());
+        int mark = bytes.length < 2
+                ? 0
+                : Short.toUnsignedInt(ByteBuffer.wrap(bytes).getShort());
         return mark == 0xFEFF || mark == 0xFFFE;
     }
 }

@@ -234,7 +234,7 @@ class ArchitectureTest {
             "io.ternmq.broker.timer.TimerRule",
             "io.ternmq.broker.transaction.TransactionEnd",
             "io.ternmq.log.RecordSink",
-"io.ternmq.log.storage.OwnerOnly");
+            "io.ternmq.log.storage.OwnerOnly");
 
     /** A way in translates its protocol. What is true of messages whoever sends, takes or manages them is decided behind the door. */
     @ArchTest

@@ -1,6 +1,5 @@
 package io.ternmq.cluster;
 
-import io.ternmq.log.storage.OwnerOnly;
 import io.ternmq.broker.catalog.Catalog;
 import io.ternmq.broker.tail.FoundRecord;
 import io.ternmq.broker.tail.LogTail;
@@ -10,6 +9,7 @@ import io.ternmq.log.LogEnd;
 import io.ternmq.log.LogRefusedException;
 import io.ternmq.log.ReadScratch;
 import io.ternmq.log.storage.DiskDirectory;
+import io.ternmq.log.storage.OwnerOnly;
 import io.ternmq.protocol.message.MessageRecord;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,11 +1,10 @@
 package io.ternmq.cluster;
 
-import java.util.Set;
-import io.ternmq.log.storage.OwnerOnly;
 import io.ternmq.broker.ShardLog;
 import io.ternmq.log.CommitLog;
 import io.ternmq.log.ForeignEntryException;
 import io.ternmq.log.LogRefusedException;
+import io.ternmq.log.storage.OwnerOnly;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -16,6 +15,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.apache.ratis.protocol.RaftPeer;

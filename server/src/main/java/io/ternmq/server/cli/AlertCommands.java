@@ -1,8 +1,8 @@
 package io.ternmq.server.cli;
 
-import io.ternmq.server.TextFile;
 import io.ternmq.client.json.JsonObject;
 import io.ternmq.client.json.JsonText;
+import io.ternmq.server.TextFile;
 import io.ternmq.server.cli.Listing.Column;
 import java.io.IOException;
 import java.net.URLEncoder;

@@ -1,14 +1,14 @@
 package io.ternmq.server.cli;
 
-import java.nio.charset.StandardCharsets;
-import java.util.regex.Pattern;
-import io.ternmq.server.TextFile;
 import io.ternmq.InvalidRequestException;
+import io.ternmq.server.TextFile;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.regex.Pattern;
 
 /** The bodies to be sent, one after the other. One thread. */
 interface MessageBodies extends AutoCloseable {
@@ -101,9 +101,13 @@ interface MessageBodies extends AutoCloseable {
             if (lineCount > 1) {
                 return line;
             }
-            if (TextFile.hasUtf16Mark(line) || UNMARKED_UTF_16.matcher(new String(line, StandardCharsets.ISO_8859_1)).matches()) {
-                throw new InvalidRequestException("standard input: UTF-16 (expected: UTF-8; convert it with 'iconv -f UTF-16"
-                        + " -t UTF-8', or send it whole with --file)");
+            if (TextFile.hasUtf16Mark(line)
+                    || UNMARKED_UTF_16
+                            .matcher(new String(line, StandardCharsets.ISO_8859_1))
+                            .matches()) {
+                throw new InvalidRequestException(
+                        "standard input: UTF-16 (expected: UTF-8; convert it with 'iconv -f UTF-16"
+                                + " -t UTF-8', or send it whole with --file)");
             }
             int length = UTF_8_MARK.length;
             boolean hasMark = line.length >= length && Arrays.equals(line, 0, length, UTF_8_MARK, 0, length);

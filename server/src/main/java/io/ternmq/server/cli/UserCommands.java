@@ -1,16 +1,15 @@
 package io.ternmq.server.cli;
 
-import io.ternmq.server.TextFile;
 import io.ternmq.Credentials;
 import io.ternmq.broker.account.Secrets;
 import io.ternmq.client.json.JsonObject;
 import io.ternmq.client.json.JsonText;
+import io.ternmq.server.TextFile;
 import io.ternmq.server.cli.Listing.Column;
 import io.ternmq.server.client.Accounts;
 import io.ternmq.server.client.CredentialsFile;
 import io.ternmq.server.client.Servers;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;

@@ -1,16 +1,13 @@
 package io.ternmq.server.client;
 
-import java.util.regex.Pattern;
-import java.io.StringReader;
-import io.ternmq.server.TextFile;
 import io.ternmq.Credentials;
 import io.ternmq.server.OwnersFile;
+import io.ternmq.server.TextFile;
 import java.io.IOException;
-import java.io.Reader;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
+import java.io.StringReader;
 import java.nio.file.Path;
 import java.util.Properties;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,8 +41,8 @@ public final class CredentialsFile {
     }
 
     private static @Nullable String value(Properties lines, String name, String rocketMqName) {
-        String value =
-                lines.getProperty(name, unquoted(lines.getProperty(rocketMqName, ""))).strip();
+        String value = lines.getProperty(name, unquoted(lines.getProperty(rocketMqName, "")))
+                .strip();
         return value.isEmpty() ? null : value;
     }
 
@@ -61,6 +58,7 @@ public final class CredentialsFile {
      * @throws IOException when it exists, or cannot be written
      */
     public static void write(Path file, Credentials who) throws IOException {
-        OwnersFile.create(file, "user=" + who.accessKey() + "\nsecret=" + who.secretKey().replace("\\", "\\\\") + "\n");
+        OwnersFile.create(
+                file, "user=" + who.accessKey() + "\nsecret=" + who.secretKey().replace("\\", "\\\\") + "\n");
     }
 }

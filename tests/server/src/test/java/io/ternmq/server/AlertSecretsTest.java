@@ -47,7 +47,8 @@ class AlertSecretsTest {
     void startWebhook() throws IOException {
         webhook = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         webhook.createContext("/", exchange -> {
-            deliveries.add(exchange.getRequestURI() + " " + exchange.getRequestHeaders().getFirst("Authorization"));
+            deliveries.add(exchange.getRequestURI() + " "
+                    + exchange.getRequestHeaders().getFirst("Authorization"));
             exchange.sendResponseHeaders(200, -1);
             exchange.close();
         });
@@ -62,7 +63,8 @@ class AlertSecretsTest {
     @Test
     void areNotOnDiskInPlainTextAndNeedTheKeyFile() throws Exception {
         try (ServerFixture server = start()) {
-            assertThat(request(server, "PUT", "/ops", "{\"kind\": \"webhook\", " + secrets() + "}")).contains("ops");
+            assertThat(request(server, "PUT", "/ops", "{\"kind\": \"webhook\", " + secrets() + "}"))
+                    .contains("ops");
         }
         assertThat(allFiles()).contains("sealedUrl").doesNotContain("robot-key", "bearer-secret");
 
@@ -81,11 +83,13 @@ class AlertSecretsTest {
 
     @Test
     void aChannelThatAnEarlierVersionStoredInPlainTextKeepsWorking() throws Exception {
-        store("{\"name\":\"ops\",\"kind\":\"WEBHOOK\"," + secrets() + ",\"keyword\":null,\"mail\":null,\"enabled\":true}");
+        store("{\"name\":\"ops\",\"kind\":\"WEBHOOK\"," + secrets()
+                + ",\"keyword\":null,\"mail\":null,\"enabled\":true}");
 
         try (ServerFixture server = start()) {
             assertThat(request(server, "POST", "/ops/test", "")).contains("\"delivered\":true");
-            assertThat(request(server, "PUT", "/ops", "{\"kind\": \"webhook\"}")).contains("ops");
+            assertThat(request(server, "PUT", "/ops", "{\"kind\": \"webhook\"}"))
+                    .contains("ops");
         }
         assertThat(DataFolder.secretKey(data)).as("the put has encrypted it").exists();
         try (ServerFixture server = start()) {
@@ -95,7 +99,8 @@ class AlertSecretsTest {
     }
 
     private String secrets() {
-        return "\"url\":\"http://127.0.0.1:" + webhook.getAddress().getPort() + "/hook?key=robot-key\",\"secret\":\"bearer-secret\"";
+        return "\"url\":\"http://127.0.0.1:" + webhook.getAddress().getPort()
+                + "/hook?key=robot-key\",\"secret\":\"bearer-secret\"";
     }
 
     private ServerFixture start() {
@@ -110,7 +115,11 @@ class AlertSecretsTest {
                 SystemNanoClock.INSTANCE,
                 new ShardListener() {})) {
             shard.start();
-            try (Broker broker = new Broker(shard, new Membership(SystemNanoClock.INSTANCE), new CommittedReplies(), SystemEpochClock.INSTANCE)) {
+            try (Broker broker = new Broker(
+                    shard,
+                    new Membership(SystemNanoClock.INSTANCE),
+                    new CommittedReplies(),
+                    SystemEpochClock.INSTANCE)) {
                 SettingKey key = new SettingKey(SettingKey.ALERTS + "_CHANNEL", "ops");
                 String unused = new ShardAccess(broker).ask(outcome -> StateCommands.putSetting(key, channel, outcome));
             }
@@ -128,9 +137,12 @@ class AlertSecretsTest {
     }
 
     private String request(ServerFixture server, String method, String path, String body) throws Exception {
-        URI uri = URI.create("http://127.0.0.1:" + server.server().httpPorts().get(0) + "/api/v1/alerts/channels" + path);
+        URI uri =
+                URI.create("http://127.0.0.1:" + server.server().httpPorts().get(0) + "/api/v1/alerts/channels" + path);
         HttpResponse<String> response = client.send(
-                HttpRequest.newBuilder(uri).method(method, HttpRequest.BodyPublishers.ofString(body)).build(),
+                HttpRequest.newBuilder(uri)
+                        .method(method, HttpRequest.BodyPublishers.ofString(body))
+                        .build(),
                 HttpResponse.BodyHandlers.ofString());
         assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
         return response.body();

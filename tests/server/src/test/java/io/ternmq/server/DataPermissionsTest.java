@@ -21,7 +21,8 @@ class DataPermissionsTest {
     @Test
     void server() throws IOException {
         Path data = directory.resolve("data");
-        ServerFixture.start(data, "access=required", "server.host=0.0.0.0", "server.advertise=127.0.0.1").close();
+        ServerFixture.start(data, "access=required", "server.host=0.0.0.0", "server.advertise=127.0.0.1")
+                .close();
 
         assertOwnerOnly(data, path -> true);
     }

@@ -27,13 +27,18 @@ class UserFilesTest {
     void areReadWithAByteOrderMarkAndWindowsLineEnds(Charset charset) throws IOException {
         byte[] key = new byte[32];
 
-        assertThat(new SettingsReader().file(write("\uFEFFdata.dir=d\u00e4ta\r\n", charset)).settings().get(ServerSetting.DATA_DIR))
+        assertThat(new SettingsReader()
+                        .file(write("\uFEFFdata.dir=d\u00e4ta\r\n", charset))
+                        .settings()
+                        .get(ServerSetting.DATA_DIR))
                 .isEqualTo("d\u00e4ta");
         assertThat(CredentialsFile.read(write("\uFEFFuser=shop\r\nsecret=shop-secret\r\n", charset)))
                 .isEqualTo(new Credentials("shop", "shop-secret"));
-        assertThat(new SecretKeyFile(write("\uFEFF" + Base64.getEncoder().encodeToString(key) + "\r\n", charset)).find())
+        assertThat(new SecretKeyFile(write("\uFEFF" + Base64.getEncoder().encodeToString(key) + "\r\n", charset))
+                        .find())
                 .isEqualTo(key);
-        assertThat(Token.keptIn(write("\uFEFF0123456789abcdef\r\n", charset)).is("0123456789abcdef")).isTrue();
+        assertThat(Token.keptIn(write("\uFEFF0123456789abcdef\r\n", charset)).is("0123456789abcdef"))
+                .isTrue();
     }
 
     @ParameterizedTest
@@ -41,7 +46,9 @@ class UserFilesTest {
     void otherEncodingsAreRejectedWithTheCause(Charset charset, String cause) throws IOException {
         Path file = write("# settings\ndata.dir=d\u00e4ta\n", charset);
 
-        assertThatThrownBy(() -> new SettingsReader().file(file)).isInstanceOf(SettingException.class).hasMessageContaining(cause);
+        assertThatThrownBy(() -> new SettingsReader().file(file))
+                .isInstanceOf(SettingException.class)
+                .hasMessageContaining(cause);
     }
 
     @Test
@@ -50,12 +57,14 @@ class UserFilesTest {
         CredentialsFile.write(directory.resolve("saved"), credentials);
 
         assertThat(CredentialsFile.read(directory.resolve("saved"))).isEqualTo(credentials);
-        assertThat(CredentialsFile.read(Files.writeString(directory.resolve("tools.yml"), "accessKey: 'shop'\nsecretKey: \"12345678\"\n")))
+        assertThat(CredentialsFile.read(Files.writeString(
+                        directory.resolve("tools.yml"), "accessKey: 'shop'\nsecretKey: \"12345678\"\n")))
                 .isEqualTo(new Credentials("shop", "12345678"));
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"jdbc:postgresql://db/shop?password=hidden", "JDBC:mysql://db/hidden", "tern://hidden:9876"})
+    @ValueSource(
+            strings = {"jdbc:postgresql://db/shop?password=hidden", "JDBC:mysql://db/hidden", "tern://hidden:9876"})
     void aUrlIsNoDataDirectoryAndIsNotEchoed(String url) {
         assertThatThrownBy(() -> new SettingsReader().value(ServerSetting.DATA_DIR, url, "--data"))
                 .isInstanceOf(SettingException.class)

@@ -1,8 +1,5 @@
 package io.ternmq.tls;
 
-import java.security.cert.CertificateException;
-import java.util.stream.Collectors;
-import java.util.regex.MatchResult;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -13,14 +10,17 @@ import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.PrivateKey;
 import java.security.Signature;
+import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
  * What two files in PEM say about who a server is.
@@ -63,7 +63,8 @@ record IdentityFiles(List<X509Certificate> chain, PrivateKey key) {
                     .generateCertificates(in)
                     .forEach(certificate -> found.add((X509Certificate) certificate));
         } catch (CertificateException malformed) {
-            throw new CertificateException("no valid certificate in " + file + ": " + malformed.getMessage(), malformed);
+            throw new CertificateException(
+                    "no valid certificate in " + file + ": " + malformed.getMessage(), malformed);
         }
         if (found.isEmpty()) {
             throw new GeneralSecurityException("no certificate in " + file);
@@ -73,7 +74,11 @@ record IdentityFiles(List<X509Certificate> chain, PrivateKey key) {
 
     /** Opens the file's certificates without what surrounds them, such as a private key or a byte order mark. */
     private static InputStream certificateBlocks(Path file) throws IOException {
-        String blocks = CERTIFICATE.matcher(ascii(file)).results().map(MatchResult::group).collect(Collectors.joining("\n"));
+        String blocks = CERTIFICATE
+                .matcher(ascii(file))
+                .results()
+                .map(MatchResult::group)
+                .collect(Collectors.joining("\n"));
         return blocks.isEmpty() // it may be DER or PKCS#7
                 ? Files.newInputStream(file)
                 : new ByteArrayInputStream(blocks.getBytes(StandardCharsets.ISO_8859_1));
@@ -88,9 +93,11 @@ record IdentityFiles(List<X509Certificate> chain, PrivateKey key) {
         Matcher found = KEY.matcher(text);
         if (!found.find()) {
             Matcher other = OTHER_KEY.matcher(text);
-            throw new GeneralSecurityException(other.find()
-                    ? "the key file has '" + other.group(1) + "'; convert it with: openssl pkcs8 -topk8 -nocrypt -in FILE"
-                    : "no private key in PKCS#8 without a password");
+            throw new GeneralSecurityException(
+                    other.find()
+                            ? "the key file has '" + other.group(1)
+                                    + "'; convert it with: openssl pkcs8 -topk8 -nocrypt -in FILE"
+                            : "no private key in PKCS#8 without a password");
         }
         byte[] content = Base64.getMimeDecoder().decode(found.group(1));
         return KeyFactory.getInstance(algorithm).generatePrivate(new PKCS8EncodedKeySpec(content));

@@ -4,10 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.nio.charset.Charset;
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.ParameterizedTest;
 import java.io.IOException;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -17,6 +15,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ServerTlsTest {
     private static final long NOW_MS = 1_800_000_000_000L;
@@ -83,11 +83,15 @@ class ServerTlsTest {
     void aTruncatedChainAndAKeyInAnotherFormatAreRejectedWithTheCause() throws Exception {
         PemFiles files = PemFiles.make(folder, "server", NOW_MS);
         String certificate = Files.readString(files.certificate());
-        Path truncated = Files.writeString(folder.resolve("truncated.pem"), certificate + certificate.substring(0, 100));
-        Path other = Files.writeString(folder.resolve("other.key"), Files.readString(files.key()).replace("PRIVATE", "EC PRIVATE"));
+        Path truncated =
+                Files.writeString(folder.resolve("truncated.pem"), certificate + certificate.substring(0, 100));
+        Path other = Files.writeString(
+                folder.resolve("other.key"), Files.readString(files.key()).replace("PRIVATE", "EC PRIVATE"));
 
-        assertThatThrownBy(() -> new PemFiles(truncated, files.key()).tls(false)).hasMessageContaining("no valid certificate in " + truncated);
-        assertThatThrownBy(() -> new PemFiles(files.certificate(), other).tls(false)).hasMessageContaining("has 'EC PRIVATE KEY'; convert it");
+        assertThatThrownBy(() -> new PemFiles(truncated, files.key()).tls(false))
+                .hasMessageContaining("no valid certificate in " + truncated);
+        assertThatThrownBy(() -> new PemFiles(files.certificate(), other).tls(false))
+                .hasMessageContaining("has 'EC PRIVATE KEY'; convert it");
     }
 
     @Test

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import io.ternmq.alert.channel.Channel;
 import io.ternmq.alert.rule.AlertRule;
 import io.ternmq.broker.catalog.SettingKey;
 import io.ternmq.broker.command.StateCommands;

@@ -1,6 +1,5 @@
 package io.ternmq.alert;
 
-import io.ternmq.broker.account.Authentication;
 import io.ternmq.alert.AlertStore.Part;
 import io.ternmq.alert.channel.Channel;
 import io.ternmq.alert.channel.Delivery;
@@ -15,6 +14,7 @@ import io.ternmq.alert.rule.Gauge;
 import io.ternmq.alert.rule.Reading;
 import io.ternmq.alert.rule.Watch;
 import io.ternmq.broker.access.Broker;
+import io.ternmq.broker.account.Authentication;
 import io.ternmq.broker.command.Refusal;
 import io.ternmq.broker.command.RefusedException;
 import io.ternmq.broker.manage.Desk;
@@ -102,7 +102,8 @@ public final class Alerts implements AutoCloseable {
         rules.putAll(store.all(Part.RULE, AlertRule.class));
         silences.putAll(store.all(Part.SILENCE, Silence.class));
         Map<String, Told> told = store.all(Part.TOLD, Told.class);
-        store.all(Part.CHANNEL, StoredChannel.class).forEach((name, stored) -> restore(stored, told.getOrDefault(name, Told.NOTHING)));
+        store.all(Part.CHANNEL, StoredChannel.class)
+                .forEach((name, stored) -> restore(stored, told.getOrDefault(name, Told.NOTHING)));
     }
 
     private synchronized void restore(StoredChannel stored, Told told) {
@@ -190,7 +191,9 @@ public final class Alerts implements AutoCloseable {
         List<Silence> quiet = List.copyOf(silences.values());
         List.copyOf(sealed.keySet()).forEach(this::unseal);
         for (Messenger messenger : messengers.values()) {
-            Notice notice = sealed.containsKey(messenger.channel().name()) ? null : messenger.next(server, wrong, rules, quiet, nowMs);
+            Notice notice = sealed.containsKey(messenger.channel().name())
+                    ? null
+                    : messenger.next(server, wrong, rules, quiet, nowMs);
             if (notice != null) {
                 try {
                     threads.execute(() -> deliver(messenger, notice));
@@ -372,7 +375,8 @@ public final class Alerts implements AutoCloseable {
         CompletableFuture<String> result = new CompletableFuture<>();
         try {
             threads.execute(() -> {
-                String problem = attempt(channel, new Notice(server, List.of(), List.of())).problem();
+                String problem = attempt(channel, new Notice(server, List.of(), List.of()))
+                        .problem();
                 result.complete(problem == null ? "" : problem);
             });
         } catch (RejectedExecutionException full) {

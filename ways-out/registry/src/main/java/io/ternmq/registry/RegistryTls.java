@@ -1,12 +1,9 @@
 package io.ternmq.registry;
 
-import java.nio.charset.StandardCharsets;
-import java.util.stream.Collectors;
-import java.util.regex.Pattern;
-import java.util.regex.MatchResult;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -20,6 +17,9 @@ import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.Base64;
 import java.util.Collection;
 import java.util.List;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
@@ -116,7 +116,11 @@ final class RegistryTls {
 
     /** Opens the file's certificates without what surrounds them, such as a private key or a byte order mark. */
     private static InputStream certificateBlocks(Path file) throws IOException {
-        String blocks = CERTIFICATE.matcher(ascii(file)).results().map(MatchResult::group).collect(Collectors.joining("\n"));
+        String blocks = CERTIFICATE
+                .matcher(ascii(file))
+                .results()
+                .map(MatchResult::group)
+                .collect(Collectors.joining("\n"));
         return blocks.isEmpty() // it may be DER or PKCS#7
                 ? Files.newInputStream(file)
                 : new ByteArrayInputStream(blocks.getBytes(StandardCharsets.ISO_8859_1));

@@ -1,8 +1,5 @@
 package io.ternmq.broker.account;
 
-import java.security.GeneralSecurityException;
-import java.nio.charset.StandardCharsets;
-import java.io.UncheckedIOException;
 import io.ternmq.broker.catalog.SettingKey;
 import io.ternmq.broker.command.Decision;
 import io.ternmq.broker.command.Refusal;
@@ -10,6 +7,9 @@ import io.ternmq.broker.command.RefusedException;
 import io.ternmq.broker.memory.MemoryUse;
 import io.ternmq.broker.record.SettingDeleted;
 import io.ternmq.broker.state.Settings;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
@@ -102,7 +102,8 @@ public final class AccountRecords {
         }
         throw new RefusedException(
                 Refusal.NOT_PERMITTED,
-                "key file: " + cause + " (expected: the access.key that encrypted the secret; restore it, or set the secret again)");
+                "key file: " + cause
+                        + " (expected: the access.key that encrypted the secret; restore it, or set the secret again)");
     }
 
     private SecretBox box() {

@@ -51,8 +51,8 @@ final class DirectoryLock implements Closeable {
     }
 
     private static FileChannel lock(Path file) throws IOException {
-        FileChannel channel =
-                OwnerOnly.open(file, Set.of(StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE));
+        FileChannel channel = OwnerOnly.open(
+                file, Set.of(StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE));
         try {
             if (channel.tryLock() == null) {
                 throw lockedBy(file, ownerOf(channel));

@@ -4,15 +4,15 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.nio.charset.Charset;
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.ParameterizedTest;
 import io.ternmq.InvalidRequestException;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.nio.charset.Charset;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class MessageBodiesTest {
 
@@ -41,7 +41,8 @@ class MessageBodiesTest {
     void rejectsUtf16BeforeAnyMessageIsSent(Charset charset) {
         byte[] input = "a long first line\r\nb\r\n".getBytes(charset);
 
-        assertThatThrownBy(() -> MessageBodies.lines(new ByteArrayInputStream(input), 100).next())
+        assertThatThrownBy(() -> MessageBodies.lines(new ByteArrayInputStream(input), 100)
+                        .next())
                 .isInstanceOf(InvalidRequestException.class)
                 .hasMessageStartingWith("standard input: UTF-16 (expected: UTF-8");
     }

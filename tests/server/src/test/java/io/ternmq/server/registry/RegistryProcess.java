@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import java.nio.charset.StandardCharsets;
-import java.util.Base64;
 import io.ternmq.tls.PemFiles;
 import java.io.File;
 import java.io.IOException;
@@ -14,10 +12,12 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -124,8 +124,10 @@ final class RegistryProcess implements AutoCloseable {
 
     /** Looks for a key in an etcd that was {@link #secure secured}. */
     boolean hasKey(String key) throws IOException, InterruptedException {
-        String request = "{\"key\": \"" + Base64.getEncoder().encodeToString(key.getBytes(StandardCharsets.UTF_8)) + "\"}";
-        return send("POST", "/v3/kv/range", request, "Authorization", rootToken()).contains("kvs");
+        String request =
+                "{\"key\": \"" + Base64.getEncoder().encodeToString(key.getBytes(StandardCharsets.UTF_8)) + "\"}";
+        return send("POST", "/v3/kv/range", request, "Authorization", rootToken())
+                .contains("kvs");
     }
 
     private String rootToken() throws IOException, InterruptedException {
@@ -179,7 +181,8 @@ final class RegistryProcess implements AutoCloseable {
         return send("GET", target, "");
     }
 
-    private String send(String method, String target, String body, String... header) throws IOException, InterruptedException {
+    private String send(String method, String target, String body, String... header)
+            throws IOException, InterruptedException {
         HttpRequest.Builder request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + target))
                 .method(method, HttpRequest.BodyPublishers.ofString(body));
         if (header.length > 0) {

@@ -4,16 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.ternmq.registry.ServiceInstance;
-import io.ternmq.registry.ServiceAddress;
-import io.ternmq.registry.RegistryAccess;
-import io.ternmq.registry.Registration;
-import java.util.concurrent.atomic.AtomicInteger;
 import io.ternmq.Health;
 import io.ternmq.Message;
 import io.ternmq.TernMQ;
 import io.ternmq.TernMQBuilder;
 import io.ternmq.UnavailableException;
+import io.ternmq.registry.Registration;
+import io.ternmq.registry.RegistryAccess;
+import io.ternmq.registry.ServiceAddress;
+import io.ternmq.registry.ServiceInstance;
 import io.ternmq.server.ServerFixture;
 import io.ternmq.tls.PemFiles;
 import java.nio.file.Files;
@@ -22,6 +21,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -95,9 +95,12 @@ class RegistryTest {
             Map<String, String> access = Map.of("registry.credentials", etcd.secure());
             AtomicInteger port = new AtomicInteger(1);
             ServiceAddress address = ServiceAddress.parse(etcd.address());
-            try (Registration unused = Registration.start(
-                    address, RegistryAccess.read(access), Duration.ofSeconds(3),
-                    () -> new ServiceInstance("127.0.0.1", port.get(), true, Map.of()))) {
+            Registration registration = Registration.start(
+                    address,
+                    RegistryAccess.read(access),
+                    Duration.ofSeconds(3),
+                    () -> new ServiceInstance("127.0.0.1", port.get(), true, Map.of()));
+            try (registration) {
                 await().atMost(PATIENCE).until(() -> etcd.hasKey("shop/127.0.0.1:1"));
 
                 etcd.addUser("newcomer");

@@ -1,16 +1,15 @@
 package io.ternmq.http.guard;
 
-import java.util.Set;
 import io.ternmq.log.storage.OwnerOnly;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.util.Base64;
+import java.util.Set;
 
 /** The secret that callers from other machines must show. Kept in a file that only the server's user can read. Thread-safe. */
 public final class Token {
@@ -28,7 +27,9 @@ public final class Token {
         if (Files.exists(file)) {
             byte[] bytes = Files.readAllBytes(file);
             boolean isUtf16 = bytes.length > 0 && Byte.toUnsignedInt(bytes[0]) >= 0xFE; // its byte order mark
-            String kept = new String(bytes, isUtf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8).replace("\uFEFF", "").strip();
+            String kept = new String(bytes, isUtf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8)
+                    .replace("\uFEFF", "")
+                    .strip();
             if (kept.length() < CHARS_MIN) {
                 throw new IOException(
                         file + ": " + kept.length() + " characters (expected: a secret of at least " + CHARS_MIN + ")");
@@ -36,7 +37,8 @@ public final class Token {
             return new Token(kept);
         }
         String made = Base64.getUrlEncoder().withoutPadding().encodeToString(random());
-        OwnerOnly.open(file, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)).close();
+        OwnerOnly.open(file, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE))
+                .close();
         Files.writeString(file, made + System.lineSeparator(), StandardOpenOption.WRITE);
         return new Token(made);
     }

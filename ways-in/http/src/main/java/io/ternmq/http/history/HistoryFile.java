@@ -1,6 +1,5 @@
 package io.ternmq.http.history;
 
-import java.util.Set;
 import io.ternmq.log.storage.OwnerOnly;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -13,6 +12,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.zip.CRC32C;
 
 /**
@@ -44,7 +44,8 @@ final class HistoryFile {
 
     /** @return an empty file, whatever was there */
     static HistoryFile create(Path path) throws IOException {
-        OwnerOnly.open(path, Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE)).close();
+        OwnerOnly.open(path, Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE))
+                .close();
         Files.write(path, MAGIC);
         HistoryFile file = new HistoryFile(path);
         file.wholeBytes = MAGIC.length;

@@ -1,22 +1,22 @@
 package io.ternmq.alert.channel;
 
-import org.eclipse.angus.mail.smtp.SMTPAddressFailedException;
-import jakarta.mail.internet.AddressException;
-import jakarta.mail.SendFailedException;
-import java.util.ArrayList;
-import java.util.List;
 import jakarta.mail.Message.RecipientType;
 import jakarta.mail.MessagingException;
+import jakarta.mail.SendFailedException;
 import jakarta.mail.Session;
 import jakarta.mail.Transport;
+import jakarta.mail.internet.AddressException;
 import jakarta.mail.internet.InternetAddress;
 import jakarta.mail.internet.MimeMessage;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.Properties;
+import org.eclipse.angus.mail.smtp.SMTPAddressFailedException;
 
 /** A notice as e-mail. */
 final class MailMessage {
@@ -65,7 +65,8 @@ final class MailMessage {
         }
         if (!rejected.isEmpty()) {
             throw new DeliveryException(
-                    "rejected recipients: " + String.join(", ", rejected) + (isSent ? "; sent to the others" : ""), isSent);
+                    "rejected recipients: " + String.join(", ", rejected) + (isSent ? "; sent to the others" : ""),
+                    isSent);
         }
     }
 
@@ -75,7 +76,8 @@ final class MailMessage {
         Exception next = failed.getNextException();
         while (next instanceof MessagingException cause) {
             if (cause instanceof SMTPAddressFailedException address) {
-                rejected.add(address.getAddress() + " (" + String.valueOf(address.getMessage()).strip() + ")");
+                rejected.add(address.getAddress() + " ("
+                        + String.valueOf(address.getMessage()).strip() + ")");
             }
             next = cause.getNextException();
         }

@@ -31,11 +31,17 @@ class MailRecipientsTest {
             FutureTask<List<String>> recipients = new FutureTask<>(() -> serve(listener));
             new Thread(recipients, "smtp").start();
             MailServer mail = new MailServer(
-                    "127.0.0.1", listener.getLocalPort(), MailSecurity.NONE, null, "mq@example.org", List.of(to.split(" ", -1)));
+                    "127.0.0.1",
+                    listener.getLocalPort(),
+                    MailSecurity.NONE,
+                    null,
+                    "mq@example.org",
+                    List.of(to.split(" ", -1)));
             Channel channel = new Channel("mail", ChannelKind.EMAIL, null, null, null, mail, true);
 
             DeliveryException problem = catchThrowableOfType(
-                    DeliveryException.class, () -> new Delivery(() -> 0).send(channel, new Notice("broker-a", List.of(), List.of())));
+                    DeliveryException.class,
+                    () -> new Delivery(() -> 0).send(channel, new Notice("broker-a", List.of(), List.of())));
 
             assertThat(String.join(" ", recipients.get(1, TimeUnit.MINUTES))).isEqualTo(reached);
             assertThat(problem).hasMessageStartingWith("rejected recipients: " + report);
