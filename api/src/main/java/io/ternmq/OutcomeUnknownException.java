@@ -3,7 +3,7 @@ package io.ternmq;
 import org.jspecify.annotations.Nullable;
 
 /** It may have been done or not: no answer came. Sending again may store a message twice. */
-public final class OutcomeUnknownException extends TernMQException {
+public sealed class OutcomeUnknownException extends TernMQException permits RequestFailedException {
 
     /**
      * Says what happened.

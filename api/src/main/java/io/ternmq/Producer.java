@@ -1,6 +1,7 @@
 package io.ternmq;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -81,5 +82,28 @@ public interface Producer {
      */
     default RecallResult recall(String topic, String handle) {
         throw new UnsupportedException("recall on a " + getClass().getName() + " (expected: a producer of TernMQ)");
+    }
+
+    /**
+     * Assigns a message its id and recall handle without sending it, so that they can be stored in a database
+     * transaction and the message sent after the commit. A delay counts from this call. Performs no I/O.
+     *
+     * @param message the message to send later
+     * @return the provisional receipt and the pending send
+     */
+    default ReservedSend reserve(Message message) {
+        SendReceipt receipt =
+                new SendReceipt(message.id().orElse(""), new Partition(message.topic(), "", -1), -1, Optional.empty());
+        return new ReservedSend() {
+            @Override
+            public SendReceipt receipt() {
+                return receipt;
+            }
+
+            @Override
+            public SendReceipt send() {
+                return Producer.this.send(message);
+            }
+        };
     }
 }

@@ -5,12 +5,14 @@ package io.ternmq;
 public interface RequestHandler {
 
     /**
-     * Answers a request. An answer that nobody waits for is dropped, and the log tells; so it is for a message that was sent without
-     * asking for one.
+     * Handles a request. Requests whose timeout has passed are dropped without a call. For a message that was not sent
+     * as a request, the result is ignored.
      *
      * @param request the message
-     * @return the body of the answer: bytes, a string, or what a {@link BodyConverter} knows
-     * @throws Exception has the request tried again later; the one who asks waits meanwhile
+     * @return the body of the response: bytes, a string, or an object that a {@link BodyConverter} can write
+     * @throws Exception fails the request with a {@link RequestFailedException}, without a retry. After a
+     *     {@link RetryLaterException}, or if the caller is a RocketMQ client, the request is retried until its timeout.
+     *     A message that is not a request is retried as usual
      */
     Object answer(ReceivedMessage request) throws Exception;
 }

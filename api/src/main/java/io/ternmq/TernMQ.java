@@ -102,7 +102,8 @@ public interface TernMQ extends Producer, AutoCloseable {
      * @param message the request
      * @param timeout how long to wait for the answer
      * @return the answer
-     * @throws OutcomeUnknownException when there is none in time
+     * @throws RequestFailedException  when the handler throws
+     * @throws OutcomeUnknownException when there is none in time; a request that no handler has begun by then is dropped
      */
     ReceivedMessage request(Message message, Duration timeout);
 

@@ -37,9 +37,11 @@ import io.ternmq.engine.OffsetRange;
 import io.ternmq.engine.OutgoingMessage;
 import io.ternmq.engine.ReadAnswer;
 import io.ternmq.engine.ReadRequest;
+import io.ternmq.engine.RequestState;
 import io.ternmq.engine.StoredMessage;
 import io.ternmq.engine.Wakeups;
 import io.ternmq.runtime.CallbackThread;
+import io.ternmq.runtime.message.Moments;
 import io.ternmq.runtime.read.LatestStart;
 import io.ternmq.spi.OpenOptions;
 import java.time.Duration;
@@ -47,6 +49,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -198,6 +201,21 @@ final class ServerEngine implements Engine {
     @Override
     public CompletableFuture<Void> reply(StoredMessage request, byte[] body) {
         return guarded(() -> replies.reply(request, body));
+    }
+
+    @Override
+    public RequestState requestState(StoredMessage message) {
+        return replies.state(message);
+    }
+
+    @Override
+    public CompletableFuture<Void> replyFailure(StoredMessage request, String reason) {
+        return guarded(() -> replies.replyFailure(request, reason));
+    }
+
+    @Override
+    public Optional<String> recallHandle(String topic, String id, Instant deliverAt) {
+        return Optional.of(Recalls.reservedHandle(id, Moments.ms(deliverAt)));
     }
 
     @Override

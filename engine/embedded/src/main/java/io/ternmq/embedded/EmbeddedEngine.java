@@ -5,6 +5,7 @@ import io.ternmq.InvalidRequestException;
 import io.ternmq.Lag;
 import io.ternmq.Partition;
 import io.ternmq.RecallResult;
+import io.ternmq.RequestFailedException;
 import io.ternmq.SendReceipt;
 import io.ternmq.UnsupportedException;
 import io.ternmq.broker.access.Broker;
@@ -17,6 +18,7 @@ import io.ternmq.broker.receive.Receiving;
 import io.ternmq.broker.record.CommittedOffset;
 import io.ternmq.broker.request.CommittedReplies;
 import io.ternmq.broker.send.Recalls;
+import io.ternmq.broker.timer.TimerKey;
 import io.ternmq.embedded.message.StoredMessages;
 import io.ternmq.engine.Engine;
 import io.ternmq.engine.EngineAdmin;
@@ -27,6 +29,7 @@ import io.ternmq.engine.OffsetRange;
 import io.ternmq.engine.OutgoingMessage;
 import io.ternmq.engine.ReadAnswer;
 import io.ternmq.engine.ReadRequest;
+import io.ternmq.engine.RequestState;
 import io.ternmq.engine.StoredMessage;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.runtime.CallbackThread;
@@ -39,6 +42,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -202,6 +206,22 @@ final class EmbeddedEngine implements Engine {
             requests.answer(request, body, clock().instant());
             return CompletableFuture.completedFuture(null);
         });
+    }
+
+    @Override
+    public RequestState requestState(StoredMessage message) {
+        return requests.state(message);
+    }
+
+    @Override
+    public CompletableFuture<Void> replyFailure(StoredMessage request, String reason) {
+        requests.fail(request.id(), new RequestFailedException(reason));
+        return CompletableFuture.completedFuture(null);
+    }
+
+    @Override
+    public Optional<String> recallHandle(String topic, String id, Instant deliverAt) {
+        return Optional.of(RecallHandles.of(new TimerKey(topic, id, Moments.ms(deliverAt))));
     }
 
     @Override

@@ -2,9 +2,9 @@ package io.ternmq.embedded;
 
 import io.ternmq.BusyException;
 import io.ternmq.ClosedException;
-import io.ternmq.InvalidRequestException;
 import io.ternmq.OutcomeUnknownException;
 import io.ternmq.engine.Engine.Scheduled;
+import io.ternmq.engine.RequestState;
 import io.ternmq.engine.StoredMessage;
 import java.time.Duration;
 import java.time.Instant;
@@ -51,15 +51,17 @@ final class Requests implements AutoCloseable {
         }
     }
 
-    void answer(StoredMessage request, byte[] body, Instant now) {
-        String correlationId = request.origin().toString();
-        if (correlationId.isEmpty()) {
-            throw new InvalidRequestException(
-                    "message " + request.id() + ": no request (expected: one that was sent as one)");
+    RequestState state(StoredMessage message) {
+        if (!message.origin().equals(message.id())) { // a request's correlation id is its message id
+            return RequestState.NOT_A_REQUEST;
         }
-        CompletableFuture<StoredMessage> answer = waiting.get(correlationId);
+        return waiting.containsKey(message.id()) ? RequestState.PENDING : RequestState.EXPIRED;
+    }
+
+    void answer(StoredMessage request, byte[] body, Instant now) {
+        CompletableFuture<StoredMessage> answer = waiting.get(request.id());
         if (answer == null) {
-            LOG.info("The answer to message {} came too late: nobody waits for it", request.id());
+            LOG.info("Dropped the response to request {}: its timeout has passed", request.id());
             return;
         }
         answer.complete(new StoredMessage(

@@ -17,6 +17,7 @@ import io.ternmq.engine.OffsetRange;
 import io.ternmq.engine.OutgoingMessage;
 import io.ternmq.engine.ReadAnswer;
 import io.ternmq.engine.ReadRequest;
+import io.ternmq.engine.RequestState;
 import io.ternmq.engine.StoredMessage;
 import io.ternmq.engine.Wakeups;
 import io.ternmq.jdbc.consume.Consuming;
@@ -333,7 +334,9 @@ final class JdbcEngine implements Engine {
                                 PropertyNames.CORRELATION_ID,
                                 message.id(),
                                 PropertyNames.REPLY_TO_CLIENT,
-                                Integer.toString(place)));
+                                Integer.toString(place),
+                                PropertyNames.TTL,
+                                Long.toString(timeout.toMillis())));
                 CompletableFuture<StoredMessage> answer = requests.waitFor(message.id(), timeout);
                 CompletableFuture<Placed> unused = appender.append(partition, List.of(row))
                         .whenComplete((placed, failure) -> {
@@ -349,6 +352,22 @@ final class JdbcEngine implements Engine {
     @Override
     public CompletableFuture<Void> reply(StoredMessage request, byte[] body) {
         return promised(() -> requests.reply(request, body, clock.millis()));
+    }
+
+    @Override
+    public RequestState requestState(StoredMessage message) {
+        return Requests.state(message, clock.instant());
+    }
+
+    @Override
+    public CompletableFuture<Void> replyFailure(StoredMessage request, String reason) {
+        return promised(() -> requests.replyFailure(request, reason, clock.millis()));
+    }
+
+    @Override
+    public Optional<String> recallHandle(String topic, String id, Instant deliverAt) {
+        long dueMs = databaseClock.nowMs() + Moments.ms(deliverAt) - clock.millis();
+        return Optional.of(RecallHandle.reserved(dueMs, id).toString());
     }
 
     @Override

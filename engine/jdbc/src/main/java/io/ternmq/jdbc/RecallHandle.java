@@ -15,6 +15,15 @@ record RecallHandle(long seq, long transaction, int partition, long dueMs, Strin
 
     private static final int WORDS = 4;
 
+    /** Returns the handle of a message that has no row and no partition yet. */
+    static RecallHandle reserved(long dueMs, String id) {
+        return new RecallHandle(0, 0, -1, dueMs, id);
+    }
+
+    boolean isReserved() {
+        return partition == -1;
+    }
+
     static RecallHandle parse(String text) {
         String[] words = text.split(" ", WORDS);
         String[] row = words[0].split("/", 2);

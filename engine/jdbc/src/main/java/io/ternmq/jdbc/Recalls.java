@@ -7,6 +7,7 @@ import io.ternmq.jdbc.read.LogReader;
 import io.ternmq.jdbc.sql.Dialect;
 import io.ternmq.jdbc.sql.Session;
 import io.ternmq.jdbc.sql.SqlFailures;
+import io.ternmq.jdbc.topic.Part;
 import io.ternmq.jdbc.topic.Topic;
 import io.ternmq.jdbc.topic.Topics;
 import io.ternmq.runtime.message.Awaiting;
@@ -15,6 +16,7 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
@@ -29,6 +31,9 @@ final class Recalls {
     private static final Duration RETRY_PAUSE = Duration.ofMillis(100);
 
     private static final int ATTEMPTS_MAX = 50;
+
+    /** How far the estimate of the database's clock may move between the reservation of a message and its send. */
+    private static final long CLOCK_DRIFT_MS = 5_000;
 
     private final Session session;
     private final Dialect dialect;
@@ -61,7 +66,25 @@ final class Recalls {
     }
 
     CompletableFuture<RecallResult> recall(String topic, String handle) {
-        return recall(topic, RecallHandle.parse(handle), 1);
+        return locate(RecallHandle.parse(handle)).thenCompose(located -> recall(topic, located, 1));
+    }
+
+    /** Finds the row of a reserved handle through the index on the due time. */
+    private CompletableFuture<RecallHandle> locate(RecallHandle handle) {
+        if (!handle.isReserved()) {
+            return CompletableFuture.completedFuture(handle);
+        }
+        return session.ask("finding message " + handle.id(), connection -> {
+            try (PreparedStatement statement = connection.prepareStatement(
+                    dialect.sql("SELECT seq FROM tern_waiting WHERE due BETWEEN ? AND ? AND id = ?"))) {
+                statement.setLong(1, handle.dueMs() - CLOCK_DRIFT_MS);
+                statement.setLong(2, handle.dueMs() + CLOCK_DRIFT_MS);
+                statement.setString(3, handle.id());
+                try (ResultSet row = statement.executeQuery()) {
+                    return row.next() ? new RecallHandle(row.getLong(1), 0, -1, handle.dueMs(), handle.id()) : handle;
+                }
+            }
+        });
     }
 
     private CompletableFuture<RecallResult> recall(String topic, RecallHandle handle, int attempt) {
@@ -92,7 +115,7 @@ final class Recalls {
 
     /** Cancels within the transaction of {@code connection}, on the caller's thread. */
     CompletableFuture<RecallResult> recall(Connection connection, String topic, String text) {
-        RecallHandle handle = RecallHandle.parse(text);
+        RecallHandle handle = Awaiting.get(locate(RecallHandle.parse(text)));
         try {
             boolean isVisible = isSendVisible(connection, handle);
             if (mayExist(handle) && delete(connection, handle)) {
@@ -167,15 +190,13 @@ final class Recalls {
         if (sinceMs.isEmpty()) {
             return RecallResult.CANCELLED;
         }
-        boolean isDelivered = topic.isPresent()
-                && handle.partition() >= 0
-                && handle.partition() < topic.get().parts().size()
-                && log.findSince(
-                                connection,
-                                topic.get().parts().get(handle.partition()),
-                                handle.id(),
-                                sinceMs.get() - EARLY_MS)
-                        != null;
-        return isDelivered ? RecallResult.DELIVERED : RecallResult.UNKNOWN;
+        List<Part> parts = topic.map(Topic::parts).orElseGet(List::of);
+        for (Part part : parts) {
+            boolean isCandidate = handle.isReserved() || part.partition().id() == handle.partition();
+            if (isCandidate && log.findSince(connection, part, handle.id(), sinceMs.get() - EARLY_MS) != null) {
+                return RecallResult.DELIVERED;
+            }
+        }
+        return RecallResult.UNKNOWN;
     }
 }

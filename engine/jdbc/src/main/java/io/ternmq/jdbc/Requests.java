@@ -1,11 +1,15 @@
 package io.ternmq.jdbc;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.ternmq.BusyException;
 import io.ternmq.ClosedException;
 import io.ternmq.InvalidRequestException;
 import io.ternmq.OutcomeUnknownException;
 import io.ternmq.Partition;
+import io.ternmq.RequestFailedException;
 import io.ternmq.engine.Engine.Scheduled;
+import io.ternmq.engine.RequestState;
 import io.ternmq.engine.StoredMessage;
 import io.ternmq.jdbc.message.MessageRow;
 import io.ternmq.jdbc.message.Origin;
@@ -21,6 +25,7 @@ import io.ternmq.jdbc.topic.Topic;
 import io.ternmq.jdbc.topic.Topics;
 import io.ternmq.protocol.message.PropertyNames;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -36,6 +41,9 @@ final class Requests implements LogTail.Reading, AutoCloseable {
 
     private static final int WAITING_MAX = 100_000;
     private static final int READ_COUNT = 256;
+
+    /** The property of a response whose body is the reason of a failure. */
+    private static final String FAILED = "TERN_REQUEST_FAILED";
 
     private final Topics topics;
     private final Session reading;
@@ -112,6 +120,23 @@ final class Requests implements LogTail.Reading, AutoCloseable {
 
     /** @param nowMs when the answer is made */
     CompletableFuture<Void> reply(StoredMessage request, byte[] body, long nowMs) {
+        return send(request, "{}", body, nowMs);
+    }
+
+    CompletableFuture<Void> replyFailure(StoredMessage request, String reason, long nowMs) {
+        return send(request, "{\"" + FAILED + "\":\"true\"}", reason.getBytes(UTF_8), nowMs);
+    }
+
+    /** Versions that send no timeout do not understand failures either. */
+    static RequestState state(StoredMessage message, Instant now) {
+        Map<String, String> properties = ((Origin) message.origin()).all();
+        String timeoutMs = properties.get(PropertyNames.TTL);
+        return properties.containsKey(PropertyNames.REPLY_TO_CLIENT)
+                ? RequestState.of(message, timeoutMs, timeoutMs != null, now)
+                : RequestState.NOT_A_REQUEST;
+    }
+
+    private CompletableFuture<Void> send(StoredMessage request, String properties, byte[] body, long nowMs) {
         Map<String, String> asked = ((Origin) request.origin()).all();
         String id = asked.getOrDefault(PropertyNames.CORRELATION_ID, "");
         String place = asked.getOrDefault(PropertyNames.REPLY_TO_CLIENT, "");
@@ -119,7 +144,7 @@ final class Requests implements LogTail.Reading, AutoCloseable {
             throw new InvalidRequestException(
                     "message " + request.id() + ": no request (expected: one that was sent as one)");
         }
-        NewMessage answer = new NewMessage(id, nowMs, "{}", body);
+        NewMessage answer = new NewMessage(id, nowMs, properties, body);
         return topics.made(Names.REPLIES)
                 .thenCompose(topic -> appender.append(
                         new Partition(Names.REPLIES, Topics.BROKER, Integer.parseInt(place)), List.of(answer)))
@@ -143,7 +168,12 @@ final class Requests implements LogTail.Reading, AutoCloseable {
         for (MessageRow row : rows) {
             CompletableFuture<StoredMessage> answer = waiting.get(row.id());
             if (answer != null) {
-                answer.complete(row.message(want.part(), 1, 0));
+                StoredMessage response = row.message(want.part(), 1, 0);
+                if (response.properties().containsKey(FAILED)) {
+                    answer.completeExceptionally(new RequestFailedException(new String(response.body(), UTF_8)));
+                } else {
+                    answer.complete(response);
+                }
             }
         }
     }

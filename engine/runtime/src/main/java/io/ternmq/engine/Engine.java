@@ -10,6 +10,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -182,6 +183,22 @@ public interface Engine extends AutoCloseable {
      * @return completes when the answer is on its way
      */
     CompletableFuture<Void> reply(StoredMessage request, byte[] body);
+
+    /** Returns whether a caller is waiting for the response to a received message. */
+    default RequestState requestState(StoredMessage message) {
+        return RequestState.PENDING_SUCCESS_ONLY;
+    }
+
+    /** Fails a {@link RequestState#PENDING} request with a {@link io.ternmq.RequestFailedException}. */
+    default CompletableFuture<Void> replyFailure(StoredMessage request, String reason) {
+        return CompletableFuture.failedFuture(
+                new UnsupportedException("failure responses (expected: an engine with them)"));
+    }
+
+    /** Returns a handle for {@link #recall} of a message that is yet to be sent with this id and delivery time. */
+    default Optional<String> recallHandle(String topic, String id, Instant deliverAt) {
+        return Optional.empty();
+    }
 
     /**
      * Takes a delayed message back.

@@ -9,6 +9,7 @@ import io.ternmq.ReaderBuilder;
 import io.ternmq.RecallResult;
 import io.ternmq.ReceivedMessage;
 import io.ternmq.ReceiverBuilder;
+import io.ternmq.ReservedSend;
 import io.ternmq.SendReceipt;
 import io.ternmq.TernMQ;
 import io.ternmq.Transaction;
@@ -133,6 +134,11 @@ public final class EngineMQ implements TernMQ {
     @Override
     public CompletableFuture<List<SendReceipt>> sendAsync(List<Message> messages) {
         return producer.sendAsync(messages);
+    }
+
+    @Override
+    public ReservedSend reserve(Message message) {
+        return producer.reserve(message);
     }
 
     @Override

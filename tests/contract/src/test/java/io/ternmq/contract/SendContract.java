@@ -6,16 +6,24 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 import io.ternmq.BodyConversionException;
+import io.ternmq.Filter;
 import io.ternmq.InvalidRequestException;
+import io.ternmq.Lag;
 import io.ternmq.Message;
 import io.ternmq.OutcomeUnknownException;
 import io.ternmq.Partition;
 import io.ternmq.Producer;
 import io.ternmq.QueueSelectors;
 import io.ternmq.Reader;
+import io.ternmq.RecallResult;
 import io.ternmq.ReceivedMessage;
+import io.ternmq.RequestFailedException;
+import io.ternmq.ReservedSend;
+import io.ternmq.Retry;
+import io.ternmq.RetryLaterException;
 import io.ternmq.SendInterceptor;
 import io.ternmq.SendReceipt;
+import io.ternmq.Subscription;
 import io.ternmq.TernMQ;
 import io.ternmq.TernMQBuilder;
 import io.ternmq.Transaction;
@@ -32,6 +40,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -347,5 +356,119 @@ abstract class SendContract {
             assertThatThrownBy(transaction::commit).isInstanceOf(IllegalStateException.class);
             assertThatThrownBy(transaction::rollback).isInstanceOf(IllegalStateException.class);
         }
+    }
+
+    @Test
+    void aFailedRequestReachesItsCallerAndIsNotRetried() {
+        AtomicInteger calls = new AtomicInteger();
+        mq.consumer(group)
+                .answer(topic, request -> {
+                    calls.incrementAndGet();
+                    throw new IllegalStateException("no such order: " + request.text());
+                })
+                .retry(Retry.every(Duration.ofMillis(20)))
+                .start();
+
+        assertThatThrownBy(() -> mq.request(Message.to(topic).body("42"), Duration.ofSeconds(30)))
+                .isInstanceOf(RequestFailedException.class)
+                .hasMessageContainingAll(group, "IllegalStateException", "no such order: 42");
+        await().untilAsserted(() -> assertThat(mq.admin().lag(group, topic)).isEqualTo(Lag.NONE));
+        assertThat(calls).hasValue(1);
+    }
+
+    @Test
+    void aRequestIsRetriedWhenItsHandlerAsksForIt() {
+        mq.consumer(group)
+                .answer(topic, request -> {
+                    if (request.attempt() == 1) {
+                        throw new RetryLaterException(Duration.ofMillis(20));
+                    }
+                    return "attempt " + request.attempt();
+                })
+                .start();
+
+        assertThat(mq.request(Message.to(topic).body("x"), Duration.ofSeconds(30))
+                        .text())
+                .isEqualTo("attempt 2");
+    }
+
+    @Test
+    void anExpiredRequestIsDroppedUnhandled() {
+        mq.consumer(group).answer(topic, request -> "unused").start().close();
+        assertThatThrownBy(() -> mq.request(Message.to(topic).body("late"), Duration.ofMillis(200)))
+                .isExactlyInstanceOf(OutcomeUnknownException.class);
+        await().until(() -> mq.admin().lag(group, topic).age().toMillis() > 300);
+        List<String> handled = new CopyOnWriteArrayList<>();
+        mq.consumer(group)
+                .answer(topic, request -> {
+                    handled.add(request.text());
+                    return "done";
+                })
+                .start();
+
+        assertThat(mq.request(Message.to(topic).body("in time"), Duration.ofSeconds(30))
+                        .text())
+                .isEqualTo("done");
+        await().untilAsserted(() -> assertThat(mq.admin().lag(group, topic)).isEqualTo(Lag.NONE));
+        assertThat(handled).containsExactly("in time");
+    }
+
+    @Test
+    void aReservedMessageKeepsItsIdAndCanBeCancelledByItsProvisionalReceipt() {
+        ReservedSend cancelled = mq.reserve(Message.to(topic).body("cancelled").delay(Duration.ofHours(1)));
+        ReservedSend delivered = mq.reserve(Message.to(topic).body("delivered").delay(Duration.ofSeconds(1)));
+        assertThat(delivered.send().id()).isEqualTo(delivered.receipt().id());
+        assertThat(cancelled.send().id()).isEqualTo(cancelled.receipt().id());
+        List<String> received = new CopyOnWriteArrayList<>();
+        mq.consumer(group).on(topic, message -> received.add(message.id())).start();
+
+        assertThat(mq.recall(cancelled.receipt())).isEqualTo(RecallResult.CANCELLED);
+        await().untilAsserted(() ->
+                assertThat(received).containsExactly(delivered.receipt().id()));
+        assertThat(mq.recall(delivered.receipt())).isNotEqualTo(RecallResult.CANCELLED);
+    }
+
+    @Test
+    void aMessageCancelledByItsProvisionalReceiptIsNeverDelivered() {
+        ReservedSend cancelled = mq.reserve(Message.to(topic).body("cancelled").delay(Duration.ofSeconds(3)));
+        cancelled.send();
+        assertThat(mq.recall(cancelled.receipt())).isEqualTo(RecallResult.CANCELLED);
+        mq.send(Message.to(topic).body("later").delay(Duration.ofSeconds(3)));
+
+        await().until(() -> mq.admin().topic(topic).orElseThrow().messages() > 0);
+        List<String> received = new CopyOnWriteArrayList<>();
+        mq.consumer(group).on(topic, message -> received.add(message.text())).start();
+        await().untilAsserted(() -> assertThat(mq.admin().lag(group, topic)).isEqualTo(Lag.NONE));
+        await().untilAsserted(() -> assertThat(received).containsExactly("later"));
+    }
+
+    @Test
+    void consumersOfOneGroupMayHaveDifferentTopicsAndSettings() {
+        String other = topic + "-other";
+        List<String> received = new CopyOnWriteArrayList<>();
+        Subscription first = mq.consumer(group)
+                .on(topic, Filter.tags("a"), message -> received.add("first " + message.text()))
+                .ordered()
+                .retry(Retry.every(Duration.ofMillis(20)).attempts(1))
+                .start();
+        mq.consumer(group)
+                .on(other, message -> {
+                    received.add("second " + message.text() + " " + message.attempt());
+                    if (message.text().equals("fails")) {
+                        throw new IllegalStateException("no");
+                    }
+                })
+                .retry(Retry.every(Duration.ofMillis(20)).attempts(2))
+                .start();
+
+        mq.send(Message.to(topic).tag("a").body("1"));
+        mq.send(Message.to(topic).tag("b").body("filtered"));
+        mq.send(Message.to(other).body("fails"));
+        await().until(() -> received.size() == 3);
+        first.close();
+        mq.send(Message.to(other).body("2"));
+
+        await().untilAsserted(() -> assertThat(received)
+                .containsExactlyInAnyOrder("first 1", "second fails 1", "second fails 2", "second 2 1"));
     }
 }

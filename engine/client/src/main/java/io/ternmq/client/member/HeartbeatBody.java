@@ -9,6 +9,7 @@ import io.ternmq.engine.MemberTerms;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -69,7 +70,7 @@ record HeartbeatBody(
         json.writeStartObject();
         json.writeStringField("clientID", clientId);
         json.writeArrayFieldStart("consumerDataSet");
-        for (MemberTerms consumer : consumers) {
+        for (MemberTerms consumer : onePerGroup()) {
             writeConsumer(json, consumer);
         }
         json.writeEndArray();
@@ -83,6 +84,19 @@ record HeartbeatBody(
         json.writeEndArray();
         json.writeBooleanField("withoutSub", false);
         json.writeEndObject();
+    }
+
+    /** A broker keeps one subscription set per client and group, so a second entry would replace the first. */
+    private Collection<MemberTerms> onePerGroup() {
+        Map<String, MemberTerms> byGroup = new LinkedHashMap<>();
+        consumers.forEach(consumer -> byGroup.merge(consumer.group(), consumer, HeartbeatBody::union));
+        return byGroup.values();
+    }
+
+    private static MemberTerms union(MemberTerms first, MemberTerms last) {
+        Map<String, Filter> topics = new LinkedHashMap<>(first.topics());
+        topics.putAll(last.topics());
+        return new MemberTerms(last.group(), last.mode(), topics, last.ordered(), last.lane(), last.start());
     }
 
     private void writeConsumer(JsonGenerator json, MemberTerms terms) throws IOException {

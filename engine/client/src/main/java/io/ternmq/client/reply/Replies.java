@@ -5,6 +5,7 @@ import io.ternmq.ClosedException;
 import io.ternmq.InvalidRequestException;
 import io.ternmq.OutcomeUnknownException;
 import io.ternmq.Partition;
+import io.ternmq.RequestFailedException;
 import io.ternmq.UnavailableException;
 import io.ternmq.client.member.Presence;
 import io.ternmq.client.message.Bodies;
@@ -19,6 +20,7 @@ import io.ternmq.client.wire.Connections;
 import io.ternmq.client.wire.Failures;
 import io.ternmq.client.wire.PushAnswer;
 import io.ternmq.engine.OutgoingMessage;
+import io.ternmq.engine.RequestState;
 import io.ternmq.engine.StoredMessage;
 import io.ternmq.protocol.message.MessageProperties;
 import io.ternmq.protocol.message.PropertyNames;
@@ -45,6 +47,12 @@ public final class Replies {
 
     private static final String REPLY_TOPIC_SUFFIX = "_REPLY_TOPIC";
     private static final String REPLY = "reply";
+
+    /** Marks the correlation ids of callers that understand {@link #FAILED}. */
+    private static final String ACCEPTS_FAILURES = "tern-";
+
+    /** The property of a response whose body is the reason of a failure. */
+    private static final String FAILED = "TERN_REQUEST_FAILED";
 
     private final Map<String, CompletableFuture<StoredMessage>> waiting = new ConcurrentHashMap<>();
     private final Sender sender;
@@ -100,7 +108,7 @@ public final class Replies {
      * @return completes with the answer
      */
     public CompletableFuture<StoredMessage> request(Partition partition, OutgoingMessage message, Duration timeout) {
-        String correlationId = UUID.randomUUID().toString();
+        String correlationId = ACCEPTS_FAILURES + UUID.randomUUID();
         CompletableFuture<StoredMessage> answer = new CompletableFuture<>();
         waiting.put(correlationId, answer);
         Runnable cancelTimeout = connections.schedule(
@@ -140,6 +148,27 @@ public final class Replies {
      * @return completes when who asked has it
      */
     public CompletableFuture<Void> reply(StoredMessage request, byte[] body) {
+        return send(request, body, new PropertiesText());
+    }
+
+    public CompletableFuture<Void> replyFailure(StoredMessage request, String reason) {
+        return send(request, utf8(reason), new PropertiesText().put(FAILED, "true"));
+    }
+
+    public RequestState state(StoredMessage message) {
+        Map<String, String> reserved = ((Origin) message.origin()).reserved();
+        String correlationId = reserved.get(PropertyNames.CORRELATION_ID);
+        if (correlationId == null || !reserved.containsKey(PropertyNames.REPLY_TO_CLIENT)) {
+            return RequestState.NOT_A_REQUEST;
+        }
+        return RequestState.of(
+                message,
+                reserved.get(PropertyNames.TTL),
+                correlationId.startsWith(ACCEPTS_FAILURES),
+                Instant.ofEpochMilli(clock.time()));
+    }
+
+    private CompletableFuture<Void> send(StoredMessage request, byte[] body, PropertiesText text) {
         Origin origin = (Origin) request.origin();
         String client = origin.reserved().get(PropertyNames.REPLY_TO_CLIENT);
         String correlationId = origin.reserved().get(PropertyNames.CORRELATION_ID);
@@ -148,8 +177,7 @@ public final class Replies {
             return CompletableFuture.failedFuture(new InvalidRequestException(
                     "message " + request.id() + ": not a request (expected: one that waits for an answer)"));
         }
-        byte[] properties = new PropertiesText()
-                .put(PropertyNames.MESSAGE_TYPE, REPLY)
+        byte[] properties = text.put(PropertyNames.MESSAGE_TYPE, REPLY)
                 .put(PropertyNames.CORRELATION_ID, correlationId)
                 .put(PropertyNames.REPLY_TO_CLIENT, client)
                 .put(PropertyNames.TTL, origin.reserved().getOrDefault(PropertyNames.TTL, Long.toString(timeoutMs)))
@@ -188,7 +216,13 @@ public final class Replies {
             return PushAnswer.DONE;
         }
         try {
-            answer.complete(message(reply, properties));
+            StoredMessage response = message(reply, properties);
+            if (properties.containsKey(FAILED)) {
+                answer.completeExceptionally(
+                        new RequestFailedException(new String(response.body(), StandardCharsets.UTF_8)));
+            } else {
+                answer.complete(response);
+            }
             return PushAnswer.DONE;
         } catch (BadFieldException unreadable) {
             answer.completeExceptionally(

@@ -3,6 +3,7 @@ package io.ternmq.client.send;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.ternmq.InvalidRequestException;
+import io.ternmq.Partition;
 import io.ternmq.RecallResult;
 import io.ternmq.UnsupportedException;
 import io.ternmq.client.route.Routes;
@@ -13,6 +14,7 @@ import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.RequestCode;
 import io.ternmq.protocol.remoting.ResponseCode;
 import java.util.Base64;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** Takes delayed messages back. Thread-safe. */
@@ -20,6 +22,9 @@ public final class Recalls {
 
     private static final int WORDS = 5;
     private static final int BROKER = 2;
+
+    /** Starts a handle that was issued before its message had a broker. Not a Base64 character. */
+    private static final String RESERVED = "*";
 
     private final Routes routes;
     private final String producerGroup;
@@ -46,7 +51,43 @@ public final class Recalls {
      * @return completes with what became of it
      */
     public CompletableFuture<RecallResult> recall(String topic, String handle) {
-        String broker = broker(handle);
+        return handle.startsWith(RESERVED)
+                ? recallOnEveryBroker(topic, handle.substring(RESERVED.length()))
+                : recall(topic, broker(handle), handle);
+    }
+
+    public static String reservedHandle(String id, long dueMs) {
+        return RESERVED + dueMs + ' ' + id;
+    }
+
+    /** Cancellation on any broker settles the result, even if another one cannot be reached. */
+    private CompletableFuture<RecallResult> recallOnEveryBroker(String topic, String timerKey) {
+        return routes.readable(topic).thenCompose(partitions -> {
+            List<CompletableFuture<RecallResult>> results = partitions.stream()
+                    .map(Partition::broker)
+                    .distinct()
+                    .map(broker -> recall(topic, broker, encode("v1 " + topic + ' ' + broker + ' ' + timerKey)))
+                    .toList();
+            return CompletableFuture.allOf(results.toArray(CompletableFuture<?>[]::new))
+                    .handle((done, failure) -> merge(results));
+        });
+    }
+
+    private static RecallResult merge(List<CompletableFuture<RecallResult>> results) {
+        if (results.stream()
+                .anyMatch(result -> !result.isCompletedExceptionally() && result.join() == RecallResult.CANCELLED)) {
+            return RecallResult.CANCELLED;
+        }
+        return results.stream().map(CompletableFuture::join).anyMatch(RecallResult.DELIVERED::equals)
+                ? RecallResult.DELIVERED
+                : RecallResult.UNKNOWN;
+    }
+
+    private static String encode(String words) {
+        return Base64.getUrlEncoder().encodeToString(words.getBytes(UTF_8));
+    }
+
+    private CompletableFuture<RecallResult> recall(String topic, String broker, String handle) {
         String what = "recall a message of " + topic;
         return routes.route(topic).thenCompose(route -> {
             Connection connection = routes.connection(broker);

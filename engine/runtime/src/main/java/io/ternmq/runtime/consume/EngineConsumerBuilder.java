@@ -7,7 +7,6 @@ import io.ternmq.ConsumerBuilder;
 import io.ternmq.Filter;
 import io.ternmq.MembershipListener;
 import io.ternmq.MessageHandler;
-import io.ternmq.ReceivedMessage;
 import io.ternmq.RequestHandler;
 import io.ternmq.Retry;
 import io.ternmq.StartAt;
@@ -88,10 +87,7 @@ public final class EngineConsumerBuilder implements ConsumerBuilder {
     @Override
     public ConsumerBuilder answer(String topic, Filter filter, RequestHandler handler) {
         Objects.requireNonNull(handler, "handler");
-        return add(new TopicPlan(topic, filter, 1, messages -> {
-            ReceivedMessage request = messages.get(0);
-            members.reply(request, handler.answer(request));
-        }));
+        return add(new TopicPlan(topic, filter, 1, members.responder(group, handler)));
     }
 
     @Override

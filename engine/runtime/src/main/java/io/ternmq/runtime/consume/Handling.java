@@ -37,7 +37,11 @@ final class Handling {
         inheritance.begin(messages);
         running.set(true);
         try {
-            proceed(0, handler, messages);
+            if (handler instanceof Responder responder) {
+                responder.around(stored.get(0), () -> proceed(0, handler, messages));
+            } else {
+                proceed(0, handler, messages);
+            }
         } finally {
             running.remove();
             inheritance.end();

@@ -3,10 +3,9 @@ package io.ternmq.runtime.consume;
 import io.ternmq.AllocationStrategy;
 import io.ternmq.MembershipListener;
 import io.ternmq.Partition;
-import io.ternmq.ReceivedMessage;
+import io.ternmq.RequestHandler;
 import io.ternmq.StartAt;
 import io.ternmq.Subscription;
-import io.ternmq.TernMQException;
 import io.ternmq.UnavailableException;
 import io.ternmq.engine.Engine;
 import io.ternmq.engine.GroupMember;
@@ -15,7 +14,6 @@ import io.ternmq.engine.StoredMessage;
 import io.ternmq.runtime.message.Awaiting;
 import io.ternmq.runtime.message.Converters;
 import io.ternmq.runtime.message.Inheritance;
-import io.ternmq.runtime.message.Received;
 import io.ternmq.runtime.read.Positions;
 import io.ternmq.runtime.read.Start;
 import java.time.Duration;
@@ -66,22 +64,8 @@ public final class Members {
         ending.forEach(EngineSubscription::leave);
     }
 
-    /**
-     * Answers a request. Where the answer cannot be brought to who asked, or nobody did, it is dropped: the handler's work is done all the same.
-     *
-     * @param request what was received
-     * @param body    the answer
-     */
-    void reply(ReceivedMessage request, Object body) {
-        if (!(request instanceof Received received)) {
-            throw new IllegalArgumentException("request: " + request + " (expected: a message that was received here)");
-        }
-        byte[] answer = converters.write(body);
-        try {
-            Awaiting.get(engine.reply(received.stored(), answer));
-        } catch (TernMQException e) {
-            LOG.warn("An answer of '{}' is dropped: {}", request.topic(), e.getMessage());
-        }
+    Responder responder(String group, RequestHandler handler) {
+        return new Responder(engine, converters, group, handler);
     }
 
     /** While the server is away the member is made all the same, and joins its group later. */

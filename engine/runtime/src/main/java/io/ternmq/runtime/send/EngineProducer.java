@@ -4,6 +4,7 @@ import io.ternmq.Message;
 import io.ternmq.Partition;
 import io.ternmq.Producer;
 import io.ternmq.RecallResult;
+import io.ternmq.ReservedSend;
 import io.ternmq.SendReceipt;
 import io.ternmq.Transaction;
 import io.ternmq.engine.Engine;
@@ -14,6 +15,7 @@ import io.ternmq.runtime.message.Awaiting;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -45,7 +47,31 @@ public final class EngineProducer implements Producer {
 
     @Override
     public SendReceipt send(Message message) {
-        OutgoingMessage out = outgoing.of(message, plan);
+        return sendAndWait(outgoing.of(message, plan));
+    }
+
+    @Override
+    public ReservedSend reserve(Message message) {
+        String id = message.id().orElseGet(outgoing::nextId);
+        Message fixed = message.delay()
+                .map(delay -> message.deliverAt(engine.clock().instant().plus(delay)))
+                .orElse(message);
+        Optional<String> handle = fixed.deliverAt().flatMap(time -> engine.recallHandle(fixed.topic(), id, time));
+        SendReceipt receipt = new SendReceipt(id, new Partition(fixed.topic(), "", -1), -1, handle);
+        return new ReservedSend() {
+            @Override
+            public SendReceipt receipt() {
+                return receipt;
+            }
+
+            @Override
+            public SendReceipt send() {
+                return sendAndWait(outgoing.of(fixed, plan, id));
+            }
+        };
+    }
+
+    private SendReceipt sendAndWait(OutgoingMessage out) {
         return resource != null
                 ? joined(out, resource)
                 : telling.await(attempts(out), plan.timeout().plus(GRACE), List.of(out), EngineProducer::itself);

@@ -6,6 +6,7 @@ import io.ternmq.engine.OutgoingMessage;
 import io.ternmq.runtime.message.Converters;
 import io.ternmq.runtime.message.Inheritance;
 import io.ternmq.runtime.message.MessageIds;
+import org.jspecify.annotations.Nullable;
 
 /** Makes messages ready to be sent: inherited marks, interceptors, body, id. */
 public final class Outgoing {
@@ -28,6 +29,15 @@ public final class Outgoing {
      * @return as it is sent
      */
     public OutgoingMessage of(Message message, SendPlan plan) {
+        return of(message, plan, null);
+    }
+
+    String nextId() {
+        return ids.next();
+    }
+
+    /** @param reservedId used unless the message has an id of its own; null to generate one */
+    OutgoingMessage of(Message message, SendPlan plan, @Nullable String reservedId) {
         Message ready = inheritance.inherited(message);
         if (plan.lane().isPresent() && ready.lane().isEmpty()) {
             ready = ready.lane(plan.lane().get());
@@ -38,7 +48,8 @@ public final class Outgoing {
                 ready = interceptor.beforeSend(ready);
                 seen++;
             }
-            return new OutgoingMessage(ready.id().orElseGet(ids::next), ready, converters.write(ready.body()));
+            String id = ready.id().orElse(reservedId);
+            return new OutgoingMessage(id != null ? id : ids.next(), ready, converters.write(ready.body()));
         } catch (RuntimeException e) { // an interceptor's, or a converter's
             new SendTelling(plan.interceptors().subList(0, seen)).tell(ready, null, e);
             throw e;

@@ -1,0 +1,82 @@
+package io.ternmq.runtime.consume;
+
+import io.ternmq.BatchHandler;
+import io.ternmq.ConsumeInterceptor;
+import io.ternmq.ReceivedMessage;
+import io.ternmq.RequestHandler;
+import io.ternmq.RetryLaterException;
+import io.ternmq.TernMQException;
+import io.ternmq.engine.Engine;
+import io.ternmq.engine.RequestState;
+import io.ternmq.engine.StoredMessage;
+import io.ternmq.runtime.message.Awaiting;
+import io.ternmq.runtime.message.Converters;
+import io.ternmq.runtime.message.Received;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Runs a {@link RequestHandler} and returns its result or its failure to the caller. Thread-safe. */
+final class Responder implements BatchHandler {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Responder.class);
+
+    private final Engine engine;
+    private final Converters converters;
+    private final String group;
+    private final RequestHandler handler;
+
+    Responder(Engine engine, Converters converters, String group, RequestHandler handler) {
+        this.engine = engine;
+        this.converters = converters;
+        this.group = group;
+        this.handler = handler;
+    }
+
+    /**
+     * Surrounds the interceptors, so that they observe a failure and their own failures reach the caller too.
+     *
+     * @param chain the interceptors, which end in {@link #handle}
+     */
+    void around(StoredMessage message, ConsumeInterceptor.Next chain) throws Exception {
+        RequestState state = engine.requestState(message);
+        if (state == RequestState.EXPIRED) {
+            LOG.warn(
+                    "Group '{}' dropped request {}: sent at {}, its timeout has passed",
+                    group,
+                    message,
+                    message.sentAt());
+            return;
+        }
+        try {
+            chain.proceed();
+        } catch (RetryLaterException | InterruptedException e) {
+            throw e;
+        } catch (Exception | Error e) { // the application's
+            if (state != RequestState.PENDING) {
+                throw e;
+            }
+            LOG.warn("The handler of '{}' failed for request {}; the caller gets the failure", group, message, e);
+            await(message, engine.replyFailure(message, FailureText.of("group '" + group + "'", e)));
+        }
+    }
+
+    @Override
+    public void handle(List<ReceivedMessage> messages) throws Exception {
+        Received request = (Received) messages.get(0);
+        Object response = handler.answer(request);
+        if (engine.requestState(request.stored()) != RequestState.NOT_A_REQUEST) {
+            await(request.stored(), engine.reply(request.stored(), converters.write(response)));
+        }
+    }
+
+    /** The handler's work is done, so a response that cannot be delivered is no reason to repeat it. */
+    private static void await(StoredMessage request, CompletableFuture<Void> response) {
+        try {
+            Awaiting.get(response);
+        } catch (TernMQException e) {
+            LOG.warn("The response to request {} was not delivered: {}", request, e.getMessage());
+        }
+    }
+}
