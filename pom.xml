@@ -101,6 +101,8 @@
     <postgresql.version>42.7.15</postgresql.version>
     <mariadb.version>4.0.0</mariadb.version>
     <db-scheduler.version>16.12.0</db-scheduler.version>
+    <flyway.version>11.14.1</flyway.version>
+    <liquibase.version>4.33.0</liquibase.version>
     <hikari.version>7.1.0</hikari.version>
     <mysql.version>26.10.0</mysql.version>
 

@@ -128,7 +128,7 @@ public final class JdbcBench {
         HikariConfig config = new HikariConfig();
         config.setJdbcUrl(url);
         config.setMaximumPoolSize(THREADS);
-        return new SchedulerTable(new HikariDataSource(config), kind == DatabaseKind.POSTGRESQL, bodyBytes);
+        return new SchedulerTable(new HikariDataSource(config), kind.isPostgres(), bodyBytes);
     }
 
     private void measure(DatabaseKind kind, Queue name, Load load, int seconds, Making making) throws Exception {

@@ -26,7 +26,7 @@ class DatabaseRestartTest {
     private static final int SENDS = 400;
 
     @ParameterizedTest
-    @EnumSource(DatabaseKind.class)
+    @EnumSource(value = DatabaseKind.class, mode = EnumSource.Mode.EXCLUDE, names = "PGBOUNCER")
     void whatHasAReceiptIsThereOnceThoughAnswersWereLost(DatabaseKind kind) {
         kind.requireTimeForLongTests();
         try (DatabaseServer database = DatabaseServer.own(kind);

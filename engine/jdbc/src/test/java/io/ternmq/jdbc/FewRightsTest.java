@@ -29,10 +29,10 @@ class FewRightsTest {
     private static final Duration KEPT = Duration.ofMillis(600);
 
     @ParameterizedTest
-    @EnumSource(DatabaseKind.class)
+    @EnumSource(value = DatabaseKind.class, mode = EnumSource.Mode.EXCLUDE, names = "PGBOUNCER")
     void anApplicationThatMayOnlyReadAndWriteDoesAllAndDeletesOldMessagesRowByRow(DatabaseKind kind) throws Exception {
         DatabaseServer database = DatabaseServer.shared(kind);
-        boolean isPostgres = kind == DatabaseKind.POSTGRESQL;
+        boolean isPostgres = kind.isPostgres();
         grant(database, isPostgres);
         String url = isPostgres
                 ? database.url().replace("/postgres?user=postgres", "/few?user=few")

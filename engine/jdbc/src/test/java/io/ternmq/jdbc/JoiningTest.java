@@ -94,7 +94,7 @@ class JoiningTest {
     @EnumSource(DatabaseKind.class)
     void anyLanguageSendsByAFunctionOfTheSchema(DatabaseKind kind) throws SQLException {
         DatabaseServer database = DatabaseServer.shared(kind);
-        String call = kind == DatabaseKind.POSTGRESQL ? "SELECT" : "CALL";
+        String call = kind.isPostgres() ? "SELECT" : "CALL";
         try (TernMQ mq = open(database);
                 Connection connection = database.connect();
                 Statement statement = connection.createStatement()) {
@@ -130,7 +130,7 @@ class JoiningTest {
     @EnumSource(DatabaseKind.class)
     void springsTransactionIsJoinedByItsDataSource(DatabaseKind kind) {
         DatabaseServer database = DatabaseServer.shared(kind);
-        String more = kind == DatabaseKind.POSTGRESQL ? "" : "&allowMultiQueries=true";
+        String more = kind.isPostgres() ? "" : "&allowMultiQueries=true";
         DriverManagerDataSource source = new DriverManagerDataSource(database.url() + more);
         TransactionTemplate transaction = new TransactionTemplate(new DataSourceTransactionManager(source));
         try (TernMQ mq = TernMQ.at("jdbc:").using(source).set("prefix", "join_").open()) {

@@ -24,7 +24,7 @@ class ProcessesTest {
     private static final Duration LONG = Duration.ofMinutes(2);
 
     @ParameterizedTest
-    @EnumSource(DatabaseKind.class)
+    @EnumSource(value = DatabaseKind.class, mode = EnumSource.Mode.EXCLUDE, names = "PGBOUNCER")
     void everyOrderIsBookedOnceWhoeverIsKilledOrStandsStill(DatabaseKind kind) throws Exception {
         kind.requireTimeForLongTests();
         DatabaseServer database = DatabaseServer.shared(kind);

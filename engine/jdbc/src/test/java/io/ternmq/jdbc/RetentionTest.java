@@ -34,8 +34,8 @@ class RetentionTest {
     @EnumSource(DatabaseKind.class)
     void oldMessagesGoAndNoneIsMissedWhileTablesAreUsedInTurn(DatabaseKind kind) {
         String url = DatabaseServer.shared(kind).url();
-        Dialect dialect = kind == DatabaseKind.POSTGRESQL ? new PostgresDialect("kept_", 2) : new MySqlDialect("kept_");
-        String address = kind == DatabaseKind.POSTGRESQL ? url : url + "&allowMultiQueries=true";
+        Dialect dialect = kind.isPostgres() ? new PostgresDialect("kept_", 2) : new MySqlDialect("kept_");
+        String address = kind.isPostgres() ? url : url + "&allowMultiQueries=true";
         Retention retention = new Retention(dialect, "test", KEPT, System::nanoTime);
         List<String> handled = new CopyOnWriteArrayList<>();
         List<String> sent = new ArrayList<>();

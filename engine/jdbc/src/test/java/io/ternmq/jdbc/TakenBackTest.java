@@ -25,8 +25,8 @@ class TakenBackTest {
     @EnumSource(DatabaseKind.class)
     void offsetsHaveNoGap(DatabaseKind kind) {
         String url = DatabaseServer.shared(kind).url();
-        Dialect dialect = kind == DatabaseKind.POSTGRESQL ? new PostgresDialect("back_", 2) : new MySqlDialect("back_");
-        String address = kind == DatabaseKind.POSTGRESQL ? url : url + "&allowMultiQueries=true";
+        Dialect dialect = kind.isPostgres() ? new PostgresDialect("back_", 2) : new MySqlDialect("back_");
+        String address = kind.isPostgres() ? url : url + "&allowMultiQueries=true";
         try (TernMQ mq = TernMQ.at(url).set("prefix", "back_").open();
                 Session session =
                         new Session("moving", () -> DriverManager.getConnection(address), dialect, System::nanoTime)) {

@@ -23,7 +23,7 @@ class DrillTest {
     private static final Duration LONG = Duration.ofSeconds(4);
 
     @ParameterizedTest
-    @EnumSource(DatabaseKind.class)
+    @EnumSource(value = DatabaseKind.class, mode = EnumSource.Mode.EXCLUDE, names = "PGBOUNCER")
     void noOrderIsLostOrBookedTwiceWhateverHappensToTheDatabase(DatabaseKind kind) throws Exception {
         assumeTrue(SECONDS > 0 || kind != DatabaseKind.MYSQL, "MySQL is only in the long drill");
         assumeTrue(DATABASE.isEmpty() || kind.name().equalsIgnoreCase(DATABASE), "only " + DATABASE);

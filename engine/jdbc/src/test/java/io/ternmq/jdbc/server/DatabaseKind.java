@@ -19,7 +19,10 @@ public enum DatabaseKind {
     MARIADB("mariadbd", "Debian's package mariadb-server-core"),
 
     /** MySQL itself, which Debian has not: from conda-forge, in the folder that the variable MYSQL_HOME names. */
-    MYSQL("mysqld", "conda-forge's package mysql-server, and the variable MYSQL_HOME");
+    MYSQL("mysqld", "conda-forge's package mysql-server, and the variable MYSQL_HOME"),
+
+    /** PostgreSQL behind PgBouncer in transaction mode, with default settings otherwise. */
+    PGBOUNCER("pgbouncer", "Debian's package pgbouncer");
 
     private static final String CI = "CI";
 
@@ -32,12 +35,21 @@ public enum DatabaseKind {
     }
 
     /**
+     * Whether it speaks PostgreSQL's SQL.
+     *
+     * @return false for MariaDB and MySQL
+     */
+    public boolean isPostgres() {
+        return this == POSTGRESQL || this == PGBOUNCER;
+    }
+
+    /**
      * Whether it can be started here.
      *
      * @return false when its programs are not found
      */
     public boolean isInstalled() {
-        return folder().isPresent();
+        return folder().isPresent() && (this != PGBOUNCER || POSTGRESQL.isInstalled());
     }
 
     /**

@@ -43,16 +43,23 @@ public final class DatabaseServer implements AutoCloseable {
     private final int port;
     private Process process;
 
+    /** The port of PgBouncer; without one, that of the database. */
+    private final int clientPort;
+
+    private @Nullable Process pooler;
+
     private final boolean isDurable;
 
     private DatabaseServer(DatabaseKind kind, boolean isDurable, @Nullable Path disk, @Nullable DatabaseServer copied)
             throws IOException {
-        this.kind = kind;
+        Path poolerPrograms = kind == DatabaseKind.PGBOUNCER ? kind.programs() : null;
+        this.kind = kind.isPostgres() ? DatabaseKind.POSTGRESQL : kind;
         this.isDurable = isDurable;
-        this.programs = kind.programs();
+        this.programs = this.kind.programs();
         String name = "tern-" + kind.name().toLowerCase(Locale.ROOT);
         this.folder = disk == null ? Files.createTempDirectory(name) : Files.createTempDirectory(disk, name);
         this.port = freePort();
+        this.clientPort = poolerPrograms == null ? port : freePortOtherThan(port);
         if (isRoot()) {
             Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwxr-xr-x"));
             Files.setOwner(
@@ -62,6 +69,32 @@ public final class DatabaseServer implements AutoCloseable {
         run(copied == null ? installation() : copy(copied));
         start();
         Runtime.getRuntime().addShutdownHook(new Thread(this::close));
+        if (poolerPrograms != null) {
+            startPooler(poolerPrograms);
+        }
+    }
+
+    private void startPooler(Path poolerPrograms) throws IOException {
+        Path users = Files.writeString(folder.resolve("users.txt"), "\"postgres\" \"\"\n\"shop\" \"\"\n");
+        Path settings = Files.writeString(folder.resolve("pgbouncer.ini"), """
+                [databases]
+                * = host=127.0.0.1 port=%d
+                [pgbouncer]
+                pool_mode = transaction
+                listen_addr = 127.0.0.1
+                listen_port = %d
+                unix_socket_dir =
+                auth_type = trust
+                auth_file = %s
+                """.formatted(port, clientPort, users));
+        Process started = begin(List.of(poolerPrograms.resolve("pgbouncer").toString(), settings.toString()));
+        pooler = started;
+        awaitAnswer(started, url());
+    }
+
+    private static int freePortOtherThan(int taken) throws IOException {
+        int free = freePort();
+        return free == taken ? freePortOtherThan(taken) : free;
     }
 
     /**
@@ -176,7 +209,7 @@ public final class DatabaseServer implements AutoCloseable {
     private List<String> installation() {
         String data = folder.resolve("data").toString();
         return switch (kind) {
-            case POSTGRESQL ->
+            case POSTGRESQL, PGBOUNCER ->
                 List.of(
                         program("initdb"),
                         "-D",
@@ -242,7 +275,7 @@ public final class DatabaseServer implements AutoCloseable {
     public synchronized void start() {
         String data = folder.resolve("data").toString();
         List<String> command = switch (kind) {
-            case POSTGRESQL ->
+            case POSTGRESQL, PGBOUNCER ->
                 List.of(
                         program("postgres"),
                         "-D",
@@ -274,7 +307,7 @@ public final class DatabaseServer implements AutoCloseable {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        awaitAnswer();
+        awaitAnswer(process, urlAt(port));
     }
 
     /** MySQL would listen for another protocol on a port of its own. */
@@ -284,14 +317,14 @@ public final class DatabaseServer implements AutoCloseable {
         return all;
     }
 
-    private void awaitAnswer() {
+    private void awaitAnswer(Process started, String url) {
         long endNanos = System.nanoTime() + START_MAX.toNanos();
         while (true) {
             try {
-                connect().close();
+                DriverManager.getConnection(url).close();
                 return;
             } catch (SQLException e) {
-                if (System.nanoTime() > endNanos || !process.isAlive()) {
+                if (System.nanoTime() > endNanos || !started.isAlive()) {
                     throw new IllegalStateException(kind + " does not start; see " + log(), e);
                 }
                 LockSupport.parkNanos(Duration.ofMillis(20).toNanos());
@@ -316,13 +349,27 @@ public final class DatabaseServer implements AutoCloseable {
     /**
      * The address of its one database.
      *
-     * @return a JDBC URL, with all that is needed to log in
+     * @return a JDBC URL, with all that is needed to log in. Behind PgBouncer it turns off the driver's named prepared statements, as
+     *     applications must for their own queries
      */
     public String url() {
+        return defaultUrl() + (clientPort == port ? "" : "&prepareThreshold=0");
+    }
+
+    /**
+     * As {@link #url}, but with the driver's default settings behind PgBouncer, too.
+     *
+     * @return a JDBC URL
+     */
+    public String defaultUrl() {
+        return urlAt(clientPort);
+    }
+
+    private String urlAt(int at) {
         return switch (kind) {
-            case POSTGRESQL -> "jdbc:postgresql://127.0.0.1:" + port + "/postgres?user=postgres";
-            case MARIADB -> "jdbc:mariadb://127.0.0.1:" + port + "/mysql?user=root&sslMode=disable";
-            case MYSQL -> "jdbc:mysql://127.0.0.1:" + port + "/mysql?user=root";
+            case POSTGRESQL, PGBOUNCER -> "jdbc:postgresql://127.0.0.1:" + at + "/postgres?user=postgres";
+            case MARIADB -> "jdbc:mariadb://127.0.0.1:" + at + "/mysql?user=root&sslMode=disable";
+            case MYSQL -> "jdbc:mysql://127.0.0.1:" + at + "/mysql?user=root";
         };
     }
 
@@ -335,6 +382,9 @@ public final class DatabaseServer implements AutoCloseable {
     public String shopUrl(@Nullable DatabaseServer standby) {
         if (kind == DatabaseKind.POSTGRESQL) {
             execute("CREATE ROLE shop LOGIN", "CREATE DATABASE shop OWNER shop");
+            if (clientPort != port) {
+                return url().replace("/postgres?user=postgres", "/shop?user=shop");
+            }
             String addresses = "127.0.0.1:" + port + (standby == null ? "" : ",127.0.0.1:" + standby.port);
             return "jdbc:postgresql://" + addresses + "/shop?user=shop&targetServerType=primary&hostRecheckSeconds=0";
         }
@@ -443,6 +493,9 @@ public final class DatabaseServer implements AutoCloseable {
     public synchronized void close() {
         if (process == null) {
             return;
+        }
+        if (pooler != null) {
+            pooler.destroyForcibly();
         }
         try {
             if (kind == DatabaseKind.POSTGRESQL) { // told to end as usual, it would wait for its clients
