@@ -133,6 +133,35 @@ class AccessControlTest {
     }
 
     @Test
+    void anAnonymousClientLosesItsRightsWithTheFirstUserButTheOwnerDoesNot() {
+        Principal anonymous = authentication.anonymous();
+        assertThat(broker.authorizer().mayDeliver(anonymous, "orders")).isTrue();
+
+        put("admin", ADMIN);
+
+        assertThat(broker.authorizer().mayDeliver(anonymous, "orders")).isFalse();
+        assertThat(broker.authorizer().mayDeliver(Principal.OWNER, "orders")).isTrue();
+    }
+
+    @Test
+    void aStoredIdentityRestoresItsUserWithTheCurrentRights() {
+        put("admin", ADMIN);
+        put("shop", APPLICATION);
+        String identity = signed("shop", "shop-secret").identity();
+
+        assertThat(broker.authorizer().restore(identity).mayReceiveAlone("orders"))
+                .isTrue();
+        assertThat(broker.authorizer().restore("shop").identity()).isEqualTo(identity);
+        assertThat(broker.authorizer().restore("shop/1"))
+                .as("an earlier user of that name")
+                .isSameAs(Principal.STRANGER);
+        assertThat(broker.authorizer().restore("")).isSameAs(Principal.STRANGER);
+
+        put("shop", new AccountChange(null, false, null, null, null));
+        assertThat(broker.authorizer().restore(identity)).isSameAs(Principal.STRANGER);
+    }
+
+    @Test
     void rolesDecideWhatTheDeskDoes() {
         put("admin", ADMIN);
         put("shop", APPLICATION);

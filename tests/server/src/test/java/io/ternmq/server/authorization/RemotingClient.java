@@ -1,0 +1,108 @@
+package io.ternmq.server.authorization;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ternmq.Credentials;
+import io.ternmq.client.wire.Call;
+import io.ternmq.client.wire.Connection;
+import io.ternmq.client.wire.ConnectionLimits;
+import io.ternmq.client.wire.ConnectionSettings;
+import io.ternmq.client.wire.Connections;
+import io.ternmq.client.wire.PushAnswer;
+import io.ternmq.protocol.message.MessageProperties;
+import io.ternmq.protocol.remoting.HostPort;
+import io.ternmq.protocol.remoting.RequestCode;
+import io.ternmq.protocol.remoting.ResponseCode;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.agrona.concurrent.SystemNanoClock;
+
+/** Signed remoting requests on one connection, without a client library's retries. */
+final class RemotingClient implements AutoCloseable {
+    private final Connections connections;
+    private final Connection connection;
+    private final List<String> pushed = new CopyOnWriteArrayList<>();
+
+    RemotingClient(SecuredServer server, Credentials user) {
+        connections = new Connections(
+                new ConnectionSettings(1, ConnectionLimits.DEFAULT, Optional.of(user), Optional.empty()),
+                SystemNanoClock.INSTANCE);
+        for (int code : new int[] {RequestCode.CHECK_TRANSACTION_STATE, RequestCode.PUSH_REPLY_MESSAGE_TO_CLIENT}) {
+            connections.on(code, (from, request) -> {
+                pushed.add(request.body().toString(ISO_8859_1));
+                return PushAnswer.DONE;
+            });
+        }
+        connection = connections.to(HostPort.parse(server.fixture.address()).orElseThrow());
+    }
+
+    static Call call(int code, String topic, String group) {
+        return new Call(code, "request " + code, SecuredServer.TIMEOUT.toMillis())
+                .field("topic", topic)
+                .field("consumerGroup", group)
+                .field("queueId", 0);
+    }
+
+    /** Completes with the response's body, or with the word "rejected" if the user lacks a right. */
+    CompletableFuture<String> start(Call call) {
+        return call.to(
+                connection,
+                response -> response.code() == ResponseCode.NO_PERMISSION
+                        ? Transport.REJECTED
+                        : "code " + response.code() + ": " + response.body().toString(ISO_8859_1));
+    }
+
+    long number(int code, String topic, String group, String field) {
+        return call(code, topic, group)
+                .expect(connection, response -> response.getLong(field))
+                .join();
+    }
+
+    /** Returns once the server has dispatched all earlier requests, and this client has all earlier pushes. */
+    void roundTrip() {
+        assertThat(start(call(RequestCode.GET_BROKER_CLUSTER_INFO, "none", "none"))
+                        .join())
+                .isNotEmpty();
+    }
+
+    void joinProducers(String clientId, String group) {
+        String body =
+                "{\"clientID\": \"%s\", \"producerDataSet\": [{\"groupName\": \"%s\"}]}".formatted(clientId, group);
+        call(RequestCode.HEART_BEAT, "none", "none")
+                .body(body.getBytes(UTF_8))
+                .expect(connection)
+                .join();
+    }
+
+    /** Sends a message or a reply, and returns the response code. */
+    int send(int code, String topic, int sysFlag, Map<String, String> properties, String body) {
+        return new Call(code, "send", SecuredServer.TIMEOUT.toMillis())
+                .field("a", topic)
+                .field("b", topic)
+                .field("c", "TBW102")
+                .field("d", 1)
+                .field("e", 0)
+                .field("f", sysFlag)
+                .field("g", System.currentTimeMillis())
+                .field("h", 0)
+                .field("i", new String(MessageProperties.format(properties), UTF_8))
+                .body(body.getBytes(UTF_8))
+                .to(connection, response -> response.code())
+                .join();
+    }
+
+    /** Returns the bodies of the requests that the server has sent to this client. */
+    String pushed() {
+        return String.join("", pushed);
+    }
+
+    @Override
+    public void close() {
+        connections.close();
+    }
+}

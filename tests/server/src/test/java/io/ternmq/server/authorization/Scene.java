@@ -1,0 +1,112 @@
+package io.ternmq.server.authorization;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.ternmq.Credentials;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/** One case of the table: its own user, topic and group on the shared server. */
+final class Scene implements AutoCloseable {
+    /** The body of the message that only an authorized user may see. */
+    static final String PAYLOAD = "confidential-payload";
+
+    private static final AtomicInteger COUNT = new AtomicInteger();
+
+    enum Right {
+        /** The positive control. */
+        GRANTED,
+        NEVER_HAD,
+        REVOKED,
+        USER_DELETED
+    }
+
+    final SecuredServer server;
+    final Right right;
+    final String topic;
+    final String group;
+    final Credentials user;
+
+    private final Deque<AutoCloseable> clients = new ArrayDeque<>();
+    private String revocation = "";
+
+    Scene(SecuredServer server, Right right) {
+        int number = COUNT.incrementAndGet();
+        this.server = server;
+        this.right = right;
+        this.topic = "topic" + number;
+        this.group = "group" + number;
+        this.user = new Credentials("user" + number, "secret-of-user" + number);
+        server.admin("PUT", "/topics/" + topic, "{'partitions': 1}");
+        server.admin("PUT", "/groups/" + group, "");
+        createUser();
+    }
+
+    void createUser() {
+        server.admin("PUT", userPath(), "{'secret': '" + user.secretKey() + "'}");
+    }
+
+    /** Grants a right that the case does not take away. */
+    void grant(String kind, String name, String action) {
+        server.admin(
+                "PUT",
+                userPath() + "/grants",
+                "{'kind': '%s', 'pattern': '%s', 'rights': ['%s']}".formatted(kind, name, action));
+    }
+
+    /** Grants the right under test, unless the user never has it. */
+    void grantTested(String kind, String name, String action) {
+        revocation = "/grants?kind=" + kind + "&pattern=" + name;
+        if (right != Right.NEVER_HAD) {
+            grant(kind, name, action);
+        }
+    }
+
+    /** Revokes the right under test or deletes the user, as the case says. */
+    void withdraw() {
+        if (right == Right.REVOKED) {
+            server.admin("DELETE", userPath() + revocation, "");
+        } else if (right == Right.USER_DELETED) {
+            server.admin("DELETE", userPath(), "");
+        }
+    }
+
+    String userPath() {
+        return "/users/" + user.accessKey();
+    }
+
+    JsonNode newToken() {
+        return server.admin("POST", "/tokens", "{'user': '" + user.accessKey() + "'}");
+    }
+
+    JsonNode publish(String body) {
+        return server.admin("POST", "/topics/" + topic + "/messages", body);
+    }
+
+    /** Leases the group's next message as the administrator. */
+    JsonNode take(String fromTopic) {
+        return server.admin("POST", "/groups/" + group + "/take?wait=30s&topic=" + fromTopic, "")
+                .path("items")
+                .path(0);
+    }
+
+    boolean isGranted() {
+        return right == Right.GRANTED;
+    }
+
+    <T extends AutoCloseable> T closeLater(T client) {
+        clients.push(client);
+        return client;
+    }
+
+    @Override
+    public void close() {
+        for (AutoCloseable client : clients) {
+            try {
+                client.close();
+            } catch (Exception e) {
+                throw new AssertionError(e);
+            }
+        }
+    }
+}
