@@ -4,6 +4,7 @@ import static io.ternmq.server.authorization.Scene.PAYLOAD;
 import static io.ternmq.server.authorization.SecuredServer.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.function.Consumer;
 import apache.rocketmq.v2.ClientType;
 import apache.rocketmq.v2.Publishing;
 import apache.rocketmq.v2.Resource;
@@ -249,6 +250,10 @@ class DeliveryAuthorizationTest {
     }
 
     private static String grpcCheck(Scene scene) throws Exception {
+        return grpcCheck(scene, producer -> scene.withdraw());
+    }
+
+    private static String grpcCheck(Scene scene, Consumer<GrpcClient> onceConnected) throws Exception {
         scene.grantTested("topic", scene.topic, "send");
         GrpcClient producer = scene.closeLater(new GrpcClient(server, scene.user));
         var commands = new GrpcClient.Responses<TelemetryCommand>();
@@ -260,7 +265,7 @@ class DeliveryAuthorizationTest {
                 .telemetry(commands)
                 .onNext(TelemetryCommand.newBuilder().setSettings(settings).build());
         await().until(() -> commands.text().contains("settings"));
-        scene.withdraw();
+        onceConnected.accept(producer);
         abandonTransaction(scene);
         producer.roundTrip();
         await().until(() -> !scene.isGranted() || commands.text().contains(PAYLOAD));
@@ -307,6 +312,43 @@ class DeliveryAuthorizationTest {
             scene.publish(PAYLOAD);
 
             assertThat(outcome(scene, response, scene.topic, 1)).doesNotContain(PAYLOAD);
+        }
+    }
+
+    @Test
+    void aHeartbeatAuthenticatesAGrpcStreamThatIsOlderThanItsUser() throws Exception {
+        try (Scene scene = new Scene(server, Right.GRANTED)) {
+            String received = grpcCheck(scene, producer -> {
+                server.admin("DELETE", scene.userPath(), "");
+                scene.createUser();
+                scene.grant("topic", scene.topic, "send");
+                producer.roundTrip();
+            });
+
+            assertThat(received).contains(PAYLOAD);
+        }
+    }
+
+    @Test
+    void anOperatorCannotHandAMessageToAConsumerWithoutTheRight() {
+        try (Scene scene = new Scene(server, Right.GRANTED)) {
+            scene.grant("group", scene.group, "receive");
+            scene.publish(PAYLOAD);
+            String offsetId = scene.take(scene.topic).findPath("offsetId").asText();
+            RemotingClient consumer = scene.closeLater(new RemotingClient(server, scene.user));
+            consumer.joinConsumers(scene.topic, scene.group);
+            Supplier<String> consumeDirectly = () -> server.adminRemoting
+                    .start(RemotingClient.call(RequestCode.CONSUME_MESSAGE_DIRECTLY, scene.topic, scene.group)
+                            .field("clientId", scene.topic)
+                            .field("msgId", offsetId))
+                    .join();
+
+            assertThat(consumeDirectly.get()).isEqualTo(Transport.REJECTED);
+            assertThat(consumer.pushed()).isEmpty();
+
+            scene.grant("topic", scene.topic, "receive");
+            assertThat(consumeDirectly.get()).isNotEqualTo(Transport.REJECTED);
+            assertThat(consumer.pushed()).contains(PAYLOAD);
         }
     }
 

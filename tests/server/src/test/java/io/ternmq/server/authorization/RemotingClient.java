@@ -32,7 +32,7 @@ final class RemotingClient implements AutoCloseable {
         connections = new Connections(
                 new ConnectionSettings(1, ConnectionLimits.DEFAULT, Optional.of(user), Optional.empty()),
                 SystemNanoClock.INSTANCE);
-        for (int code : new int[] {RequestCode.CHECK_TRANSACTION_STATE, RequestCode.PUSH_REPLY_MESSAGE_TO_CLIENT}) {
+        for (int code : new int[] {RequestCode.CHECK_TRANSACTION_STATE, RequestCode.PUSH_REPLY_MESSAGE_TO_CLIENT, RequestCode.CONSUME_MESSAGE_DIRECTLY}) {
             connections.on(code, (from, request) -> {
                 pushed.add(request.body().toString(ISO_8859_1));
                 return PushAnswer.DONE;
@@ -71,8 +71,16 @@ final class RemotingClient implements AutoCloseable {
     }
 
     void joinProducers(String clientId, String group) {
+        join(clientId, "producerDataSet", group);
+    }
+
+    void joinConsumers(String clientId, String group) {
+        join(clientId, "consumerDataSet", group);
+    }
+
+    private void join(String clientId, String role, String group) {
         String body =
-                "{\"clientID\": \"%s\", \"producerDataSet\": [{\"groupName\": \"%s\"}]}".formatted(clientId, group);
+                "{\"clientID\": \"%s\", \"%s\": [{\"groupName\": \"%s\"}]}".formatted(clientId, role, group);
         call(RequestCode.HEART_BEAT, "none", "none")
                 .body(body.getBytes(UTF_8))
                 .expect(connection)
