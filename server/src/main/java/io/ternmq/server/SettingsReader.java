@@ -34,7 +34,12 @@ public final class SettingsReader {
                     "--config: '" + file + "' (expected: a properties file in UTF-8): " + unreadable.getMessage());
         }
         for (String key : new TreeSet<>(properties.stringPropertyNames())) {
-            text(key, properties.getProperty(key, ""), file.toString());
+            String value = properties.getProperty(key, "").trim();
+            if (value.length() > 1 && value.startsWith("\"") && value.endsWith("\"")) {
+                throw new SettingException(key + ": a quoted value in " + file
+                        + " (expected: no quotes; in a properties file they are part of the value)");
+            }
+            text(key, value, file.toString());
         }
         return this;
     }

@@ -286,10 +286,15 @@ final class UserCommands {
         private static String firstLine(String option, String file, Console console) {
             try {
                 String text = file.equals("-") ? TextFile.read(console.in()) : TextFile.read(Path.of(file));
-                return text.lines()
+                String first = text.lines()
                         .findFirst()
                         .filter(line -> !line.isEmpty())
                         .orElseThrow(() -> new UsageException(option + ": " + file + " is empty (expected: a line)"));
+                if (!first.equals(first.strip())) { // such as the one that "echo secret > file" leaves on Windows
+                    throw new UsageException(
+                            option + ": the line in " + file + " begins or ends with a space (expected: none)");
+                }
+                return first;
             } catch (IOException unreadable) {
                 throw new UsageException(option + ": cannot read " + file + ": " + unreadable.getMessage());
             }

@@ -16,7 +16,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CredentialsFile {
 
-    private static final Pattern QUOTED = Pattern.compile("^([\"'])(.*)\\1\\s*$");
+    /** A YAML scalar: quoted (group 2) or plain (group 3), and an optional comment. */
+    private static final Pattern SCALAR =
+            Pattern.compile("^(?:([\"'])(.*?)\\1|(.*?))(?:\\s+#.*|\\s*)$", Pattern.DOTALL);
+
+    private static final Pattern NOT_IN_NAMES = Pattern.compile("[\"'\\h]");
 
     private CredentialsFile() {}
 
@@ -37,6 +41,10 @@ public final class CredentialsFile {
             throw new IllegalArgumentException(file + ": no " + (user == null ? "user" : "secret")
                     + " (expected: the lines user=NAME and secret=SECRET)");
         }
+        if (NOT_IN_NAMES.matcher(user).find()) {
+            throw new IllegalArgumentException(
+                    file + ": user '" + user + "' (expected: a name without quotes or spaces)");
+        }
         return new Credentials(user, secret);
     }
 
@@ -47,7 +55,7 @@ public final class CredentialsFile {
     }
 
     private static String unquoted(String yamlValue) {
-        return QUOTED.matcher(yamlValue).replaceFirst("$2");
+        return SCALAR.matcher(yamlValue).replaceFirst("$2$3");
     }
 
     /**

@@ -4,10 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ternmq.Credentials;
+import io.ternmq.Message;
+import io.ternmq.TernMQ;
+import io.ternmq.Tls;
 import io.ternmq.http.guard.Token;
 import io.ternmq.server.client.CredentialsFile;
+import io.ternmq.tls.PemFiles;
 import java.io.IOException;
 import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
@@ -58,7 +63,7 @@ class UserFilesTest {
 
         assertThat(CredentialsFile.read(directory.resolve("saved"))).isEqualTo(credentials);
         assertThat(CredentialsFile.read(Files.writeString(
-                        directory.resolve("tools.yml"), "accessKey: 'shop'\nsecretKey: \"12345678\"\n")))
+                        directory.resolve("tools.yml"), "accessKey: 'shop'  # checked\nsecretKey: \"12345678\"\n")))
                 .isEqualTo(new Credentials("shop", "12345678"));
     }
 
@@ -70,6 +75,44 @@ class UserFilesTest {
                 .isInstanceOf(SettingException.class)
                 .hasMessageContaining("expected: the path of a directory")
                 .hasMessageNotContaining("hidden");
+    }
+
+    @Test
+    void quotesInAPropertiesFileAreRejected() throws IOException {
+        Path settings = Files.writeString(directory.resolve("settings"), "data.dir=\"/var/lib/tern\"");
+        Path credentials = Files.writeString(directory.resolve("credentials"), "user=\"shop\"\nsecret=\"shop-secret\"");
+
+        assertThatThrownBy(() -> new SettingsReader().file(settings)).hasMessageContaining("data.dir: a quoted value");
+        assertThatThrownBy(() -> CredentialsFile.read(credentials)).hasMessageContaining("without quotes");
+    }
+
+    @Test
+    void aClientTrustsACertificateInUtf16WithTrailingSpaces() throws Exception {
+        PemFiles pem = PemFiles.make(directory, "server", System.currentTimeMillis());
+        Path trusted =
+                write("\uFEFF" + Files.readString(pem.certificate()).replace("\n", " \r\n"), StandardCharsets.UTF_16LE);
+
+        try (ServerFixture server = ServerFixture.start(
+                        directory.resolve("data"),
+                        "tls.certificate=" + pem.certificate(),
+                        "tls.key=" + pem.key(),
+                        "tls.required=true");
+                TernMQ mq = TernMQ.at("tern://" + server.address())
+                        .tls(Tls.trusting(trusted))
+                        .open()) {
+            mq.send(Message.to("orders").body("x"));
+            assertThat(mq.admin().topics()).contains("orders");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"topics", "schedules"})
+    void aNullEntryInDefinitionsIsNamed(String field) throws IOException {
+        Path file = write("\uFEFF{\"version\": 1, \"" + field + "\": [null]}", StandardCharsets.UTF_16LE);
+
+        assertThatThrownBy(() -> ServerFixture.start(directory.resolve("data"), "data.definitions=" + file)
+                        .close())
+                .hasMessageContaining(field + ": an entry is null");
     }
 
     private Path write(String text, Charset charset) throws IOException {

@@ -7,9 +7,15 @@ import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslHandler;
 import io.ternmq.Tls;
 import io.ternmq.protocol.remoting.HostPort;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 
@@ -26,15 +32,26 @@ final class ClientTls {
         try {
             SslContextBuilder builder =
                     SslContextBuilder.forClient().endpointIdentificationAlgorithm(tls.verifiesHost() ? "HTTPS" : null);
-            tls.trusted().ifPresent(pem -> builder.trustManager(pem.toFile()));
+            tls.trusted().ifPresent(pem -> builder.trustManager(normalized(pem)));
             Optional<Path> key = tls.key();
             if (tls.certificate().isPresent() && key.isPresent()) {
-                builder.keyManager(tls.certificate().get().toFile(), key.get().toFile());
+                builder.keyManager(normalized(tls.certificate().get()), normalized(key.get()));
             }
             this.context = builder.build();
-        } catch (SSLException e) {
+        } catch (SSLException | IllegalArgumentException | UncheckedIOException e) {
             throw new IllegalArgumentException(
                     "tls: " + tls + " cannot be used (expected: certificates and key in PEM)", e);
+        }
+    }
+
+    /** Drops what Netty's PEM reader does not accept: spaces at line ends, and the NUL bytes of UTF-16. */
+    private static InputStream normalized(Path pem) {
+        try {
+            String text = Files.readString(pem, StandardCharsets.ISO_8859_1).replace("\0", "");
+            String lines = text.lines().map(String::strip).collect(Collectors.joining("\n"));
+            return new ByteArrayInputStream(lines.getBytes(StandardCharsets.ISO_8859_1));
+        } catch (IOException unreadable) {
+            throw new UncheckedIOException(unreadable);
         }
     }
 

@@ -4,7 +4,6 @@ import static io.ternmq.server.authorization.Scene.PAYLOAD;
 import static io.ternmq.server.authorization.SecuredServer.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.function.Consumer;
 import apache.rocketmq.v2.ClientType;
 import apache.rocketmq.v2.Publishing;
 import apache.rocketmq.v2.Resource;
@@ -26,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;

@@ -32,7 +32,11 @@ final class RemotingClient implements AutoCloseable {
         connections = new Connections(
                 new ConnectionSettings(1, ConnectionLimits.DEFAULT, Optional.of(user), Optional.empty()),
                 SystemNanoClock.INSTANCE);
-        for (int code : new int[] {RequestCode.CHECK_TRANSACTION_STATE, RequestCode.PUSH_REPLY_MESSAGE_TO_CLIENT, RequestCode.CONSUME_MESSAGE_DIRECTLY}) {
+        for (int code : new int[] {
+            RequestCode.CHECK_TRANSACTION_STATE,
+            RequestCode.PUSH_REPLY_MESSAGE_TO_CLIENT,
+            RequestCode.CONSUME_MESSAGE_DIRECTLY
+        }) {
             connections.on(code, (from, request) -> {
                 pushed.add(request.body().toString(ISO_8859_1));
                 return PushAnswer.DONE;
@@ -79,8 +83,7 @@ final class RemotingClient implements AutoCloseable {
     }
 
     private void join(String clientId, String role, String group) {
-        String body =
-                "{\"clientID\": \"%s\", \"%s\": [{\"groupName\": \"%s\"}]}".formatted(clientId, role, group);
+        String body = "{\"clientID\": \"%s\", \"%s\": [{\"groupName\": \"%s\"}]}".formatted(clientId, role, group);
         call(RequestCode.HEART_BEAT, "none", "none")
                 .body(body.getBytes(UTF_8))
                 .expect(connection)

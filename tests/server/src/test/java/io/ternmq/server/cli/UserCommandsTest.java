@@ -35,6 +35,19 @@ class UserCommandsTest {
     }
 
     @Test
+    void aSecretFileMayHaveAByteOrderMarkButNoTrailingSpace() throws Exception {
+        Path secret = Files.writeString(folder.resolve("secret"), "admins-secret \r\n");
+        String create = "user create admin --role admin --secret-file " + secret;
+        tern.misuse(create);
+        assertThat(tern.err()).contains("begins or ends with a space");
+
+        Files.writeString(secret, "\uFEFFadmins-secret\r\n");
+        tern.succeed(create);
+        Files.writeString(admin, "user=admin\nsecret=admins-secret\n");
+        tern.succeed("user list --credentials " + admin);
+    }
+
+    @Test
     void theFirstUserClosesTheServerAndOthersGetWhatTheyAreGiven() throws Exception {
         tern.succeed("pub orders --body before");
         tern.fail("user create shop");
