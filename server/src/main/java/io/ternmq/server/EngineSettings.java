@@ -10,6 +10,7 @@ import io.ternmq.broker.transaction.TransactionSettings;
 import io.ternmq.grpc.GrpcSettings;
 import io.ternmq.http.HttpSettings;
 import io.ternmq.http.api.ServerResource;
+import io.ternmq.http.guard.TrustedProxies;
 import io.ternmq.http.shards.ClusterShards;
 import io.ternmq.log.LogSettings;
 import io.ternmq.mqtt.MqttSettings;
@@ -146,6 +147,7 @@ final class EngineSettings {
                 ports.ports(),
                 ports.yields(),
                 names,
+                TrustedProxies.parse(settings.get(ServerSetting.HTTP_TRUSTED_PROXIES)),
                 tls,
                 Path.of(settings.get(ServerSetting.DATA_DIR)),
                 SettingsByShard.nodeFolder(settings),

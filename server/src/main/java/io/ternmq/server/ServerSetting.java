@@ -2,6 +2,7 @@ package io.ternmq.server;
 
 import io.ternmq.broker.account.AccessMode;
 import io.ternmq.broker.memory.MemoryBudget;
+import io.ternmq.http.guard.TrustedProxies;
 import java.util.List;
 import java.util.Optional;
 
@@ -92,6 +93,15 @@ public final class ServerSetting {
             "",
             "Host names by which HTTP clients may call the server, besides localhost, addresses and server.advertise."
                     + " Others are refused, since a web page may have made them up.");
+
+    /** Reverse proxies in front of HTTP. */
+    public static final Setting<String> HTTP_TRUSTED_PROXIES = new Setting<>(
+            "http.trusted-proxies",
+            new Text(
+                    text -> text.isEmpty() || TrustedProxies.isValid(text),
+                    "IP addresses or CIDR ranges with commas between, or nothing"),
+            "",
+            "Reverse proxies whose X-Forwarded-For, -Proto, -Host and -Prefix headers are believed.");
 
     /** Whether MQTT is served. */
     public static final Setting<Boolean> MQTT_ENABLED = new Setting<>(
@@ -548,6 +558,7 @@ public final class ServerSetting {
             HTTP_ENABLED,
             HTTP_PORTS,
             HTTP_HOST_NAMES,
+            HTTP_TRUSTED_PROXIES,
             MQTT_ENABLED,
             MQTT_PORTS,
             MQTT_SESSION_EXPIRY_MAX,

@@ -24,7 +24,9 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -93,6 +95,11 @@ class ClusterHttpTest {
     @AfterAll
     static void close() {
         server.close();
+    }
+
+    @TestFactory
+    Stream<DynamicTest> keepsTheContractOfASingleServer() throws Exception {
+        return new HttpContract(new HttpApi(httpPort + PORTS_APART, token), BROKERS.size()).tests();
     }
 
     @Test

@@ -65,6 +65,7 @@ class PrometheusTest {
             Process prometheus = new ProcessBuilder(List.of(
                             PROMETHEUS.toString(),
                             "--config.file=" + config,
+                            "--enable-feature=native-histograms", // then it asks for protobuf first
                             "--storage.tsdb.path=" + folder.resolve("tsdb"),
                             "--web.listen-address=127.0.0.1:" + own))
                     .redirectErrorStream(true)

@@ -10,6 +10,7 @@ import io.vertx.core.impl.transports.NioTransport;
 import io.vertx.core.net.TcpConfig;
 import io.vertx.core.transport.Transport;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,9 +20,12 @@ import org.jspecify.annotations.Nullable;
 final class FirstHandlerTransport extends NioTransport implements Transport {
     private final Acceptor acceptor;
 
-    /** @param handlers makes the first handler of a connection */
-    FirstHandlerTransport(Function<Channel, ChannelHandler> handlers) {
-        this.acceptor = new Acceptor(handlers);
+    /**
+     * @param admission says whether a new connection is served; others are closed at once
+     * @param handlers makes the first handler of a connection
+     */
+    FirstHandlerTransport(Predicate<Channel> admission, Function<Channel, ChannelHandler> handlers) {
+        this.acceptor = new Acceptor(admission, handlers);
     }
 
     @Override
@@ -53,15 +57,21 @@ final class FirstHandlerTransport extends NioTransport implements Transport {
     /** Sees new connections before the framework does. */
     @Sharable
     private static final class Acceptor extends ChannelInboundHandlerAdapter {
+        private final Predicate<Channel> admission;
         private final Function<Channel, ChannelHandler> handlers;
 
-        Acceptor(Function<Channel, ChannelHandler> handlers) {
+        Acceptor(Predicate<Channel> admission, Function<Channel, ChannelHandler> handlers) {
+            this.admission = admission;
             this.handlers = handlers;
         }
 
         @Override
         public void channelRead(ChannelHandlerContext ctx, Object message) {
             Channel connection = (Channel) message;
+            if (!admission.test(connection)) {
+                connection.unsafe().closeForcibly(); // it has no event loop yet
+                return;
+            }
             connection.pipeline().addLast(handlers.apply(connection));
             ctx.fireChannelRead(message);
         }

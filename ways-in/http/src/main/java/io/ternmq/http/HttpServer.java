@@ -8,6 +8,8 @@ import io.ternmq.broker.access.ConsumerRules;
 import io.ternmq.broker.access.RateLimitedLog;
 import io.ternmq.broker.account.Account;
 import io.ternmq.broker.manage.Management;
+import io.ternmq.broker.memory.MemoryAccount;
+import io.ternmq.broker.memory.MemoryUse;
 import io.ternmq.broker.receive.Receiving;
 import io.ternmq.broker.send.SendTerms;
 import io.ternmq.broker.send.Sending;
@@ -35,8 +37,10 @@ import io.ternmq.http.api.TopicResource;
 import io.ternmq.http.api.TraceResource;
 import io.ternmq.http.api.UserResource;
 import io.ternmq.http.api.WaitingResource;
+import io.ternmq.http.call.AdminRequests;
 import io.ternmq.http.call.Call;
 import io.ternmq.http.call.Callers;
+import io.ternmq.http.call.HttpMemory;
 import io.ternmq.http.call.Operation;
 import io.ternmq.http.call.Shape;
 import io.ternmq.http.guard.Guard;
@@ -96,6 +100,9 @@ public final class HttpServer implements AutoCloseable {
     private static final long CLOSE_S_MAX = 60;
 
     private static final long BLOCKED_CHECK_MS = 10_000;
+    /** The heap of an idle connection, with its pipeline. */
+    private static final int CONNECTION_BYTES = 8 * 1024;
+
     private static final int IDLE_S_MAX = 120;
     private static final int HEADER_BYTES_MAX = 16 * 1024;
     private static final int URL_CHARS_MAX = 16 * 1024;
@@ -105,6 +112,7 @@ public final class HttpServer implements AutoCloseable {
     private final Management management;
     private final Services services;
     private final TlsOrPlain tls;
+
     private final List<Integer> ports = new ArrayList<>();
     /** Null until the first request. */
     private volatile @Nullable PlainSends plainSends;
@@ -125,7 +133,7 @@ public final class HttpServer implements AutoCloseable {
                 line -> complaints.warn("plain text", line));
         this.vertx = Vertx.builder()
                 .with(options)
-                .withTransport(new FirstHandlerTransport(this::firstHandler))
+                .withTransport(new FirstHandlerTransport(this::admits, this::firstHandler))
                 .build();
         this.broker = broker;
         this.services = services;
@@ -183,8 +191,15 @@ public final class HttpServer implements AutoCloseable {
                 hasSeveral(settings.shards()) ? clusterApi(settings).over(own) : own;
         described = operations;
         Callers callers = new Callers(broker);
-        plainSends = new PlainSends(sending, guard, visitors, callers, broker.clock(), router);
-        return new Routes(guard, visitors, pass, management, callers, PageRoute.ofClassPath())
+        HttpMemory memory = HttpMemory.forClients(broker.memory());
+        plainSends = new PlainSends(sending, guard, visitors, callers, broker.clock(), router, memory);
+        return new Routes(
+                        new Routes.Access(guard, visitors, pass, settings.proxies()),
+                        new AdminRequests(management),
+                        callers,
+                        PageRoute.ofClassPath(),
+                        memory,
+                        HttpMemory.forShards(broker.memory()))
                 .router(vertx, operations);
     }
 
@@ -224,7 +239,7 @@ public final class HttpServer implements AutoCloseable {
         }
         ConsumerRules rules = new ConsumerRules(broker, settings.creation());
         Receiving receiving = new Receiving(broker, rules);
-        all.addAll(new TakeResource(receiving).operations());
+        all.addAll(new TakeResource(receiving, rules, broker.membership().pollers()).operations());
         HealthResource health =
                 new HealthResource(broker, settings.folder(), settings.reserveBytes(), isOpenToOthers(settings.host()));
         all.addAll(health.operations());
@@ -253,7 +268,7 @@ public final class HttpServer implements AutoCloseable {
         all.addAll(new AlertResource(services.alerts()).operations());
         all.add(Operation.get(Call.BASE + "/openapi.json", "Describes all of this in OpenAPI 3.1.")
                 .answers(
-                        Shape.text(),
+                        Shape.of(Object.class),
                         call -> call.json(OpenApi.document(settings.identity().version(), described))));
         return all;
     }
@@ -308,6 +323,16 @@ public final class HttpServer implements AutoCloseable {
             Thread.currentThread().interrupt();
             throw new CannotListenException(host, port, e);
         }
+    }
+
+    private boolean admits(Channel connection) {
+        MemoryAccount memory = broker.memory();
+        if (!memory.tryCharge(MemoryUse.CONNECTIONS, CONNECTION_BYTES)) {
+            String unused = memory.reportRejection(MemoryUse.CONNECTIONS);
+            return false;
+        }
+        connection.closeFuture().addListener(closed -> memory.release(MemoryUse.CONNECTIONS, CONNECTION_BYTES));
+        return true;
     }
 
     /** Encrypts or not, as the client's first byte says. What it speaks then, the framework finds out. */

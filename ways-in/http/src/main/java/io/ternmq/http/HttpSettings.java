@@ -2,6 +2,7 @@ package io.ternmq.http;
 
 import io.ternmq.broker.access.CreationRules;
 import io.ternmq.http.api.ServerResource;
+import io.ternmq.http.guard.TrustedProxies;
 import io.ternmq.http.shards.ClusterShards;
 import io.ternmq.tls.ServerTls;
 import java.nio.file.Path;
@@ -15,6 +16,7 @@ import java.util.Set;
  * @param ports where; 0 takes a free one
  * @param yields whether a port that is taken gives way to a free one, since nobody asked for it
  * @param hostNames by which the server may be called, besides localhost and addresses
+ * @param proxies whose forwarding headers are believed
  * @param tls who the server is to clients that encrypt, and whether those of other machines have to
  * @param folder of the data
  * @param tokenFolder where the token is kept
@@ -29,6 +31,7 @@ public record HttpSettings(
         List<Integer> ports,
         boolean yields,
         Set<String> hostNames,
+        TrustedProxies proxies,
         ServerTls tls,
         Path folder,
         Path tokenFolder,

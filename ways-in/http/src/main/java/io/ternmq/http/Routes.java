@@ -2,29 +2,39 @@ package io.ternmq.http;
 
 import io.ternmq.broker.command.Refusal;
 import io.ternmq.broker.command.RefusedException;
-import io.ternmq.broker.manage.Management;
+import io.ternmq.broker.request.Client;
+import io.ternmq.http.call.AdminRequests;
 import io.ternmq.http.call.Call;
 import io.ternmq.http.call.Callers;
+import io.ternmq.http.call.HttpMemory;
 import io.ternmq.http.call.Json;
 import io.ternmq.http.call.Needed;
 import io.ternmq.http.call.Operation;
 import io.ternmq.http.call.Problem;
 import io.ternmq.http.call.ProblemException;
+import io.ternmq.http.call.RequestOrigin;
 import io.ternmq.http.call.Visitor;
 import io.ternmq.http.guard.Guard;
+import io.ternmq.http.guard.TrustedProxies;
 import io.ternmq.http.guard.Visitors;
 import io.ternmq.http.page.PageRoute;
 import io.ternmq.http.shards.ShardPass;
 import io.vertx.core.Vertx;
-import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
-import io.vertx.core.http.HttpVersion;
+import io.vertx.ext.web.Route;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
+import io.vertx.ext.web.handler.HttpException;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.Semaphore;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 
 /** Leads requests to operations: past the guard, with their whole body, and with the headers that every answer has. */
 final class Routes {
@@ -53,60 +63,62 @@ final class Routes {
     private static final CharSequence CACHE_CONTROL = HttpHeaders.createOptimized("Cache-Control");
     private static final CharSequence CACHE_CONTROL_VALUE = HttpHeaders.createOptimized("no-store");
 
-    private final Guard guard;
-    private final Visitors visitors;
-    private final ShardPass pass;
-    private final Management management;
+    /** Anyone can call these operations, such as the login. */
+    private static final int ANONYMOUS_BODY_BYTES_MAX = 16 * 1024;
+
+    private static final Pattern PATH_PARAMETER = Pattern.compile("\\{(\\w+)}");
+
+    private final Access access;
+    private final AdminRequests admin;
     private final Callers callers;
     private final PageRoute pages;
+    private final HttpMemory clientMemory;
+    private final HttpMemory shardMemory;
+    private final Semaphore waitingForMemory = new Semaphore(BodyReader.WAITING_MAX);
 
     /**
-     * @param guard keeps pages of other sites out
-     * @param visitors says who asks
-     * @param pass says for whom another shard asks
-     * @param pages are for everybody
+     * Decides who makes a request, and from where.
+     *
+     * @param guard rejects pages of other sites
+     * @param visitors authenticates clients
+     * @param pass authenticates other shards
+     * @param proxies finds the client behind a reverse proxy
      */
-    Routes(Guard guard, Visitors visitors, ShardPass pass, Management management, Callers callers, PageRoute pages) {
-        this.guard = guard;
-        this.visitors = visitors;
-        this.pass = pass;
-        this.management = management;
+    record Access(Guard guard, Visitors visitors, ShardPass pass, TrustedProxies proxies) {}
+
+    /** @param pages need no login */
+    Routes(
+            Access access,
+            AdminRequests admin,
+            Callers callers,
+            PageRoute pages,
+            HttpMemory clientMemory,
+            HttpMemory shardMemory) {
+        this.access = access;
+        this.admin = admin;
         this.callers = callers;
         this.pages = pages;
+        this.clientMemory = clientMemory;
+        this.shardMemory = shardMemory;
     }
 
     Router router(Vertx vertx, List<Operation> operations) {
         Router router = Router.router(vertx);
         router.route().handler(this::protect);
         for (Operation operation : operations) {
-            router.route(operation.method(), operation.path().replaceAll("\\{(\\w+)}", ":$1"))
-                    .handler(context -> read(context, operation));
+            Route route = router.route(
+                    operation.method(), PATH_PARAMETER.matcher(operation.path()).replaceAll(":$1"));
+            if (operation.method().equals(HttpMethod.GET)) {
+                route.method(HttpMethod.HEAD);
+            }
+            route.handler(context -> read(context, operation));
         }
         router.route().handler(pages::answer);
-        router.errorHandler(
-                404,
-                context -> problem(
-                        context.response(),
-                        Problem.of(
-                                404,
-                                "unknown-path",
-                                "There is no such path",
-                                context.request().path() + " (expected: one of " + Call.BASE + "/openapi.json)")));
-        router.errorHandler(
-                405,
-                context -> problem(
-                        context.response(),
-                        Problem.of(
-                                405,
-                                "unknown-method",
-                                "The path has no such method",
-                                context.request().method() + " "
-                                        + context.request().path() + " (expected: a method that " + Call.BASE
-                                        + "/openapi.json has for it)")));
+        router.route().handler(context -> rejectUnrouted(context, operations));
         router.errorHandler(
                 400,
                 context -> problem(
-                        context.response(),
+                        context,
                         Problem.of(
                                 400,
                                 "invalid",
@@ -126,62 +138,86 @@ final class Routes {
                     .putHeader(CROSS_ORIGIN_RESOURCE_POLICY, CROSS_ORIGIN_RESOURCE_POLICY_VALUE)
                     .putHeader(CONTENT_SECURITY_POLICY, CONTENT_SECURITY_POLICY_VALUE);
         }
-        Problem refused = guard.check(request);
+        try {
+            var unused = context.queryParams();
+        } catch (HttpException malformed) {
+            context.fail(400);
+            return;
+        }
+        Problem refused = access.guard.check(request, access.proxies.originOf(request, false));
         if (refused == null) {
             context.next();
         } else {
-            problem(context.response(), refused);
+            problem(context, refused);
         }
+    }
+
+    private void rejectUnrouted(RoutingContext context, List<Operation> operations) {
+        String path = context.normalizedPath();
+        Set<String> allowed = new TreeSet<>();
+        operations.stream()
+                .filter(operation -> matches(operation.path(), path))
+                .forEach(operation -> allowed.add(operation.method().name()));
+        if (allowed.contains("GET") || pages.has(path)) {
+            allowed.addAll(List.of("GET", "HEAD"));
+        }
+        String method = context.request().method().name();
+        if (allowed.isEmpty() || allowed.contains(method)) {
+            String detail = context.request().path() + " (expected: one of " + Call.BASE + "/openapi.json)";
+            problem(context, Problem.of(404, "unknown-path", "There is no such path", detail));
+            return;
+        }
+        String allow = String.join(", ", allowed);
+        String detail = method + " " + context.request().path() + " (expected: " + allow + ")";
+        context.response().putHeader(HttpHeaders.ALLOW, allow);
+        problem(context, Problem.of(405, "unknown-method", "The path has no such method", detail));
+    }
+
+    private static boolean matches(String template, String path) {
+        String[] expected = template.split("/", -1);
+        String[] given = (path.endsWith("/") ? path.substring(0, path.length() - 1) : path).split("/", -1);
+        return expected.length == given.length
+                && IntStream.range(0, given.length)
+                        .allMatch(i -> expected[i].startsWith("{") || expected[i].equals(given[i]));
     }
 
     private void read(RoutingContext context, Operation operation) {
         HttpServerRequest request = context.request();
-        Visitor who;
-        int bytesMax;
         try {
-            Visitor ofShard = pass.of(request);
-            bytesMax = ofShard == null ? BODY_BYTES_MAX : SHARD_BODY_BYTES_MAX;
-            who = ofShard == null ? visitors.of(request, Callers.address(request.remoteAddress())) : ofShard;
+            Visitor ofShard = access.pass.of(request);
+            RequestOrigin origin = access.proxies.originOf(request, ofShard != null);
+            Visitor who = ofShard == null ? access.visitors.of(request, origin.address()) : ofShard;
+            int bytesMax = ANONYMOUS_BODY_BYTES_MAX;
             if (operation.needed() != Needed.NOTHING) {
                 who.now().get().toBeKnown();
+                bytesMax = ofShard == null ? BODY_BYTES_MAX : SHARD_BODY_BYTES_MAX;
+            }
+            HttpMemory.Reservation memory = (ofShard == null ? clientMemory : shardMemory).newReservation();
+            context.addEndHandler(ended -> memory.close());
+            Consumer<byte[]> run = body -> {
+                Client client = callers.of(context, who, origin.address());
+                new Call(context, operation, admin, client, who, new Call.Incoming(origin, body, memory)).run();
+            };
+            if (operation.needed() == Needed.NOTHING && operation.body() == null) {
+                run.accept(new byte[0]); // health probes are answered even while no memory is left
+            } else {
+                new BodyReader(context, memory, waitingForMemory, bytesMax, run).start();
             }
         } catch (RefusedException refused) {
             boolean isUnknown =
                     refused.refusal() == Refusal.UNAUTHENTICATED && request.getHeader("Authorization") == null;
-            context.response().putHeader("WWW-Authenticate", "Bearer");
-            problem(context.response(), isUnknown ? visitors.unknown() : Problem.of(refused));
-            return;
+            problem(context, isUnknown ? access.visitors.unknown() : Problem.of(refused));
         } catch (ProblemException wrong) {
-            problem(context.response(), wrong.problem());
-            return;
+            problem(context, wrong.problem());
         }
-        Buffer body = Buffer.buffer();
-        request.handler(part -> {
-            if (body.length() + part.length() <= bytesMax) {
-                body.appendBuffer(part);
-            } else if (!context.response().ended()) {
-                if (request.version() != HttpVersion.HTTP_2) { // which has no such header
-                    context.response().putHeader("Connection", "close");
-                }
-                problem(
-                        context.response(),
-                        Problem.of(
-                                413,
-                                "too-large",
-                                "The request is too large",
-                                "body: more than " + bytesMax + " bytes (expected: at most so many)"));
-            }
-        });
-        request.endHandler(ended -> {
-            if (!context.response().ended()) {
-                new Call(context, operation, management, callers.of(context, who), who, body).run();
-            }
-        });
     }
 
-    private static void problem(HttpServerResponse response, Problem problem) {
-        response.setStatusCode(problem.status())
-                .putHeader("Content-Type", "application/problem+json")
-                .end(Buffer.buffer(Json.bytes(problem)).appendString("\n"));
+    static void problem(RoutingContext context, Problem problem) {
+        HttpServerResponse response = context.response();
+        problem.putHeaders(response);
+        response.setStatusCode(problem.status()).putHeader("Content-Type", Problem.MEDIA_TYPE);
+        // Only HTTP/1 drops the body of a response to HEAD by itself.
+        var unused =
+                context.request().method().equals(HttpMethod.HEAD) ? response.end() : response.end(Json.line(problem));
     }
 }

@@ -37,12 +37,11 @@ final class MergedWalk {
         PartitionWalk next = next();
         while (next != null && found.size() < limit) {
             MessageView message = next.peek();
-            if (message == null || (bytes > 0 && bytes + message.body().length > PAGE_BYTES_MAX)) {
+            if (message == null || (bytes > 0 && bytes + next.bodyBytes(message) > PAGE_BYTES_MAX)) {
                 break;
             }
-            bytes += message.body().length;
-            found.add(message);
-            next.take();
+            bytes += next.bodyBytes(message);
+            found.add(next.take(message));
             next = next();
         }
         return found;

@@ -4,6 +4,7 @@ import io.ternmq.log.LogReader;
 import io.ternmq.log.ReadLimits;
 import io.ternmq.log.ReadResult;
 import io.ternmq.log.ReadScratch;
+import io.ternmq.log.RecordSink;
 import io.ternmq.log.TagFilter;
 import io.ternmq.protocol.message.MessageRecord;
 import org.agrona.DirectBuffer;
@@ -14,6 +15,9 @@ final class PartitionWalk {
     private static final int STEP_COUNT = 256;
     private static final int STEP_BYTES = 1024 * 1024;
     private static final ReadLimits ONE = new ReadLimits(1, 1, 1);
+
+    /** Every partition of a query holds its next message, so only this much of each body is kept until it is taken. */
+    private static final int PEEKED_BYTES_MAX = 16 * 1024;
 
     private final LogReader reader;
     private final ReadScratch scratch;
@@ -95,9 +99,25 @@ final class PartitionWalk {
         return queueNo;
     }
 
-    /** The next message was used. */
-    void take() {
+    /** @return the size of the body that {@link #take} returns for a peeked message */
+    int bodyBytes(MessageView peeked) {
+        return Math.min(peeked.bodyBytes(), query.bodyBytesMax());
+    }
+
+    /** Consumes the peeked message. @return it, with as much of its body as the query asks for */
+    MessageView take(MessageView peeked) {
         found = null;
+        MessageView[] whole = {peeked};
+        if (peeked.body().length < bodyBytes(peeked)) {
+            RecordSink sink = (buffer, index, length, offset) -> {
+                if (offset == peeked.offset()) { // else it was deleted meanwhile, and stays truncated
+                    whole[0] = MessageView.of(record.wrap(buffer, index, length), query.bodyBytesMax());
+                }
+                return true;
+            };
+            ReadResult unused = reader.read(queueNo, peeked.offset(), ONE, TagFilter.ALL, sink, scratch);
+        }
+        return whole[0];
     }
 
     /** @return with which the walk can be gone on with later */
@@ -113,7 +133,7 @@ final class PartitionWalk {
         ReadResult result =
                 reader.read(queueNo, at, new ReadLimits(count, STEP_BYTES, count), tags, this::look, scratch);
         boolean isStuck = result.end() == ReadResult.End.BEFORE_MIN || result.nextOffset() <= at;
-        budget.spend(Math.max(1, result.nextOffset() - at), result.bytes());
+        budget.spend(Math.max(1, result.nextOffset() - at), found == null ? result.bytes() : 0);
         at = isStuck ? at + 1 : result.nextOffset();
     }
 
@@ -123,7 +143,7 @@ final class PartitionWalk {
             return false;
         }
         if (test.passes(record.wrap(buffer, index, length))) {
-            found = MessageView.of(record, query.bodyBytesMax());
+            found = MessageView.of(record, Math.min(query.bodyBytesMax(), PEEKED_BYTES_MAX));
         }
         return true;
     }
@@ -137,6 +157,6 @@ final class PartitionWalk {
                 tags,
                 (buffer, index, length, offset) -> offset == at && look(buffer, index, length, offset),
                 scratch);
-        budget.spend(1, result.bytes());
+        budget.spend(1, found == null ? result.bytes() : 0);
     }
 }

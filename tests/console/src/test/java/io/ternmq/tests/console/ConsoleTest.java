@@ -174,6 +174,42 @@ class ConsoleTest {
     }
 
     @Test
+    void aListFilteredByKeyIsExportedWithItsNumbersUnchanged() throws IOException {
+        shop.mq().admin().putTopic("prices", 1);
+        shop.mq().send(Message.to("prices").key("wanted").body("{\"total\": 12345678.90}"));
+        shop.mq().send(Message.to("prices").key("other").body("wanted"));
+        page.downloadTo(folder);
+        page.go(console.page("topics/prices?by=key&q=wanted"));
+        page.clickInRow("wanted");
+        page.sees("Edit and send");
+        assertThat(page.eval("document.querySelector('pre').textContent").asText())
+                .contains("12345678.90");
+        page.click("Export");
+        page.choose("Format", "JSON Lines, for programs");
+        page.click("Export");
+        Path file = folder.resolve("prices.jsonl");
+        await().atMost(Duration.ofSeconds(WAIT_S_MAX)).until(() -> Files.exists(file) && Files.size(file) > 0);
+        assertThat(Files.readAllLines(file)).singleElement().asString().contains("{\\\"total\\\": 12345678.90}");
+    }
+
+    @Test
+    void importedDefinitionsKeepTheirNumbers() {
+        page.go(console.page("settings"));
+        page.click("Import");
+        page.fill(
+                "What another server exported",
+                "{\"schedules\":[{\"name\":\"fee\",\"topic\":\"mail\",\"every\":\"24h\",\"paused\":true,\"body\":[10.10]}]}");
+        page.click("Import");
+        page.sees("Imported");
+        page.go(console.page("schedules?at=fee"));
+        page.sees("[10.10]");
+        page.click("New schedule");
+        page.sees("Cron expression");
+        page.settles();
+        assertThat(page.text()).doesNotContain("false");
+    }
+
+    @Test
     void aMessageIsFollowedToTheGroupThatFailedOnIt() {
         page.go(console.page("topics/mail?by=key&q=order-88103"));
         page.clickInRow("order-88103");

@@ -27,16 +27,16 @@ export class Problem extends Error {
   }
 }
 
-export async function request(method, where, { query, body, signal } = {}) {
+export async function request(method, where, { query, body, json, signal } = {}) {
   const parameters = new URLSearchParams();
   for (const [name, value] of Object.entries(query || {})) {
     if (value !== undefined && value !== null && value !== '') parameters.set(name, value);
   }
   const url = BASE + where + (String(parameters) && '?' + parameters);
   const options = { method, signal, headers: { Accept: 'application/json' } };
-  if (body !== undefined) {
+  if (body !== undefined || json !== undefined) {
     options.headers['Content-Type'] = 'application/json';
-    options.body = JSON.stringify(body);
+    options.body = json ?? JSON.stringify(body);
   }
   let response;
   try {
@@ -59,6 +59,8 @@ export async function request(method, where, { query, body, signal } = {}) {
 
 export const get = (where, query, signal) => request('GET', where, { query, signal });
 export const post = (where, body, query) => request('POST', where, { body, query });
+/** Posts JSON that a user wrote, unparsed: parsing would change its numbers. */
+export const postText = (where, json) => request('POST', where, { json });
 export const put = (where, body) => request('PUT', where, { body });
 export const del = (where, query) => request('DELETE', where, { query });
 

@@ -62,12 +62,15 @@ export const Group = defineComponent(() => {
   };
 });
 
+/** An HTTP consumer uses changing ports, and is listed by its host. */
+const hostOf = (address) => (address || '').replace(/^\[|]?:\d+$/g, '');
+
 /** Members that read by offset have partitions, the others messages for a time. */
 function holds(member, topics, given) {
   const own = member.addresses || [member.address];
   const partitions = topics.flatMap((topic) => topic.partitions || []).filter(({ reader }) => own.includes(reader));
   if (partitions.length > 0) return t('{n} partition{n:s}', { n: partitions.length });
-  return t('{n} message{n:s}', { n: given.filter(({ holder }) => own.includes(holder)).length });
+  return t('{n} message{n:s}', { n: given.filter(({ holder }) => own.includes(member.language === 'HTTP' ? hostOf(holder) : holder)).length });
 }
 
 const LANGUAGES = { JAVA: 'Java', CPP: 'C++', DOTNET: '.NET', PYTHON: 'Python', GO: 'Go', RUST: 'Rust', NODE_JS: 'Node.js', PHP: 'PHP', HTTP: 'HTTP' };

@@ -16,7 +16,7 @@ const PREVIEW_BYTES = 400;
 const SEARCH_MS = 3000;
 const PARTITIONS_LISTED_MAX = 256;
 const LIVE_MAX = 200;
-const FOLLOWED = { text: 1, tag: 1, sql: 1 };
+const FOLLOWED = { text: 1, key: 1, tag: 1, sql: 1 };
 
 /** What one can look for, and how that is asked for. */
 const BY = { text: 'Text in the body', key: 'Key', tag: 'Tag', id: 'Message id', sql: 'SQL over properties' };
@@ -30,11 +30,8 @@ function queryOf({ order, partition, broker, from, to: until, offset, by, q, cur
   };
 }
 
-/** The export knows no key; a key is looked for as text then. */
-function exported(query) {
-  const { key, cursor, ...others } = queryOf(query);
-  return { ...others, text: key || others.text };
-}
+/** The list's filters, from its first page on. */
+const exported = (query) => queryOf({ ...query, cursor: undefined });
 
 /** Finds one page. With a filter the server may say 'nothing up to here, go on'; then it is asked again for a while. */
 async function find(topic, query, signal) {
@@ -82,14 +79,15 @@ export const Messages = defineComponent({
     }
 
     function tools() {
-      const { live } = route.query;
+      const { live, by, q } = route.query;
+      const isSingle = by === 'id' && Boolean(q); // its panel has Download
       return h('span', { class: 'tools' }, [
         list.isLoading && !live && h('span', t('Searching…')),
         h('button', {
           type: 'button', 'aria-pressed': String(Boolean(live)), class: ['small', { primary: live }], title: t('Shows new messages as they come'),
           onClick: () => change({ live: live ? '' : 1, cursor: '', order: '' }),
         }, t('Live')),
-        button(t('Export'), () => exportMessages(path`topics/${props.topic}/messages/export`, exported(route.query)), { isSmall: true }),
+        !isSingle && button(t('Export'), () => exportMessages(path`topics/${props.topic}/messages/export`, exported(route.query)), { isSmall: true }),
       ]);
     }
 

@@ -66,7 +66,7 @@ export const Schedules = defineComponent(() => {
               ? t('{time}: {reason}', { time: time(chosen.last.at), reason: chosen.last.error })
               : link(time(chosen.last.at), to(['topics', chosen.topic, chosen.last.messageId])))],
           ]),
-          h('pre', { tabindex: 0, 'aria-label': t('Body') }, chosen.encoding === 'json' ? JSON.stringify(chosen.body, null, 2) : chosen.body),
+          h('pre', { tabindex: 0, 'aria-label': t('Body') }, chosen.body),
         ]) : h('div', { class: 'side card optional' }, empty(t('Choose a schedule'), t('Its next moments and its message are shown here.'))),
       ]),
     ];
@@ -92,7 +92,7 @@ const Moments = defineComponent({
     const times = useLoaded(() => [props.cron, props.form, props.timeZone], (signal) => (props.cron
       ? get('schedule-times', { cron: props.cron, form: props.form, timeZone: props.timeZone, count: 3 }, signal) : { items: [] }));
     return () => h('div', { role: 'status' }, times.problem ? problemBox(times.problem)
-      : times.data && times.data.items.length > 0 && h('p', { class: 'muted' }, t('Next: {times}', { times: times.data.items.map(time).join(', ') })));
+      : [times.data && times.data.items.length > 0 && h('p', { class: 'muted' }, t('Next: {times}', { times: times.data.items.map(time).join(', ') }))]);
   },
 });
 
@@ -110,7 +110,7 @@ function edit(schedule, done) {
       { name: 'every', label: t('Interval'), value: schedule ? schedule.every : '', placeholder: '10m', isShown: (values) => !isCron(values) },
       { name: 'missed', type: 'select', label: t('Moments missed during an outage'), value: schedule ? schedule.missed : 'latest', options: MISSED.map(([value, text]) => [value, t(text)]) },
       { name: 'topic', label: t('Topic'), isRequired: true, value: schedule ? schedule.topic : '', placeholder: 'reports' },
-      ...messageFields(schedule && { ...schedule, body: schedule.encoding === 'json' ? JSON.stringify(schedule.body) : schedule.body }),
+      ...messageFields(schedule),
     ],
     more: (values) => isCron(values) && h(Moments, { cron: values.cron, form: values.form, timeZone: values.timeZone }),
     action: t('Save'),

@@ -1,6 +1,6 @@
 // How the server is set, and where each value comes from. Read-only: settings are changed where the server is started.
 import { defineComponent, h } from '../lib/vue.js';
-import { get, post } from '../core/api.js';
+import { get, postText } from '../core/api.js';
 import { useLoaded } from '../core/load.js';
 import { change, route } from '../core/route.js';
 import { bytes, fullTime, t } from '../core/text.js';
@@ -62,7 +62,7 @@ function importDefinitions() {
     fields: [{ name: 'document', type: 'textarea', rows: 14, isRequired: true, label: t('What another server exported') }],
     action: t('Import'),
     async submit({ document }) {
-      await post('definitions', JSON.parse(document));
+      await postText('definitions', document);
       say(t('Imported'));
     },
   });

@@ -274,7 +274,7 @@ export default {
   'none now': '当前没有',
   'Address': '地址',
   'Client': '客户端',
-  'Since': '连接时间',
+  'Since': '开始时间',
   'Nobody is connected': '没有客户端在线',
   'Start a consumer of this group: {n} message{n:s} {n:waits|wait} for it.': '请启动该组的消费者：有 {n} 条消息在等待。',
   'Lanes': '泳道',

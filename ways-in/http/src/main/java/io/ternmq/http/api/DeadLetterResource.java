@@ -1,6 +1,5 @@
 package io.ternmq.http.api;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.ternmq.broker.manage.DeadLetters;
 import io.ternmq.broker.manage.Jobs;
 import io.ternmq.broker.manage.MessageQuery;
@@ -12,6 +11,7 @@ import io.ternmq.http.call.Operation;
 import io.ternmq.http.call.Parameter;
 import io.ternmq.http.call.Problem;
 import io.ternmq.http.call.ProblemException;
+import io.ternmq.http.call.RawJson;
 import io.ternmq.http.call.Shape;
 import io.ternmq.protocol.message.PropertyNames;
 import java.util.List;
@@ -23,7 +23,10 @@ import org.jspecify.annotations.Nullable;
 public final class DeadLetterResource {
     private static final String OF_GROUP = Call.BASE + "/groups/{group}/dead-letters";
     private static final int RATE_DEFAULT = 100;
-    private static final int IDS_MAX = 1_000;
+
+    /** The most ids that one redrive request may name. */
+    public static final int IDS_MAX = 1_000;
+
     private static final Parameter<MessageResource.Order> ORDER =
             Parameter.oneOf("order", MessageResource.Order.class, "Which come first; the newest when it is not given.");
     private static final Parameter<String> GROUP = Parameter.text("group", "Only dead letters of this group.");
@@ -72,7 +75,7 @@ public final class DeadLetterResource {
      */
     public record EditBody(
             @Nullable String topic,
-            @Nullable JsonNode body,
+            @Nullable RawJson body,
             BodyText.@Nullable Encoding encoding,
             @Nullable Map<String, String> properties) {
         static final EditBody NOTHING = new EditBody(null, null, null, null);
@@ -110,13 +113,16 @@ public final class DeadLetterResource {
                                 Call.BASE + "/dead-letters/export",
                                 "Writes the dead letters of all groups, or of one, into a file, the newest first.")
                         .with(GROUP, TAG, SQL, TEXT, Export.FORMAT, Export.COUNT_MAX)
-                        .answers(Shape.text(), call -> {
+                        .answers(Export.SHAPE, call -> {
                             String group = call.get(GROUP);
                             MessageQuery.Filter filter = filter(call);
                             new Export(
                                             call,
                                             new Export.Listing(
-                                                    "/dead-letters/messages", "", List.of(GROUP, TAG, SQL, TEXT)),
+                                                    "/dead-letters/messages",
+                                                    "",
+                                                    List.of(GROUP, TAG, SQL, TEXT),
+                                                    Map.of()),
                                             (desk, page) -> desk.deadLetters()
                                                     .search(group, filter, page)
                                                     .map(DeadLetters.DeadLetter::message))

@@ -28,6 +28,7 @@ public final class EventResource {
     /** So many listen at most. */
     static final int STREAMS_MAX = 64;
 
+    private static final String EVENT_STREAM = "text/event-stream";
     private static final long EVERY_MS = 1_000;
     private static final int FIGURES_EVERY = 2;
     /** So many new messages are told at most each time; the others the next times. */
@@ -43,6 +44,8 @@ public final class EventResource {
     private static final Parameter<String> TEXT =
             Parameter.text("text", "Only new messages whose body contains this text.");
 
+    private static final Parameter<String> KEY = Parameter.text("key", "Only new messages that have this key.");
+
     private final ServerResource server;
     private final AtomicInteger streams = new AtomicInteger();
 
@@ -57,13 +60,18 @@ public final class EventResource {
                         Call.BASE + "/events",
                         "Streams events. Every two seconds 'stats' with what /api/v1/stats answers, and 'topic' and"
                                 + " 'group' with the topic and the group that are asked for. Every second 'messages'"
-                                + " with an array of those that have come; their bodies are cut at 4 KiB.")
-                .with(TOPIC, GROUP, TAIL, TAG, SQL, TEXT, MessageResource.ENCODING)
-                .answers(Shape.text(), this::listen));
+                                + " with an array of those that have come; their bodies are cut at 4 KiB. The filters and encoding need tail.")
+                .with(TOPIC, GROUP, TAIL, KEY, TAG, SQL, TEXT, MessageResource.ENCODING)
+                .answers(Shape.text(EVENT_STREAM), this::listen));
     }
 
     private void listen(Call call) {
         Stream stream = new Stream(call);
+        call.requireParametersRead();
+        if (call.isHead()) {
+            call.text(200, EVENT_STREAM, "");
+            return;
+        }
         if (streams.incrementAndGet() > STREAMS_MAX) {
             streams.decrementAndGet();
             call.problem(Problem.of(
@@ -75,7 +83,8 @@ public final class EventResource {
         }
         HttpServerResponse response = call.response();
         response.setChunked(true)
-                .putHeader("Content-Type", "text/event-stream")
+                .putHeader("Content-Type", EVENT_STREAM)
+                .putHeader("X-Accel-Buffering", "no") // or nginx holds events back until its buffer is full
                 .putHeader("Content-Encoding", "identity"); // packed, an event would wait for the next one
         stream.tell();
         long timer = call.loop().owner().setPeriodic(EVERY_MS, tick -> stream.tell());
@@ -100,8 +109,8 @@ public final class EventResource {
             this.call = call;
             this.topic = call.get(TOPIC);
             this.group = call.get(GROUP);
-            this.encoding = call.get(MessageResource.ENCODING);
             String tailed = call.get(TAIL);
+            this.encoding = tailed == null ? null : call.get(MessageResource.ENCODING);
             this.tail = tailed == null
                     ? null
                     : new MessageQuery(
@@ -111,7 +120,7 @@ public final class EventResource {
                             null,
                             null,
                             null,
-                            new MessageQuery.Filter(call.get(TAG), call.get(SQL), call.get(TEXT)),
+                            new MessageQuery.Filter(call.get(TAG), call.get(SQL), call.get(TEXT), call.get(KEY)),
                             BODY_BYTES_MAX);
         }
 
@@ -160,12 +169,25 @@ public final class EventResource {
         private void tellMessages(Messages.News news) {
             isAsking = false;
             cursor = news.cursor();
-            if (!news.items().isEmpty()) {
+            writeMessages(news.items().stream()
+                    .map(message -> MessageJson.of(message, transferEncoding()))
+                    .toList());
+        }
+
+        /** A line break in raw JSON would end the event, so each message is checked before it is written as JSON. */
+        private BodyText.Encoding transferEncoding() {
+            return encoding == BodyText.Encoding.BASE64 ? BodyText.Encoding.BASE64 : BodyText.Encoding.TEXT;
+        }
+
+        private void writeMessages(List<MessageJson> messages) {
+            if (!messages.isEmpty()) {
                 write(
                         "messages",
-                        news.items().stream()
-                                .map(message -> MessageJson.of(message, encoding))
-                                .toList());
+                        encoding == BodyText.Encoding.JSON
+                                ? messages.stream()
+                                        .map(MessageJson::withSingleLineJson)
+                                        .toList()
+                                : messages);
             }
         }
 
@@ -185,7 +207,8 @@ public final class EventResource {
         }
 
         private Map<String, String> newsAfter() {
-            Map<String, String> query = call.written(List.of(TAG, SQL, TEXT, MessageResource.ENCODING));
+            Map<String, String> query = call.written(List.of(KEY, TAG, SQL, TEXT));
+            query.put("encoding", Parameter.word(transferEncoding()));
             query.put("cursor", cursor);
             query.put("limit", Integer.toString(MESSAGES_MAX));
             query.put("body-max", Integer.toString(BODY_BYTES_MAX));
@@ -195,9 +218,10 @@ public final class EventResource {
         private void tellNews(ObjectNode news) {
             isAsking = false;
             cursor = news.path("cursor").asText();
-            if (!news.path("items").isEmpty()) {
-                write("messages", news.path("items"));
-            }
+            writeMessages(news.path("items")
+                    .valueStream()
+                    .map(item -> Json.mapper().convertValue(item, MessageJson.class))
+                    .toList());
         }
 
         private void write(String event, Object value) {

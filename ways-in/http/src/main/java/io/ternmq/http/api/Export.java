@@ -12,6 +12,8 @@ import io.ternmq.http.call.MessageJson;
 import io.ternmq.http.call.Parameter;
 import io.ternmq.http.call.Problem;
 import io.ternmq.http.call.ProblemException;
+import io.ternmq.http.call.Shape;
+import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerResponse;
 import java.util.ArrayList;
@@ -31,6 +33,9 @@ final class Export {
     static final Parameter<Long> COUNT_MAX =
             Parameter.count("max", "So many messages at most; all when it is not given.");
 
+    static final Shape SHAPE = Shape.text("application/jsonl", "text/csv");
+
+    private static final long RETRY_MS = 100;
     private static final String HEADER = "stored,partition,offset,id,key,tag,properties,body";
     private static final int COLUMNS = 8;
     private static final String BROKER = "broker";
@@ -61,8 +66,9 @@ final class Export {
      * @param path behind {@link Call#BASE}
      * @param name in the place of its braces; empty for none
      * @param parameters that count there as well
+     * @param more parameters that are always passed
      */
-    record Listing(String path, String name, List<Parameter<?>> parameters) {}
+    record Listing(String path, String name, List<Parameter<?>> parameters, Map<String, String> more) {}
 
     /** @param pages gives the messages of the broker, as the listing does for a cluster */
     Export(Call call, Listing listing, BiFunction<Desk, Page.Request, Page<MessageView>> pages) {
@@ -84,7 +90,14 @@ final class Export {
                             "Content-Disposition",
                             "attachment; filename=\"" + name.replaceAll("[^A-Za-z0-9._-]", "_")
                                     + (isCsv ? ".csv\"" : ".jsonl\""));
-            write(page, isCsv ? BYTE_ORDER_MARK + HEADER + (call.cluster() == null ? "" : "," + BROKER) + "\r\n" : "");
+            if (call.isHead()) {
+                call.response().end();
+                return;
+            }
+            write(
+                    "",
+                    page,
+                    isCsv ? BYTE_ORDER_MARK + HEADER + (call.cluster() == null ? "" : "," + BROKER) + "\r\n" : "");
         });
     }
 
@@ -99,6 +112,7 @@ final class Export {
             return;
         }
         Map<String, String> query = call.written(listing.parameters);
+        query.putAll(listing.more);
         query.put("cursor", cursor);
         query.put("limit", Integer.toString(limit));
         call.then(cluster.get(listing.path, listing.name, query).thenApply(Export::page), then);
@@ -122,31 +136,31 @@ final class Export {
         return new Page<>(messages, answer.has("next") ? answer.get("next").asText() : null);
     }
 
-    private void write(Page<MessageJson> page, String head) {
+    /** @param cursor with which the page was read */
+    private void write(String cursor, Page<MessageJson> page, String head) {
         HttpServerResponse response = call.response();
         if (response.closed() || response.ended()) {
             return;
         }
         Buffer part = Buffer.buffer(head);
         page.items().stream().limit(left).forEach(message -> append(part, message));
+        Future<Void> flushed = call.tryWrite(part);
+        if (flushed == null) { // the page is dropped and read again, so that a waiting export holds no memory
+            call.loop().owner().setTimer(RETRY_MS, fired -> next(cursor, again -> write(cursor, again, head)));
+            return;
+        }
         left -= page.items().size();
-        var unused = response.write(part);
-        String cursor = page.next();
-        if (cursor == null || left <= 0) {
+        String following = page.next();
+        if (following == null || left <= 0) {
             response.end();
-        } else if (response.writeQueueFull()) {
-            response.drainHandler(drained -> {
-                response.drainHandler(null);
-                next(cursor, more -> write(more, ""));
-            });
         } else {
-            next(cursor, more -> write(more, ""));
+            flushed.onSuccess(done -> next(following, more -> write(following, more, "")));
         }
     }
 
     private void append(Buffer part, MessageJson message) {
         if (format == Format.JSON_LINES) {
-            part.appendBytes(Json.bytes(message)).appendByte((byte) '\n');
+            part.appendBuffer(Json.line(message));
         } else {
             part.appendString(csv(message)).appendString("\r\n");
         }

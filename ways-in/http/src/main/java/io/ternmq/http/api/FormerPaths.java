@@ -3,6 +3,7 @@ package io.ternmq.http.api;
 import io.ternmq.broker.manage.Page;
 import io.ternmq.broker.manage.TopicView;
 import io.ternmq.broker.manage.Topics;
+import io.ternmq.http.call.BodyText;
 import io.ternmq.http.call.Call;
 import io.ternmq.http.call.MessageJson;
 import io.ternmq.http.call.Needed;
@@ -10,6 +11,7 @@ import io.ternmq.http.call.Operation;
 import io.ternmq.http.call.Parameter;
 import io.ternmq.http.call.Problem;
 import io.ternmq.http.call.ProblemException;
+import io.ternmq.http.call.RawJson;
 import io.ternmq.http.call.Shape;
 import io.ternmq.http.messaging.SendResource;
 import java.util.List;
@@ -21,7 +23,8 @@ public final class FormerPaths {
     private static final String BROKER = Call.BASE + "/broker";
     private static final String NAME_SERVER = Call.BASE + "/nameserver";
     private static final int SHOWN_MAX = 100;
-    private static final Parameter<String> TOPIC = Parameter.text("topic", "The topic.");
+    private static final Parameter<String> TOPIC =
+            Parameter.text("topic", "The topic.").required();
 
     private final ServerResource server;
     private final ServerResource.Identity identity;
@@ -53,7 +56,7 @@ public final class FormerPaths {
      */
     public record PubBody(
             @Nullable String topic,
-            @Nullable String body,
+            @Nullable RawJson body,
             @Nullable Integer qos,
             @Nullable Integer retain) {}
 
@@ -83,7 +86,9 @@ public final class FormerPaths {
                                 Shape.list(ServerResource.Identity.class),
                                 call -> call.json(Map.of("items", List.of(identity)))),
                 Operation.get("/version", "Says the version, as GoMQ does.")
-                        .answers(Shape.text(), call -> call.text(200, "text/plain", identity.version() + "\n")),
+                        .answers(
+                                Shape.text("text/plain"),
+                                call -> call.text(200, "text/plain", identity.version() + "\n")),
                 Operation.get("/messages", "Shows the newest messages of a topic, as GoMQ does.")
                         .with(TOPIC)
                         .answers(Shape.list(MessageJson.class), FormerPaths::messages),
@@ -106,7 +111,7 @@ public final class FormerPaths {
     }
 
     private static void messages(Call call) {
-        String topic = Problem.needed("topic", call.get(TOPIC), "the topic's name");
+        String topic = call.require(TOPIC);
         call.ask(
                 desk -> desk.messages().newest(topic, Page.Request.first(SHOWN_MAX)),
                 found -> call.json(Map.of(
@@ -118,9 +123,9 @@ public final class FormerPaths {
 
     private void publish(Call call) {
         PubBody body = call.body(PubBody.class);
-        if (body.topic == null || body.body == null) { // which may be empty
+        if (body.topic == null || body.body == null || body.body.isNull()) { // which may be empty
             throw new ProblemException(Problem.wrongValue("topic, body", "missing", "both"));
         }
-        sends.send(call, body.topic, body.body);
+        sends.send(call, body.topic, BodyText.bytes(body.body, null));
     }
 }

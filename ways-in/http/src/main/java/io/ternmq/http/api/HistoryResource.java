@@ -59,8 +59,8 @@ public final class HistoryResource {
 
     private void points(Call call) {
         Figure figure = call.get(FIGURE, Figure.SENT);
-        String name = call.get(OF, "");
         boolean isSent = figure == Figure.SENT;
+        String name = call.has(isSent ? TOPIC : GROUP) ? "" : call.get(OF, "");
         History.Subject of =
                 new History.Subject(call.get(TOPIC, isSent ? name : ""), call.get(GROUP, isSent ? "" : name));
         if (isSent && !of.group().isEmpty()) {

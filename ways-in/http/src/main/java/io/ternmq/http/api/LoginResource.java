@@ -4,7 +4,6 @@ import io.ternmq.broker.account.Authentication;
 import io.ternmq.broker.account.Principal;
 import io.ternmq.broker.account.Role;
 import io.ternmq.http.call.Call;
-import io.ternmq.http.call.Callers;
 import io.ternmq.http.call.Needed;
 import io.ternmq.http.call.Operation;
 import io.ternmq.http.call.Problem;
@@ -111,8 +110,7 @@ public final class LoginResource {
         if (login.user != null && authentication.isRequired()) {
             String password = Objects.requireNonNullElse(login.password, "");
             call.ask( // a password takes a tenth of a second
-                    desk -> authentication.login(Callers.address(call.request().remoteAddress()), login.user, password),
-                    who -> {
+                    desk -> authentication.login(call.client().address(), login.user, password), who -> {
                         sessions.begin(new Sessions.Session(true, who.name()), call);
                         call.json(session(who, who.name()));
                     });

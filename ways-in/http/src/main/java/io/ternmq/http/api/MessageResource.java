@@ -13,6 +13,7 @@ import io.ternmq.http.call.Parameter;
 import io.ternmq.http.call.Shape;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Messages of a topic, looked through and found. */
@@ -35,8 +36,9 @@ public final class MessageResource {
     private static final Parameter<Instant> FROM =
             Parameter.time("from", "Only messages that were stored then or later.");
     private static final Parameter<Instant> TO = Parameter.time("to", "Only messages that were stored before then.");
-    private static final Parameter<String> KEY =
-            Parameter.text("key", "Only messages that have this key, newest first.");
+    private static final Parameter<String> KEY = Parameter.text(
+            "key",
+            "Only messages that have this key. Without other filters, order and cursor, the key index gives the newest ones as a single page.");
     private static final Parameter<String> TAG = Parameter.text("tag", "Only messages that have this tag.");
     private static final Parameter<String> SQL =
             Parameter.text("sql", "Only messages whose properties meet this SQL92 expression.");
@@ -44,6 +46,10 @@ public final class MessageResource {
             Parameter.text("text", "Only messages whose body contains this text.");
     static final Parameter<Integer> BODY_MAX =
             Parameter.number("body-max", 0, BODY_BYTES_MAX, "So many bytes of each body at most.");
+
+    /** With any of these, a search by key scans the topic instead of using the key index. */
+    public static final List<Parameter<?>> SCANNING =
+            List.of(ORDER, PARTITION, OFFSET, FROM, TO, TAG, SQL, TEXT, Call.CURSOR);
 
     private MessageResource() {}
 
@@ -80,15 +86,21 @@ public final class MessageResource {
                 Operation.get(
                                 MESSAGES + "/export",
                                 "Writes the messages of a topic into a file, those that pass, in their order.")
-                        .with(ORDER, PARTITION, OFFSET, FROM, TO, TAG, SQL, TEXT, Export.FORMAT, Export.COUNT_MAX)
-                        .answers(Shape.text(), call -> {
+                        .with(ORDER, PARTITION, OFFSET, FROM, TO, KEY, TAG, SQL, TEXT, Export.FORMAT, Export.COUNT_MAX)
+                        .answers(Export.SHAPE, call -> {
                             MessageQuery query = query(call, BODY_BYTES_MAX);
                             new Export(
                                             call,
                                             new Export.Listing(
                                                     "/topics/{topic}/messages",
                                                     call.path("topic"),
-                                                    List.of(ORDER, PARTITION, OFFSET, FROM, TO, TAG, SQL, TEXT)),
+                                                    List.of(PARTITION, OFFSET, FROM, TO, KEY, TAG, SQL, TEXT),
+                                                    Map.of(
+                                                            ORDER.name(),
+                                                            Parameter.word(
+                                                                    query.newestFirst()
+                                                                            ? Order.NEWEST
+                                                                            : Order.OLDEST))),
                                             (desk, page) -> desk.messages().browse(query, page))
                                     .start(call.path("topic"));
                         }),
@@ -119,7 +131,7 @@ public final class MessageResource {
         Page.Request page = call.page();
         int bodyMax = call.get(BODY_MAX, BODY_BYTES_MAX);
         String key = call.get(KEY);
-        if (key != null) {
+        if (key != null && SCANNING.stream().noneMatch(call::has)) {
             call.ask(
                     desk -> new Page<>(desk.messages().byKey(topic, key, page.limit(), bodyMax), null),
                     found -> page(call, found, encoding));
@@ -140,7 +152,7 @@ public final class MessageResource {
                 from,
                 call.get(TO),
                 offset,
-                new MessageQuery.Filter(call.get(TAG), call.get(SQL), call.get(TEXT)),
+                new MessageQuery.Filter(call.get(TAG), call.get(SQL), call.get(TEXT), call.get(KEY)),
                 bodyMax);
     }
 

@@ -1,6 +1,5 @@
 package io.ternmq.http.api;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.ternmq.broker.schedule.CronForm;
 import io.ternmq.broker.schedule.MissedTicks;
 import io.ternmq.broker.schedule.Schedule;
@@ -8,9 +7,9 @@ import io.ternmq.broker.schedule.ScheduleView;
 import io.ternmq.broker.schedule.Timing;
 import io.ternmq.broker.schedule.Timing.Interval;
 import io.ternmq.http.call.BodyText;
-import io.ternmq.http.call.Json;
 import io.ternmq.http.call.Problem;
 import io.ternmq.http.call.ProblemException;
+import io.ternmq.http.call.RawJson;
 import io.ternmq.http.call.TimeText;
 import io.ternmq.protocol.message.PropertyNames;
 import java.time.Duration;
@@ -50,7 +49,7 @@ public record ScheduleBody(
         @Nullable MissedTicks missed,
         @Nullable Boolean paused,
         @Nullable String topic,
-        @Nullable JsonNode body,
+        @Nullable RawJson body,
         BodyText.@Nullable Encoding encoding,
         @Nullable String key,
         @Nullable String tag,
@@ -69,7 +68,7 @@ public record ScheduleBody(
                 json.missed(),
                 json.paused(),
                 json.topic(),
-                Json.mapper().valueToTree(json.body()),
+                RawJson.ofText(json.body().toString()),
                 json.encoding(),
                 json.key(),
                 json.tag(),

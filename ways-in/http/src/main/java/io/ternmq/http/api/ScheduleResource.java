@@ -27,9 +27,11 @@ public final class ScheduleResource {
     private static final String SCHEDULES = Call.BASE + "/schedules";
     private static final String SCHEDULE = SCHEDULES + "/{schedule}";
     private static final Parameter<String> TEXT = Parameter.text("text", "Only schedules whose names contain it.");
-    private static final Parameter<String> CRON = Parameter.text("cron", "A cron expression.");
-    private static final Parameter<CronForm> FORM =
-            Parameter.oneOf("form", CronForm.class, "How it is written: weekday 2 is Monday in Quartz, else Tuesday.");
+    private static final Parameter<String> CRON =
+            Parameter.text("cron", "A cron expression.").required();
+    private static final Parameter<CronForm> FORM = Parameter.oneOf(
+                    "form", CronForm.class, "How it is written: weekday 2 is Monday in Quartz, else Tuesday.")
+            .required();
     private static final Parameter<String> ZONE =
             Parameter.text("timeZone", "Whose clocks count, such as Europe/Berlin; the server's if it is not given.");
     private static final Parameter<Integer> COUNT =
@@ -97,8 +99,7 @@ public final class ScheduleResource {
     }
 
     private void times(Call call) {
-        Timing timing =
-                calendar(Problem.needed("cron", call.get(CRON), "a cron expression"), call.get(FORM), call.get(ZONE));
+        Timing timing = calendar(call.require(CRON), call.get(FORM), call.get(ZONE));
         call.then(schedules.next(timing, call.get(COUNT, COUNT_DEFAULT)), times -> call.json(Map.of("items", times)));
     }
 

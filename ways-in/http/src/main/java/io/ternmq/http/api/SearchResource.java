@@ -14,7 +14,8 @@ import java.util.Map;
 public final class SearchResource {
     private static final int FOUND_MAX = 50;
     private static final int BODY_BYTES_MAX = 1_024;
-    private static final Parameter<String> TEXT = Parameter.text("text", "The message's id, or one of its keys.");
+    private static final Parameter<String> TEXT =
+            Parameter.text("text", "The message's id, or one of its keys.").required();
 
     private SearchResource() {}
 

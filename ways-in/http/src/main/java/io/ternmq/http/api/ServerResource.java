@@ -96,7 +96,7 @@ public final class ServerResource {
                 Operation.get(Call.BASE + "/settings", "Lists the settings with where each value comes from.")
                         .answers(Shape.list(SettingView.class), call -> call.json(Map.of("items", settings))),
                 Operation.get("/metrics", "Figures for Prometheus, as text or in the OpenMetrics format.")
-                        .answers(Shape.text(), this::scrape));
+                        .answers(Shape.text("text/plain", "application/openmetrics-text"), this::scrape));
     }
 
     private void scrape(Call call) {

@@ -29,10 +29,12 @@ public final class UserResource {
     private static final String USER = USERS + "/{user}";
     private static final String GRANTS = USER + "/grants";
     private static final String TOKENS = Call.BASE + "/tokens";
-    private static final Parameter<Grant.Kind> KIND =
-            Parameter.oneOf("kind", Grant.Kind.class, "Whether the rights are on topics or groups.");
-    private static final Parameter<String> PATTERN =
-            Parameter.text("pattern", "The name, or how names begin, exactly as it was granted.");
+    private static final Parameter<Grant.Kind> KIND = Parameter.oneOf(
+                    "kind", Grant.Kind.class, "Whether the rights are on topics or groups.")
+            .required();
+    private static final Parameter<String> PATTERN = Parameter.text(
+                    "pattern", "The name, or how names begin, exactly as it was granted.")
+            .required();
     private static final String KINDS = "topic or group";
     private static final String PATTERNS = "a name, or the beginning of names with * behind it";
     private static final Parameter<String> OF_USER = Parameter.text("user", "Tokens of this user only.");
@@ -156,8 +158,8 @@ public final class UserResource {
                         .with(KIND, PATTERN)
                         .needs(Needed.ADMIN)
                         .answers(Shape.of(AccountView.class), call -> {
-                            Grant.Kind kind = Problem.needed("kind", call.get(KIND), KINDS);
-                            String pattern = Problem.needed("pattern", call.get(PATTERN), PATTERNS);
+                            Grant.Kind kind = call.require(KIND);
+                            String pattern = call.require(PATTERN);
                             call.answer(desk -> desk.accounts().revoke(call.path("user"), kind, pattern));
                         }),
                 Operation.get(TOKENS, "Lists the tokens of programs, the oldest first, without what they send.")

@@ -1,8 +1,8 @@
 package io.ternmq.http.call;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.vertx.core.net.SocketAddress;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -25,13 +25,13 @@ record AuditLine(String action, String subject, Map<String, Object> members) {
         Map<String, Object> wanted = wanted(call);
         String part = call.part(deed.subject());
         String subject = part == null ? Objects.toString(wanted.remove(deed.subject()), "") : part;
-        SocketAddress from = call.request().remoteAddress();
+
         Map<String, Object> members = new LinkedHashMap<>();
         members.put("when", Instant.ofEpochMilli(call.timeMs()).toString());
         members.put("who", call.who().isEmpty() ? "http" : call.who());
         members.put("action", deed.action());
         members.put("subject", subject);
-        members.put("from", from == null ? "?" : from.toString());
+        members.put("from", call.origin().addressText());
         members.put("outcome", outcome);
         if (deed.isDetailed()) {
             wanted.forEach(members::putIfAbsent);
@@ -44,12 +44,15 @@ record AuditLine(String action, String subject, Map<String, Object> members) {
         Map<String, Object> wanted = new LinkedHashMap<>();
         if (call.body().length() > 0 && call.body().length() <= BODY_BYTES_MAX) {
             try {
-                JsonNode body = Json.mapper().readTree(call.body().getBytes());
+                JsonNode body = Json.tree(call.bodyBytes());
                 body.properties().forEach(member -> {
+                    if (member.getKey().equals(MESSAGE)) {
+                        return;
+                    }
                     String text = member.getValue().isTextual()
                             ? member.getValue().textValue()
-                            : member.getValue().toString();
-                    if (!member.getKey().equals(MESSAGE) && text.length() <= VALUE_CHARS_MAX) {
+                            : new String(Json.bytes(member.getValue()), StandardCharsets.UTF_8);
+                    if (text.length() <= VALUE_CHARS_MAX) {
                         wanted.put(member.getKey(), text);
                     }
                 });

@@ -1,10 +1,7 @@
 package io.ternmq.http.call;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import org.jspecify.annotations.Nullable;
@@ -27,65 +24,42 @@ public record BodyText(Encoding encoding, Object value) {
         BASE64
     }
 
-    /** @param wanted how it is written if it can be; null for text; @return Base64 for what can be neither */
+    /** @param wanted the preferred encoding, or null for text; @return Base64 for a body that is neither */
     public static BodyText of(byte[] body, @Nullable Encoding wanted) {
-        if (wanted == Encoding.JSON) {
-            JsonNode json = json(body);
-            if (json != null) {
-                return new BodyText(Encoding.JSON, json);
-            }
+        if (wanted == Encoding.BASE64 || !isText(body)) {
+            return new BodyText(Encoding.BASE64, Base64.getEncoder().encodeToString(body));
         }
-        String text = wanted == Encoding.BASE64 ? null : text(body);
-        return text == null
-                ? new BodyText(Encoding.BASE64, Base64.getEncoder().encodeToString(body))
-                : new BodyText(Encoding.TEXT, text);
+        return wanted == Encoding.JSON && Json.isValid(body)
+                ? new BodyText(Encoding.JSON, RawJson.ofDocument(body))
+                : new BodyText(Encoding.TEXT, new String(body, StandardCharsets.UTF_8));
     }
 
-    /** @return the bytes of a body that a request brought; refuses what does not go with its encoding */
-    public static byte[] bytes(@Nullable JsonNode body, @Nullable Encoding encoding) {
-        if (body == null || body.isNull()) {
+    /** @return the bytes of a body that a request brought; rejects one that does not fit its encoding */
+    public static byte[] bytes(@Nullable RawJson body, @Nullable Encoding encoding) {
+        if (body == null || (body.isNull() && encoding != Encoding.JSON)) {
             return new byte[0];
         }
-        if (encoding == Encoding.JSON || (encoding == null && !body.isTextual())) {
-            return Json.bytes(body);
+        if (encoding == Encoding.JSON || (encoding == null && !body.isString())) {
+            return body.bytes();
         }
-        if (!body.isTextual()) {
+        if (!body.isString()) {
             throw new ProblemException(Problem.wrongValue("body", "no text", "a text, or \"encoding\": \"json\""));
         }
-        if (encoding != Encoding.BASE64) {
-            return body.textValue().getBytes(StandardCharsets.UTF_8);
-        }
+        byte[] text = body.unescaped();
         try {
-            return Base64.getDecoder().decode(body.textValue());
+            return encoding == Encoding.BASE64 ? Base64.getDecoder().decode(text) : text;
         } catch (IllegalArgumentException e) {
             throw new ProblemException(Problem.wrongValue("body", "no Base64", "bytes in Base64, as encoding says"));
         }
     }
 
-    private static @Nullable JsonNode json(byte[] body) {
-        try {
-            return Json.mapper().readTree(body);
-        } catch (JsonProcessingException e) {
-            return null;
-        } catch (IOException e) {
-            return null;
-        }
-    }
-
-    /** @return the text; null when the bytes are no UTF-8, or have characters that no text has */
-    private static @Nullable String text(byte[] body) {
+    /** @return whether the bytes are UTF-8 without control characters other than line breaks and tabs */
+    private static boolean isText(byte[] body) {
         for (byte b : body) {
             if (b >= 0 && b < ' ' && b != '\n' && b != '\r' && b != '\t') {
-                return null;
+                return false;
             }
         }
-        try {
-            return StandardCharsets.UTF_8
-                    .newDecoder()
-                    .decode(ByteBuffer.wrap(body))
-                    .toString();
-        } catch (CharacterCodingException e) {
-            return null;
-        }
+        return ByteBufUtil.isText(Unpooled.wrappedBuffer(body), StandardCharsets.UTF_8);
     }
 }

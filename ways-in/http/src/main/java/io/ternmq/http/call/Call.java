@@ -1,17 +1,21 @@
 package io.ternmq.http.call;
 
+import io.netty.buffer.Unpooled;
 import io.ternmq.broker.command.RefusedException;
 import io.ternmq.broker.manage.Audit;
 import io.ternmq.broker.manage.Desk;
-import io.ternmq.broker.manage.Management;
 import io.ternmq.broker.manage.Page;
 import io.ternmq.broker.request.Answer;
 import io.ternmq.broker.request.Client;
 import io.vertx.core.Context;
+import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
+import io.vertx.core.internal.buffer.BufferInternal;
 import io.vertx.ext.web.RoutingContext;
+import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,67 +44,116 @@ public final class Call {
     /** The {@link #LIMIT} when it is not given. */
     public static final int LIMIT_DEFAULT = 50;
 
+    private static final int EMPTY_BODY_BYTES_MAX = 64;
+    private static final Pattern EMPTY_BODY = Pattern.compile("\\s*(\\{\\s*}|null|\"\")?\\s*");
     private static final Logger LOG = LoggerFactory.getLogger(Call.class);
 
     private final RoutingContext context;
     private final Context loop;
     private final Operation operation;
-    private final Management management;
+    private final AdminRequests admin;
     private final Client client;
-    private final Buffer body;
     private final Visitor who;
+    private final Incoming incoming;
+    private final Query query;
+    private final ResponseWriter writer;
     private boolean isNoted;
     private @Nullable ClusterReader cluster;
 
     /**
-     * @param client makes the request
+     * What was read of a request.
+     *
+     * @param origin of the request
+     * @param body all of it; not to be changed
+     * @param memory is charged for the body, and for what is parsed from it
+     */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    public record Incoming(RequestOrigin origin, byte[] body, HttpMemory.Reservation memory) {}
+
+    /**
+     * @param client makes the request; its memory is closed when the response has been flushed
      * @param who is behind it
-     * @param body all that it brought
      */
     public Call(
             RoutingContext context,
             Operation operation,
-            Management management,
+            AdminRequests admin,
             Client client,
             Visitor who,
-            Buffer body) {
+            Incoming incoming) {
         this.context = context;
         this.loop = context.vertx().getOrCreateContext();
         this.operation = operation;
-        this.management = management;
+        this.admin = admin;
         this.client = client;
         this.who = who;
-        this.body = body;
+        this.incoming = incoming;
+        this.query = new Query(context.queryParams(), operation.parameters());
+        this.writer = new ResponseWriter(context, client.memory());
     }
 
     /** Has the operation answer. What it throws is answered, too. */
     public void run() {
         try {
             operation.needed().check(client.principal());
-            refuseUnknownParameters();
+            query.validate();
+            rejectUnexpectedBody();
             operation.handler().accept(this);
         } catch (RuntimeException failed) {
             problem(problemOf(failed));
         }
     }
 
-    private void refuseUnknownParameters() {
-        for (String name : context.queryParams().names()) {
-            if (operation.parameters().stream()
-                    .noneMatch(parameter -> parameter.name().equals(name))) {
-                throw new ProblemException(Problem.wrongValue(
-                        name,
-                        "not known",
-                        operation.parameters().isEmpty()
-                                ? "no parameter"
-                                : "one of "
-                                        + String.join(
-                                                ", ",
-                                                operation.parameters().stream()
-                                                        .map(Parameter::name)
-                                                        .toList())));
-            }
+    /** Options in the body of an operation that takes none would be ignored. Some clients always send an empty object. */
+    private void rejectUnexpectedBody() {
+        byte[] body = incoming.body();
+        if (operation.body() == null
+                && body.length > 0
+                && (body.length > EMPTY_BODY_BYTES_MAX
+                        || !EMPTY_BODY
+                                .matcher(new String(body, StandardCharsets.UTF_8))
+                                .matches())) {
+            throw new ProblemException(Problem.wrongValue(
+                    "body", body.length + " bytes", "none; this operation takes its parameters in the query"));
         }
+    }
+
+    /**
+     * Rejects the request if it has a parameter that the handler has not read. A handler that acts without {@link #ask}
+     * or {@code then} calls this first.
+     */
+    public void requireParametersRead() {
+        query.requireAllRead();
+    }
+
+    /** @return whether the parameter is given; that does not count as reading it */
+    public boolean has(Parameter<?> parameter) {
+        return query.has(parameter.name());
+    }
+
+    /** @return the value of a {@link Parameter#required required} parameter */
+    public <T> T require(Parameter<T> parameter) {
+        return Problem.needed(parameter.name(), get(parameter), parameter.expected());
+    }
+
+    /** @return where the request comes from */
+    public RequestOrigin origin() {
+        return incoming.origin();
+    }
+
+    /** @return the method of the operation: GET also for a HEAD request */
+    public HttpMethod method() {
+        return operation.method();
+    }
+
+    /** @return whether the response has headers only */
+    public boolean isHead() {
+        return request().method().equals(HttpMethod.HEAD);
+    }
+
+    /** @return completes when a part of a streamed response is flushed; null if there is no memory for it now */
+    public @Nullable Future<Void> tryWrite(Buffer part) {
+        return writer.write(part);
     }
 
     /** What the answer looks at is the whole cluster from now on. */
@@ -123,7 +177,7 @@ public final class Call {
 
     /** @return the parameter's value, or null when it is not given; refuses one that is wrong */
     public <T> @Nullable T get(Parameter<T> parameter) {
-        String text = context.queryParams().get(parameter.name());
+        String text = query.read(parameter.name());
         return text == null ? null : parameter.parse(text);
     }
 
@@ -137,7 +191,7 @@ public final class Call {
     public Map<String, String> written(List<Parameter<?>> parameters) {
         Map<String, String> given = new LinkedHashMap<>();
         for (Parameter<?> parameter : parameters) {
-            String value = context.queryParams().get(parameter.name());
+            String value = query.read(parameter.name());
             if (value != null) {
                 given.put(parameter.name(), value);
             }
@@ -172,7 +226,7 @@ public final class Call {
 
     /** @return the time, in milliseconds since 1970 */
     public long timeMs() {
-        return management.timeMs();
+        return admin.timeMs();
     }
 
     /** @return the part of the path that has the name; null when it has none */
@@ -193,17 +247,22 @@ public final class Call {
 
     /** @return what the request brought; not to be changed */
     public Buffer body() {
-        return body;
+        return BufferInternal.buffer(Unpooled.wrappedBuffer(incoming.body()));
+    }
+
+    /** @return the same bytes, not copied and not to be changed */
+    public byte[] bodyBytes() {
+        return incoming.body();
     }
 
     /** @return what the request brought as JSON; refuses what is no such object */
     public <T> T body(Class<T> type) {
-        return Json.read(body.getBytes(), type);
+        return Json.read(incoming.body(), type, incoming.memory()::add);
     }
 
     /** @return the same, or that when the request brought nothing */
     public <T> T body(Class<T> type, T otherwise) {
-        return body.length() == 0 ? otherwise : body(type);
+        return incoming.body().length == 0 ? otherwise : body(type);
     }
 
     /** Asks the broker, and answers with what it says. */
@@ -238,28 +297,8 @@ public final class Call {
 
     /** Asks the broker and goes on with the answer, or with what went wrong, in this event loop. */
     public <T> void ask(Function<Desk, T> request, Consumer<T> next, Consumer<Problem> otherwise) {
-        then(asked(request), next, otherwise);
-    }
-
-    private <T> CompletableFuture<T> asked(Function<Desk, T> request) {
-        CompletableFuture<T> result = new CompletableFuture<>();
-        management.ask(client, request, new Answer<T>() {
-            @Override
-            public void done(T value) {
-                result.complete(value);
-            }
-
-            @Override
-            public void refused(RefusedException why) {
-                result.completeExceptionally(why);
-            }
-
-            @Override
-            public void unknown(String detail) {
-                result.completeExceptionally(new IllegalStateException(detail));
-            }
-        });
-        return result;
+        requireParametersRead();
+        then(admin.submit(client, loop, request), next, otherwise);
     }
 
     /** Goes on with a result in this event loop; a failure is answered. */
@@ -269,6 +308,7 @@ public final class Call {
 
     /** Goes on with a result, or with what went wrong, in this event loop. */
     public <T> void then(CompletableFuture<T> result, Consumer<T> next, Consumer<Problem> otherwise) {
+        requireParametersRead();
         CompletableFuture<T> unused = result.whenComplete((value, failure) -> loop.runOnContext(nothing -> {
             if (failure != null) {
                 Throwable cause = failure instanceof CompletionException ? failure.getCause() : null;
@@ -285,6 +325,7 @@ public final class Call {
 
     /** @return goes on with what was done; what was refused, or fails, is answered */
     public <T> Answer<T> then(Consumer<T> next) {
+        requireParametersRead();
         return new Answer<>() {
             @Override
             public void done(T result) {
@@ -314,7 +355,7 @@ public final class Call {
 
     /** Answers with an object as JSON. */
     public void json(int status, Object value) {
-        end(status, "application/json", Buffer.buffer(Json.bytes(value)).appendString("\n"));
+        end(status, "application/json", Json.line(value));
     }
 
     /** Answers with text. */
@@ -344,8 +385,8 @@ public final class Call {
 
     /** Answers with what went wrong. */
     public void problem(Problem problem) {
-        if (problem.passesSoon()) {
-            response().putHeader("Retry-After", "1");
+        if (!response().headWritten()) {
+            problem.putHeaders(response());
         }
         end(
                 problem.status(),
@@ -355,6 +396,7 @@ public final class Call {
     }
 
     private void end(int status, String type, Buffer answer) {
+        requireParametersRead();
         end(status, type, answer, "done");
     }
 
@@ -366,7 +408,7 @@ public final class Call {
         }
         isNoted = true;
         AuditLine line = AuditLine.of(operation.deed(), this, outcome);
-        var unused = asked(desk -> {
+        var unused = admin.submit(client, loop, desk -> {
                     desk.audit().note(line.action(), line.subject(), line.bytes());
                     return true;
                 })
@@ -379,14 +421,14 @@ public final class Call {
     }
 
     private void write(int status, @Nullable String type, Buffer answer) {
-        if (response().ended() || response().closed()) {
-            return;
+        if (!writer.end(status, type, answer)) {
+            response().headers().remove("Content-Encoding");
+            problem(Problem.of(
+                    429,
+                    "busy",
+                    "Too many responses in flight",
+                    "response: " + answer.length() + " bytes (expected: a smaller page, or fewer reads at once)"));
         }
-        response().setStatusCode(status);
-        if (type != null) {
-            response().putHeader("Content-Type", type);
-        }
-        response().end(answer);
     }
 
     private Problem problemOf(Throwable failure) {

@@ -28,11 +28,12 @@ public final class Callers {
 
     private final Broker broker;
     private final Map<EventLoop, ClientLoop> loops = new ConcurrentHashMap<>();
-    private final MemoryLimit memory = new MemoryLimit(MEMORY_BYTES_MAX, SHARE_BYTES_MAX);
+    private final MemoryLimit memory;
 
     /** @param broker that works for them */
     public Callers(Broker broker) {
         this.broker = broker;
+        this.memory = new MemoryLimit(MEMORY_BYTES_MAX, SHARE_BYTES_MAX, broker.memory());
     }
 
     /** @return who makes requests of a connection, if each is answered before the next begins; in its event loop */
@@ -63,12 +64,12 @@ public final class Callers {
                 : client;
     }
 
-    /** @return who makes the request; in its event loop */
-    public Client of(RoutingContext context, Visitor who) {
+    /** @return the client of one request, whose memory the caller must close; in its event loop */
+    public Client of(RoutingContext context, Visitor who, HostAddress address) {
         EventLoop loop = ((ContextInternal) context.vertx().getOrCreateContext()).nettyEventLoop();
-        HostAddress address = address(context.request().remoteAddress());
+
         MemoryLimit.Share share = memory.newShare();
-        context.addEndHandler(ended -> share.close());
+
         HttpServerResponse response = context.response();
         return new Caller(loop, shard(loop), () -> !response.closed(), address, share, who.now());
     }

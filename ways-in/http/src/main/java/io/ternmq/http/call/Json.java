@@ -1,10 +1,13 @@
 package io.ternmq.http.call;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.databind.BeanDescription;
 import com.fasterxml.jackson.databind.DeserializationConfig;
@@ -13,35 +16,61 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonDeserializer;
 import com.fasterxml.jackson.databind.JsonMappingException;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializerProvider;
 import com.fasterxml.jackson.databind.deser.BeanDeserializerModifier;
 import com.fasterxml.jackson.databind.deser.std.StdDeserializer;
 import com.fasterxml.jackson.databind.exc.InvalidFormatException;
+import com.fasterxml.jackson.databind.exc.InvalidNullException;
 import com.fasterxml.jackson.databind.exc.MismatchedInputException;
 import com.fasterxml.jackson.databind.exc.UnrecognizedPropertyException;
 import com.fasterxml.jackson.databind.exc.ValueInstantiationException;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.module.SimpleModule;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.BooleanNode;
+import com.fasterxml.jackson.databind.node.DoubleNode;
+import com.fasterxml.jackson.databind.node.LongNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
 import com.fasterxml.jackson.databind.ser.std.StdSerializer;
 import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufOutputStream;
+import io.netty.buffer.Unpooled;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.internal.buffer.BufferInternal;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.Locale;
+import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** Records as JSON and back: times as ISO 8601, constants as words, members that are null left out. Made when it is first needed. */
 public final class Json {
     private static final int TEXT_CHARS_MAX = 16 * 1024 * 1024;
 
-    private static final ObjectMapper MAPPER = JsonMapper.builder(JsonFactory.builder()
-                    .streamReadConstraints(StreamReadConstraints.builder()
-                            .maxStringLength(TEXT_CHARS_MAX)
-                            .maxNestingDepth(100)
-                            .build())
-                    .build())
+    /** For every string of a request but a message body, which is not decoded by the parser. */
+    private static final int REQUEST_TEXT_CHARS_MAX = 1024 * 1024;
+
+    private static final int DEPTH_MAX = 500;
+
+    /** A response wraps a body of the maximum depth in a few more levels. */
+    private static final int TREE_DEPTH_MAX = DEPTH_MAX + 16;
+
+    private static final byte[] UTF_8_MARK = {(byte) 0xef, (byte) 0xbb, (byte) 0xbf};
+
+    /** The member that holds a user's JSON. */
+    private static final String BODY = "body";
+
+    private static final ObjectMapper MAPPER = JsonMapper.builder()
+            .defaultSetterInfo(JsonSetter.Value.forContentNulls(Nulls.FAIL))
             .addModule(module())
             .defaultPropertyInclusion(
                     JsonInclude.Value.construct(JsonInclude.Include.NON_NULL, JsonInclude.Include.ALWAYS))
@@ -60,19 +89,115 @@ public final class Json {
         }
     }
 
-    /** @return the mapper, for who writes or reads part by part */
+    /** @return the value as UTF-8 with a line break, in a buffer that grows without copying */
+    public static Buffer line(Object value) {
+        ByteBuf json = Unpooled.compositeBuffer(Integer.MAX_VALUE);
+        try (OutputStream out = new ByteBufOutputStream(json)) {
+            MAPPER.writeValue(out, value);
+        } catch (IOException e) {
+            throw new UncheckedIOException("a response could not be written as JSON", e);
+        }
+        return BufferInternal.buffer(json.writeByte('\n'));
+    }
+
+    /** @return the mapper, for building trees; it must not parse what a client wrote */
     public static ObjectMapper mapper() {
         return MAPPER;
     }
 
-    /** @return the object; refuses what is no JSON, or not what the type has, with the member that is wrong */
+    /** Each parser has its own factory: a shared one would retain the member names of all requests. */
+    private static JsonParser parser(byte[] utf8, int textCharsMax, int depthMax) throws IOException {
+        return JsonFactory.builder()
+                .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
+                .disable(JsonFactory.Feature.CHARSET_DETECTION)
+                .streamReadConstraints(StreamReadConstraints.builder()
+                        .maxStringLength(textCharsMax)
+                        .maxNestingDepth(depthMax)
+                        .build())
+                .build()
+                .createParser(utf8);
+    }
+
+    /** @return whether the bytes are exactly one JSON value */
+    static boolean isValid(byte[] utf8) {
+        try (JsonParser in = parser(utf8, TEXT_CHARS_MAX, DEPTH_MAX)) {
+            return in.nextToken() != null && in.skipChildren().nextToken() == null;
+        } catch (IOException invalid) {
+            return false;
+        }
+    }
+
+    /**
+     * Parses a document whose size is bounded by other means. A member named {@code body} that is no string stays
+     * unparsed, so the tree is written with that member byte for byte.
+     *
+     * @throws IOException if it is no JSON
+     */
+    public static JsonNode tree(byte[] utf8) throws IOException {
+        try (JsonParser in = parser(utf8, TEXT_CHARS_MAX, TREE_DEPTH_MAX)) {
+            return in.nextToken() == null ? MAPPER.missingNode() : tree(in, utf8);
+        }
+    }
+
+    private static JsonNode tree(JsonParser in, byte[] source) throws IOException {
+        if (in.isExpectedStartArrayToken()) {
+            ArrayNode array = MAPPER.createArrayNode();
+            while (in.nextToken() != JsonToken.END_ARRAY) {
+                array.add(tree(in, source));
+            }
+            return array;
+        }
+        if (!in.isExpectedStartObjectToken()) {
+            return switch (in.currentToken()) {
+                case VALUE_STRING -> TextNode.valueOf(in.getText());
+                case VALUE_NUMBER_INT -> LongNode.valueOf(in.getLongValue());
+                case VALUE_NUMBER_FLOAT -> DoubleNode.valueOf(in.getDoubleValue());
+                case VALUE_TRUE, VALUE_FALSE -> BooleanNode.valueOf(in.getBooleanValue());
+                default -> MAPPER.nullNode();
+            };
+        }
+        ObjectNode object = MAPPER.createObjectNode();
+        for (String name = in.nextFieldName(); name != null; name = in.nextFieldName()) {
+            if (in.nextToken() != JsonToken.VALUE_STRING && name.equals(BODY)) {
+                object.putPOJO(name, RawJson.capture(in, source));
+            } else {
+                object.set(name, tree(in, source));
+            }
+        }
+        return object;
+    }
+
+    /** Editors on Windows write a byte order mark, and some write UTF-16. */
+    private static byte[] withoutByteOrderMark(byte[] bytes) {
+        int mark = UTF_8_MARK.length;
+        if (bytes.length >= mark && Arrays.equals(bytes, 0, mark, UTF_8_MARK, 0, mark)) {
+            return Arrays.copyOfRange(bytes, mark, bytes.length);
+        }
+        boolean isUtf16 = bytes.length >= 2
+                && ((bytes[0] == (byte) 0xff && bytes[1] == (byte) 0xfe)
+                        || (bytes[0] == (byte) 0xfe && bytes[1] == (byte) 0xff));
+        return isUtf16 ? new String(bytes, StandardCharsets.UTF_16).getBytes(StandardCharsets.UTF_8) : bytes;
+    }
+
+    /** Like {@link #read(byte[], Class, LongConsumer)}, for a document whose size is bounded by other means. */
     public static <T> T read(byte[] bytes, Class<T> type) {
-        try {
-            T value = MAPPER.readValue(bytes, type);
+        return read(bytes, type, allocatedBytes -> {});
+    }
+
+    /**
+     * @param charge receives estimates of the allocated bytes, and may throw a {@link ProblemException}
+     * @return the object; rejects invalid JSON and JSON that does not fit the type, naming the wrong member
+     */
+    static <T> T read(byte[] bytes, Class<T> type, LongConsumer charge) {
+        byte[] utf8 = withoutByteOrderMark(bytes);
+        try (JsonParser in = new MeteredParser(parser(utf8, REQUEST_TEXT_CHARS_MAX, DEPTH_MAX), utf8, charge)) {
+            T value = MAPPER.readValue(in, type);
             if (value == null) {
                 throw new ProblemException(Problem.wrongValue("body", "null", "a JSON object"));
             }
             return value;
+        } catch (InvalidNullException e) {
+            throw new ProblemException(Problem.wrongValue(path(e), "null", "a value"));
         } catch (UnrecognizedPropertyException e) {
             String known = e.getKnownPropertyIds().stream()
                     .map(String::valueOf)
@@ -87,6 +212,9 @@ public final class Json {
         } catch (ValueInstantiationException e) {
             throw new ProblemException(Problem.wrongValue(path(e), "wrong", String.valueOf(e.getOriginalMessage())));
         } catch (IOException e) {
+            if (e.getCause() instanceof ProblemException noMemory) {
+                throw noMemory;
+            }
             throw new ProblemException(Problem.wrongValue(
                     "body",
                     "no JSON" + (e instanceof JsonProcessingException json ? ": " + json.getOriginalMessage() : ""),
@@ -128,6 +256,7 @@ public final class Json {
         module.addSerializer(Instant.class, ToStringSerializer.instance);
         module.addSerializer(new EnumWords());
         module.addDeserializer(Instant.class, new Moments());
+        module.addDeserializer(RawJson.class, new RawValues());
         module.setDeserializerModifier(new BeanDeserializerModifier() {
             @Override
             public JsonDeserializer<?> modifyEnumDeserializer(
@@ -166,6 +295,27 @@ public final class Json {
                 }
             }
             return context.handleWeirdStringValue(handledType(), text, "no such constant");
+        }
+    }
+
+    private static final class RawValues extends StdDeserializer<RawJson> {
+        RawValues() {
+            super(RawJson.class);
+        }
+
+        @Override
+        public RawJson deserialize(JsonParser in, DeserializationContext context) throws IOException {
+            return ((MeteredParser) in).captureValue();
+        }
+
+        @Override
+        public RawJson getNullValue(DeserializationContext context) {
+            return RawJson.ofDocument("null".getBytes(StandardCharsets.US_ASCII));
+        }
+
+        @Override
+        public @Nullable Object getAbsentValue(DeserializationContext context) {
+            return null;
         }
     }
 

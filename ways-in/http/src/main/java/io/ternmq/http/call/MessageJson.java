@@ -1,6 +1,7 @@
 package io.ternmq.http.call;
 
 import io.ternmq.broker.manage.MessageView;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -47,7 +48,9 @@ public record MessageJson(
 
     /** @return the message, its body as wanted where that is possible */
     public static MessageJson of(MessageView message, BodyText.@Nullable Encoding wanted) {
-        BodyText body = BodyText.of(message.body(), wanted);
+        boolean isTruncated = message.body().length < message.bodyBytes();
+        // The beginning of a number is valid JSON too, but another number.
+        BodyText body = BodyText.of(message.body(), isTruncated && wanted == BodyText.Encoding.JSON ? null : wanted);
         return new MessageJson(
                 message.id(),
                 message.offsetId(),
@@ -63,8 +66,37 @@ public record MessageJson(
                 message.attempts(),
                 message.properties(),
                 message.bodyBytes(),
-                message.body().length < message.bodyBytes(),
+                isTruncated,
                 body.encoding(),
                 body.value());
+    }
+
+    /** @return the same message with a text body that is JSON on a single line written as JSON */
+    public MessageJson withSingleLineJson() {
+        if (truncated
+                || encoding != BodyText.Encoding.TEXT
+                || !(body instanceof String text)
+                || text.strip().lines().count() > 1) {
+            return this;
+        }
+        BodyText json = BodyText.of(text.getBytes(StandardCharsets.UTF_8), BodyText.Encoding.JSON);
+        return new MessageJson(
+                id,
+                offsetId,
+                topic,
+                broker,
+                partition,
+                offset,
+                key,
+                tag,
+                sent,
+                stored,
+                sender,
+                attempts,
+                properties,
+                bodyBytes,
+                truncated,
+                json.encoding(),
+                json.value());
     }
 }

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param summary what it does, one sentence
  * @param parameters of the query
  * @param body what the request brings; null for nothing, {@link Object} for anything
+ * @param takesRawBody whether a body of another media type than JSON is taken as it is
  * @param needed what somebody must be to begin with it
  * @param deed what it is called in the audit trail; null for what is not noted
  * @param answer what is answered
@@ -27,6 +28,7 @@ public record Operation(
         String summary,
         List<Parameter<?>> parameters,
         @Nullable Class<?> body,
+        boolean takesRawBody,
         Needed needed,
         @Nullable Deed deed,
         Shape answer,
@@ -47,7 +49,8 @@ public record Operation(
 
     /** @return the same with other parameters, done by somebody else */
     public Operation with(List<Parameter<?>> otherParameters, Consumer<Call> otherHandler) {
-        return new Operation(method, path, group, summary, otherParameters, body, needed, deed, answer, otherHandler);
+        return new Operation(
+                method, path, group, summary, otherParameters, body, takesRawBody, needed, deed, answer, otherHandler);
     }
 
     /** @return to be completed by {@link Draft#answers} */
@@ -77,6 +80,7 @@ public record Operation(
         private final String summary;
         private final List<Parameter<?>> parameters = new ArrayList<>();
         private @Nullable Class<?> body;
+        private boolean takesRawBody;
         private @Nullable Deed deed;
         private Needed needed;
 
@@ -96,6 +100,12 @@ public record Operation(
         /** It takes that as JSON. @return this */
         public Draft takes(Class<?> type) {
             body = type;
+            return this;
+        }
+
+        /** It also takes a body of any other media type. @return this */
+        public Draft orRawBody() {
+            takesRawBody = true;
             return this;
         }
 
@@ -122,7 +132,8 @@ public record Operation(
             String resource = path.startsWith(Call.BASE) ? path.substring(Call.BASE.length()) : path;
             String[] parts = resource.split("/", 3);
             String group = parts.length > 1 && !parts[1].isEmpty() ? parts[1] : "server";
-            return new Operation(method, path, group, summary, parameters, body, needed, deed, shape, handler);
+            return new Operation(
+                    method, path, group, summary, parameters, body, takesRawBody, needed, deed, shape, handler);
         }
     }
 }

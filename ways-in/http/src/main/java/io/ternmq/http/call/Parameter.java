@@ -6,6 +6,7 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -18,10 +19,31 @@ import org.jspecify.annotations.Nullable;
  * @param expected kind, unit and range in a few words, for errors
  * @param doc what it does, for people
  * @param parser makes the value; null when the text is not what is expected
+ * @param schema the other keywords of its JSON Schema
+ * @param isRequired whether a request without it is rejected
  * @param <T> what the program works with
  */
 public record Parameter<T>(
-        String name, String type, String expected, String doc, Function<String, @Nullable T> parser) {
+        String name,
+        String type,
+        String expected,
+        String doc,
+        Function<String, @Nullable T> parser,
+        Map<String, Object> schema,
+        boolean isRequired) {
+    /** An optional parameter whose type says everything about its schema. */
+    public Parameter(String name, String type, String expected, String doc, Function<String, @Nullable T> parser) {
+        this(name, type, expected, doc, parser, Map.of(), false);
+    }
+
+    /** @return the same parameter, which every request must have */
+    public Parameter<T> required() {
+        return new Parameter<>(name, type, expected, doc, parser, schema, true);
+    }
+
+    private Parameter<T> withSchema(Map<String, Object> keywords) {
+        return new Parameter<>(name, type, expected, doc, parser, keywords, isRequired);
+    }
 
     /** @return any text */
     public static Parameter<String> text(String name, String doc) {
@@ -30,26 +52,28 @@ public record Parameter<T>(
 
     /** @return a whole number in that range */
     public static Parameter<Integer> number(String name, int min, int max, String doc) {
-        return new Parameter<>(name, "integer", "a number, " + min + ".." + max, doc, text -> {
-            try {
-                int value = Integer.parseInt(text);
-                return value >= min && value <= max ? value : null;
-            } catch (NumberFormatException e) {
-                return null;
-            }
-        });
+        return new Parameter<Integer>(name, "integer", "a number, " + min + ".." + max, doc, text -> {
+                    try {
+                        int value = Integer.parseInt(text);
+                        return value >= min && value <= max ? value : null;
+                    } catch (NumberFormatException e) {
+                        return null;
+                    }
+                })
+                .withSchema(Map.of("format", "int32", "minimum", min, "maximum", max));
     }
 
     /** @return a whole number from 0 on */
     public static Parameter<Long> count(String name, String doc) {
-        return new Parameter<>(name, "integer", "a number, 0 or more", doc, text -> {
-            try {
-                long value = Long.parseLong(text);
-                return value >= 0 ? value : null;
-            } catch (NumberFormatException e) {
-                return null;
-            }
-        });
+        return new Parameter<Long>(name, "integer", "a number, 0 or more", doc, text -> {
+                    try {
+                        long value = Long.parseLong(text);
+                        return value >= 0 ? value : null;
+                    } catch (NumberFormatException e) {
+                        return null;
+                    }
+                })
+                .withSchema(Map.of("format", "int64", "minimum", 0));
     }
 
     /** @return true, also for the mere name, or false */
@@ -87,7 +111,9 @@ public record Parameter<T>(
                 text -> values.stream()
                         .filter(value -> word(value).equals(text))
                         .findFirst()
-                        .orElse(null));
+                        .orElse(null),
+                Map.of("enum", values.stream().map(Parameter::word).toList()),
+                false);
     }
 
     /** @return the constant as callers read and write it */

@@ -2,6 +2,7 @@ package io.ternmq.http.call;
 
 import io.ternmq.broker.command.Refusal;
 import io.ternmq.broker.command.RefusedException;
+import io.vertx.core.http.HttpServerResponse;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -80,6 +81,16 @@ public record Problem(
     /** @return whether it is worth to ask again in a moment */
     public boolean passesSoon() {
         return status == 429 || status == 503;
+    }
+
+    /** Adds the headers that RFC 9110 asks for with this status. */
+    public void putHeaders(HttpServerResponse response) {
+        if (passesSoon()) {
+            response.putHeader("Retry-After", "1");
+        }
+        if (status == 401) {
+            response.putHeader("WWW-Authenticate", "Bearer");
+        }
     }
 
     private static int status(Refusal refusal) {

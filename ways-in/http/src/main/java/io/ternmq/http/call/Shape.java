@@ -1,12 +1,19 @@
 package io.ternmq.http.call;
 
+import java.util.List;
+
 /**
  * What an answer looks like.
  *
  * @param type the record that is written, or {@link Void} for nothing
  * @param form how many of them
+ * @param mediaTypes that the response can have
  */
-public record Shape(Class<?> type, Form form) {
+public record Shape(Class<?> type, Form form, List<String> mediaTypes) {
+    private Shape(Class<?> type, Form form) {
+        this(type, form, List.of("application/json"));
+    }
+
     /** Nothing but the status. */
     public static final Shape NOTHING = new Shape(Void.class, Form.ONE);
 
@@ -37,8 +44,8 @@ public record Shape(Class<?> type, Form form) {
         return new Shape(type, Form.PAGE);
     }
 
-    /** @return text that is no JSON */
-    public static Shape text() {
-        return new Shape(String.class, Form.TEXT);
+    /** @return a body that is no single JSON document, of one of these media types */
+    public static Shape text(String... mediaTypes) {
+        return new Shape(String.class, Form.TEXT, List.of(mediaTypes));
     }
 }

@@ -16,6 +16,11 @@ public final class TimeText {
     private static final Pattern SHORT = Pattern.compile("(\\d{1,12})(ms|s|m|h|d)?");
     private static final Pattern DIGITS = Pattern.compile("\\d{1,15}");
 
+    /** Far beyond any use, and far below where milliseconds overflow. */
+    private static final int YEARS_MAX = 100_000;
+
+    private static final Duration DURATION_MAX = ChronoUnit.YEARS.getDuration().multipliedBy(YEARS_MAX);
+
     private TimeText() {}
 
     /** @return the moment of an ISO 8601 text or of milliseconds since 1970; null for anything else */
@@ -25,7 +30,8 @@ public final class TimeText {
         }
         try {
             // a plus of a time zone that was not escaped in a query arrives as a blank
-            return OffsetDateTime.parse(text.replace(' ', '+')).toInstant();
+            OffsetDateTime time = OffsetDateTime.parse(text.replace(' ', '+'));
+            return Math.abs(time.getYear()) <= YEARS_MAX ? time.toInstant() : null;
         } catch (DateTimeException e) {
             return null;
         }
@@ -33,6 +39,11 @@ public final class TimeText {
 
     /** @return the duration of a text such as 1500, 90s or PT1M30S; null for anything else, also for a negative one */
     public static @Nullable Duration duration(String text) {
+        Duration duration = parseDuration(text);
+        return duration == null || duration.compareTo(DURATION_MAX) > 0 ? null : duration;
+    }
+
+    private static @Nullable Duration parseDuration(String text) {
         Matcher matcher = SHORT.matcher(text);
         if (matcher.matches()) {
             long number = Long.parseLong(matcher.group(1));

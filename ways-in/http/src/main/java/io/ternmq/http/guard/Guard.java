@@ -1,10 +1,12 @@
 package io.ternmq.http.guard;
 
 import io.ternmq.http.call.Problem;
+import io.ternmq.http.call.RequestOrigin;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.net.HostAndPort;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -30,7 +32,7 @@ public final class Guard {
     }
 
     /** @return why the request is refused; null when it may pass */
-    public @Nullable Problem check(HttpServerRequest request) {
+    public @Nullable Problem check(HttpServerRequest request, RequestOrigin from) {
         String host = host(request);
         if (host != null && !host.equals(lastKnown)) {
             if (isKnown(hostOf(host))) {
@@ -40,7 +42,9 @@ public final class Guard {
             }
         }
         boolean upgrades = request.getHeader("Upgrade") != null;
-        return upgrades || !READING.contains(request.method()) ? checkSite(request, host) : null;
+        return upgrades || !READING.contains(request.method())
+                ? checkSite(request, Objects.requireNonNullElse(from.forwardedHost(), String.valueOf(host)))
+                : null;
     }
 
     /** @param host of a program, which comes from no page; @return whether it may pass; {@link #check} says why not */
@@ -57,15 +61,21 @@ public final class Guard {
         return authority.port() > 0 ? authority.host() + ":" + authority.port() : authority.host();
     }
 
-    private static @Nullable Problem checkSite(HttpServerRequest request, @Nullable String host) {
+    private static @Nullable Problem checkSite(HttpServerRequest request, String host) {
         String site = request.getHeader("Sec-Fetch-Site");
         if (site != null && !OWN_PAGES.contains(site)) {
             return refused("Sec-Fetch-Site", site, "same-origin: pages of other sites may change nothing here");
         }
+        if ("same-origin".equals(site)) {
+            return null; // the browser has compared the origins itself, and a proxy may have rewritten Host since
+        }
         String origin = request.getHeader("Origin");
         int scheme = origin == null ? -1 : origin.indexOf("://");
         if (origin != null && (scheme < 0 || !origin.substring(scheme + 3).equalsIgnoreCase(host))) {
-            return refused("Origin", origin, "that of this server: pages of other sites may change nothing here");
+            return refused(
+                    "Origin",
+                    origin,
+                    "that of this server, " + host + "; a reverse proxy must pass on Host, or X-Forwarded-Host");
         }
         return null;
     }

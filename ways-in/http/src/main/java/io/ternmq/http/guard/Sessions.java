@@ -9,6 +9,7 @@ import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.time.Duration;
 import java.util.Base64;
+import java.util.Objects;
 import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
 import javax.crypto.Mac;
@@ -70,12 +71,16 @@ public final class Sessions {
 
     /** Over TLS the browser is told never to send it without. */
     private static void set(String value, long ageS, Call call) {
+        // The page's own origin shows TLS even behind a proxy that is not trusted.
+        boolean isSecure = call.origin().isSecure()
+                || Objects.requireNonNullElse(call.request().getHeader("Origin"), "")
+                        .startsWith("https://");
         call.response()
                 .addCookie(Cookie.cookie(COOKIE, value)
-                        .setPath("/")
+                        .setPath(call.origin().prefix() + "/")
                         .setHttpOnly(true)
                         .setSameSite(CookieSameSite.STRICT)
-                        .setSecure(call.request().isSSL())
+                        .setSecure(isSecure)
                         .setMaxAge(ageS));
     }
 

@@ -1,9 +1,9 @@
 package io.ternmq.http.messaging;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.ternmq.http.call.BodyText;
 import io.ternmq.http.call.Problem;
 import io.ternmq.http.call.ProblemException;
+import io.ternmq.http.call.RawJson;
 import io.ternmq.http.call.TimeText;
 import io.ternmq.protocol.message.PropertyNames;
 import java.time.Duration;
@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * @param lane the version of a consumer that it is for
  */
 record MessageBody(
-        @Nullable JsonNode body,
+        @Nullable RawJson body,
         BodyText.@Nullable Encoding encoding,
         @Nullable String id,
         @Nullable String key,
@@ -37,6 +37,7 @@ record MessageBody(
         @Nullable Instant deliverAt,
         @Nullable String orderingKey,
         @Nullable String lane) {
+    static final MessageBody EMPTY = new MessageBody(null, null, null, null, null, null, null, null, null, null);
 
     /** @return the message's bytes and properties; refuses what does not fit together */
     HttpMessage message() {
@@ -59,6 +60,9 @@ record MessageBody(
                 throw new ProblemException(Problem.wrongValue("delay", delay, "a duration such as 90s or PT1M30S"));
             }
             all.put(PropertyNames.TIMER_DELAY_MS, Long.toString(wait.toMillis()));
+        }
+        if (deliverAt != null && delay != null) {
+            throw new ProblemException(Problem.wrongValue("delay", delay, "none, as a delivery time is given"));
         }
         if (deliverAt != null) {
             all.put(PropertyNames.TIMER_DELIVER_MS, Long.toString(deliverAt.toEpochMilli()));

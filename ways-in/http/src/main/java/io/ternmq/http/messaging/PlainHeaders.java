@@ -27,8 +27,6 @@ record PlainHeaders(String host, @Nullable String authorization, int contentByte
         HttpHeaderNames.ACCEPT_LANGUAGE
     };
 
-    private static final String JSON = "application/json";
-
     /** @return null when a header is there that is not known here: what it means is left to others */
     static @Nullable PlainHeaders of(HttpHeaders headers) {
         String host = null;
@@ -54,7 +52,7 @@ record PlainHeaders(String host, @Nullable String authorization, int contentByte
 
     private static boolean isWithoutMeaning(CharSequence name, CharSequence value) {
         if (HttpHeaderNames.CONTENT_TYPE.contentEqualsIgnoreCase(name)) {
-            return !value.toString().startsWith(JSON);
+            return !SendResource.isEnvelope(value.toString());
         }
         if (HttpHeaderNames.CONNECTION.contentEqualsIgnoreCase(name)) {
             return HttpHeaderValues.KEEP_ALIVE.contentEqualsIgnoreCase(value);

@@ -16,6 +16,7 @@ import io.netty.handler.timeout.IdleStateHandler;
 import io.netty.util.ReferenceCountUtil;
 import io.ternmq.broker.account.Principal;
 import io.ternmq.broker.request.Client;
+import io.ternmq.http.call.HttpMemory;
 import java.util.ArrayDeque;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +30,9 @@ public final class PlainSendHandler extends ChannelDuplexHandler {
     private static final String ENCODER = "httpEncoder";
     private static final String IDLE = "idle";
 
+    /** The limit on connections covers a body of this size for each. */
+    private static final int UNCHARGED_BYTES_MAX = 8 * 1024;
+
     private final Supplier<@Nullable PlainSends> sends;
     /** What was read while a send waits for its answer: the rest of one buffer at most, since nothing more is read. */
     private final ArrayDeque<Object> held = new ArrayDeque<>();
@@ -40,6 +44,7 @@ public final class PlainSendHandler extends ChannelDuplexHandler {
 
     private @Nullable PlainTarget lastTarget;
     private @Nullable PlainSend reading;
+    private HttpMemory.@Nullable Reservation memory;
     private boolean isSending;
     /** Requests that the framework has not answered yet: by the first one it found out that the client speaks HTTP/1. */
     private int passedOn = 1;
@@ -107,11 +112,29 @@ public final class PlainSendHandler extends ChannelDuplexHandler {
             client = known.client(ctx.channel(), () -> sender);
         }
         Principal who = known.who(client, headers);
-        if (who == null || !known.router().storesNext(target.topic())) {
+        if (who == null
+                || !reserve(known, headers.contentBytes())
+                || !known.router().storesNext(target.topic())) {
+            releaseMemory();
             return null;
         }
         sender = who;
         return new PlainSend(this, ctx, known, client, target, headers.contentBytes());
+    }
+
+    private boolean reserve(PlainSends known, int contentBytes) {
+        if (contentBytes <= UNCHARGED_BYTES_MAX) {
+            return true;
+        }
+        memory = known.memory().newReservation();
+        return memory.tryAdd(contentBytes);
+    }
+
+    private void releaseMemory() {
+        if (memory != null) {
+            memory.close();
+            memory = null;
+        }
     }
 
     private void read(PlainSend send, HttpContent content) {
@@ -140,6 +163,7 @@ public final class PlainSendHandler extends ChannelDuplexHandler {
     public void handlerRemoved(ChannelHandlerContext ctx) {
         held.forEach(ReferenceCountUtil::release);
         held.clear();
+        releaseMemory();
         if (reading != null) {
             reading.release();
             reading = null;
@@ -155,6 +179,7 @@ public final class PlainSendHandler extends ChannelDuplexHandler {
             var unused = encoder.writeAndFlush(answer, encoder.voidPromise());
         }
         isSending = false;
+        releaseMemory();
         if (!held.isEmpty()) {
             ctx.executor().execute(() -> takeHeld(ctx)); // not deeper and deeper in one call
         }

@@ -6,6 +6,7 @@ import io.ternmq.broker.command.RefusedException;
 import io.ternmq.broker.request.Client;
 import io.ternmq.broker.send.Sending;
 import io.ternmq.http.call.Callers;
+import io.ternmq.http.call.HttpMemory;
 import io.ternmq.http.guard.Guard;
 import io.ternmq.http.guard.Visitors;
 import java.util.function.Supplier;
@@ -23,6 +24,7 @@ public final class PlainSends {
     private final Callers callers;
     private final EpochClock clock;
     private final SendRouter router;
+    private final HttpMemory memory;
 
     /**
      * @param guard keeps pages of other sites out
@@ -30,15 +32,27 @@ public final class PlainSends {
      * @param callers knows who sends
      * @param clock says when messages were made
      * @param router chooses the shard
+     * @param memory is charged for bodies that arrive in parts
      */
     public PlainSends(
-            Sending sending, Guard guard, Visitors visitors, Callers callers, EpochClock clock, SendRouter router) {
+            Sending sending,
+            Guard guard,
+            Visitors visitors,
+            Callers callers,
+            EpochClock clock,
+            SendRouter router,
+            HttpMemory memory) {
         this.sending = sending;
         this.guard = guard;
         this.visitors = visitors;
         this.callers = callers;
         this.clock = clock;
         this.router = router;
+        this.memory = memory;
+    }
+
+    HttpMemory memory() {
+        return memory;
     }
 
     Sending sending() {

@@ -8,7 +8,6 @@ import io.ternmq.http.call.Parameter;
 import io.ternmq.http.call.Problem;
 import io.ternmq.http.call.ProblemException;
 import io.ternmq.http.call.Shape;
-import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -20,6 +19,7 @@ public final class SendResource {
     /** So many are sent by one request at most. */
     static final int COUNT_MAX = 10_000;
 
+    private static final String JSON = "application/json";
     private static final int PARTITIONS_MAX = 65_535;
     private static final Parameter<String> ID = Parameter.text(
             "id",
@@ -82,6 +82,7 @@ public final class SendResource {
                                         + " message is stored.")
                         .with(ID, KEY, TAG, DELAY, AT, ORDERING_KEY, PARTITION)
                         .takes(MessageBody.class)
+                        .orRawBody()
                         .needs(Needed.LOGIN)
                         .answers(Shape.of(Receipt.class), this::send),
                 Operation.post(
@@ -93,26 +94,42 @@ public final class SendResource {
                         .answers(Shape.list(Receipt.class), this::sendAll));
     }
 
+    /** @return whether a body of that media type describes a message; any other body is the message */
+    static boolean isEnvelope(String contentType) {
+        return contentType.startsWith(JSON)
+                && (contentType.length() == JSON.length() || "; \t,".indexOf(contentType.charAt(JSON.length())) >= 0);
+    }
+
     private void send(Call call) {
-        String type = Objects.requireNonNullElse(call.request().getHeader("Content-Type"), "");
-        MessageBody described = type.startsWith("application/json")
-                ? call.body(MessageBody.class)
-                : new MessageBody(
-                        null,
-                        null,
-                        call.get(ID),
-                        call.get(KEY),
-                        call.get(TAG),
-                        null,
-                        call.get(DELAY),
-                        call.get(AT),
-                        call.get(ORDERING_KEY),
-                        null);
-        HttpMessage message = described.message();
-        if (!type.startsWith("application/json")) {
-            message = new HttpMessage(call.body().getBytes(), message.properties());
+        boolean isEnvelope =
+                isEnvelope(Objects.requireNonNullElse(call.request().getHeader("Content-Type"), ""));
+        MessageBody given = isEnvelope ? call.body(MessageBody.class) : MessageBody.EMPTY;
+        HttpMessage message = new MessageBody(
+                        given.body(),
+                        given.encoding(),
+                        either(call, ID, given.id()),
+                        either(call, KEY, given.key()),
+                        either(call, TAG, given.tag()),
+                        given.properties(),
+                        either(call, DELAY, given.delay()),
+                        either(call, AT, given.deliverAt()),
+                        either(call, ORDERING_KEY, given.orderingKey()),
+                        given.lane())
+                .message();
+        if (!isEnvelope) {
+            message = new HttpMessage(call.bodyBytes(), message.properties());
         }
         send(call, call.path("topic"), List.of(message), false);
+    }
+
+    /** @return the value from the query or from the body; rejects two different ones */
+    private static <T> @Nullable T either(Call call, Parameter<T> parameter, @Nullable T inBody) {
+        T inQuery = call.get(parameter);
+        if (inQuery != null && inBody != null && !inQuery.equals(inBody)) {
+            throw new ProblemException(
+                    Problem.wrongValue(parameter.name(), inQuery.toString(), "none, or " + inBody + " as in the body"));
+        }
+        return inQuery == null ? inBody : inQuery;
     }
 
     private void sendAll(Call call) {
@@ -121,19 +138,33 @@ public final class SendResource {
         if (messages == null || count < 1 || count > COUNT_MAX) {
             throw new ProblemException(Problem.wrongValue("messages", count + " of them", "1.." + COUNT_MAX));
         }
+        if (!call.has(PARTITION)
+                && messages.stream()
+                        .map(MessageBody::orderingKey)
+                        .filter(Objects::nonNull)
+                        .anyMatch(key -> !key.equals(messages.get(0).orderingKey()))) {
+            // The first message chooses the partition, so the other keys would lose their order.
+            throw new ProblemException(Problem.wrongValue(
+                    "orderingKey",
+                    "differs within the batch",
+                    "that of the first message: a batch goes to one partition"));
+        }
         List<HttpMessage> bodies = messages.stream().map(MessageBody::message).toList();
         send(call, call.path("topic"), bodies, true);
     }
 
-    /** Sends a text for a caller and answers. */
-    public void send(Call call, String topic, String text) {
-        HttpMessage message = new HttpMessage(text.getBytes(StandardCharsets.UTF_8), Map.of());
+    /** Sends a body for a caller and responds. */
+    public void send(Call call, String topic, byte[] body) {
+        HttpMessage message = new HttpMessage(body, Map.of());
         send(call, topic, List.of(message), false);
     }
 
     private void send(Call call, String topic, List<HttpMessage> messages, boolean isList) {
         SendOrder order = new SendOrder(
                 topic, call.get(PARTITION, Draft.ANY_QUEUE), call.client().address(), isList, messages);
-        router.route(call, order, here -> store.store(call.client(), here, outcome -> outcome.answer(call)));
+        router.route(call, order, here -> {
+            call.requireParametersRead();
+            store.store(call.client(), here, outcome -> outcome.answer(call));
+        });
     }
 }

@@ -40,12 +40,13 @@ public final class ShardSendResource {
     /** @return what shards can do */
     public List<Operation> operations() {
         return List.of(Operation.post(PATH, "Stores what another shard of the cluster was sent; for shards only.")
+                .takes(byte[].class)
                 .needs(Needed.LOGIN)
-                .answers(Shape.text(), this::store));
+                .answers(Shape.text("application/octet-stream"), this::store));
     }
 
     private void store(Call call) {
-        List<SendOrder> orders = SendOrderCodec.decode(call.body().getBytes());
+        List<SendOrder> orders = SendOrderCodec.decode(call.bodyBytes());
         new Answers(call, orders.size()).store(orders);
     }
 

@@ -1,9 +1,11 @@
 package io.ternmq.http.messaging;
 
+import io.ternmq.broker.access.ConsumerRules;
 import io.ternmq.broker.lease.ChangedLease;
 import io.ternmq.broker.lease.LaneMember;
 import io.ternmq.broker.lease.LeaseAnswer;
 import io.ternmq.broker.lease.LeaseHandle;
+import io.ternmq.broker.member.Pollers;
 import io.ternmq.broker.member.Subscription;
 import io.ternmq.broker.receive.Receiving;
 import io.ternmq.broker.receive.Settlement;
@@ -25,12 +27,14 @@ import java.util.function.Consumer;
 /** Receives by HTTP: messages are taken by lease, and acknowledged, given back or kept one by one. */
 public final class TakeResource {
     private static final String LEASE = Call.BASE + "/leases/{lease}";
+    private static final String PROTOCOL = "http";
     private static final int COUNT_MAX = 32;
     private static final int BYTES_MAX = 4 * 1024 * 1024;
     private static final Duration WAIT_MAX = Duration.ofSeconds(60);
     private static final Duration LEASE_MAX = Duration.ofHours(12);
     private static final Duration LEASE_DEFAULT = Duration.ofSeconds(60);
-    private static final Parameter<String> TOPIC = Parameter.text("topic", "From which topic.");
+    private static final Parameter<String> TOPIC =
+            Parameter.text("topic", "From which topic.").required();
     private static final Parameter<Integer> COUNT =
             Parameter.number("count", 1, COUNT_MAX, "So many messages at most; 1 when it is not given.");
     private static final Parameter<Duration> WAIT =
@@ -40,7 +44,7 @@ public final class TakeResource {
             LEASE_MAX,
             "How long others do not get the messages, unless they are given back; 60s when it is not given.");
     private static final Parameter<String> TAGS = Parameter.text(
-            "tag", "Only messages with one of these tags, with || between. The others are done for the group.");
+            "tag", "Only messages with one of these tags, with || between; not with sql. The group skips the others.");
     private static final Parameter<String> SQL = Parameter.text(
             "sql", "Only messages whose properties meet this SQL92 expression. The others are done for the group.");
     private static final Parameter<BodyText.Encoding> ENCODING = Parameter.oneOf(
@@ -49,9 +53,17 @@ public final class TakeResource {
             "delay", LEASE_MAX, "After which time the message is given again; at once when it is not given.");
 
     private final Receiving receiving;
+    private final ConsumerRules rules;
+    private final Pollers pollers;
 
-    /** @param receiving gives out the messages */
-    public TakeResource(Receiving receiving) {
+    /**
+     * @param receiving delivers the messages
+     * @param rules know whether a group is ordered
+     * @param pollers lists the consumers as members of their groups
+     */
+    public TakeResource(Receiving receiving, ConsumerRules rules, Pollers pollers) {
+        this.rules = rules;
+        this.pollers = pollers;
         this.receiving = receiving;
     }
 
@@ -90,7 +102,7 @@ public final class TakeResource {
     }
 
     private void take(Call call) {
-        String topic = Problem.needed("topic", call.get(TOPIC), "the topic to take from");
+        String topic = call.require(TOPIC);
         String sql = call.get(SQL);
         Subscription subscription = Subscription.parse(
                 topic,
@@ -103,23 +115,36 @@ public final class TakeResource {
         }
         long leaseMs = Math.max(1, call.get(FOR, LEASE_DEFAULT).toMillis());
         String group = call.path("group");
+        int count = call.get(COUNT, 1);
+        long waitMs = call.get(WAIT, Duration.ZERO).toMillis();
+        TakenAnswer answer = new TakenAnswer(call, group, leaseMs, call.get(ENCODING));
+        call.requireParametersRead();
+        var unused =
+                receiving.check(call.client(), group, topic, Take.ANY_QUEUE); // before a group is created or joined
         Take take = new Take(
                 group,
                 topic,
                 Take.ANY_QUEUE,
                 subscription,
                 true,
-                false,
+                rules.group(group).ordered(),
                 true,
                 false,
-                call.get(COUNT, 1),
+                count,
                 BYTES_MAX,
                 leaseMs,
-                call.get(WAIT, Duration.ZERO).toMillis(),
+                waitMs,
                 LaneMember.BASE,
                 null,
                 null);
-        receiving.take(call.client(), take, new TakenAnswer(call, group, leaseMs, call.get(ENCODING)));
+        pollers.seen(poller(call, group), waitMs);
+        receiving.take(call.client(), take, answer);
+    }
+
+    /** Requests of one consumer come over changing connections, so it is known by its user and host. */
+    private static Pollers.Poller poller(Call call, String group) {
+        String ip = call.origin().ip();
+        return new Pollers.Poller(group, (call.who().isEmpty() ? PROTOCOL : call.who()) + "@" + ip, ip, PROTOCOL);
     }
 
     private void giveBack(Call call) {
@@ -142,6 +167,7 @@ public final class TakeResource {
         LeaseHandle lease = LeaseText.read(call.path("lease"));
         receiving.settling().settle(call.client(), lease, how, call.then(changed -> {
             if (isDone(call, changed.answer())) {
+                pollers.seen(poller(call, lease.queue().group()), 0);
                 next.accept(changed);
             }
         }));

@@ -6,6 +6,7 @@ import io.ternmq.broker.lease.TakenSink;
 import io.ternmq.broker.manage.MessageView;
 import io.ternmq.broker.receive.TakeEnd;
 import io.ternmq.broker.receive.TakeGathering;
+import io.ternmq.broker.request.MemoryLimit;
 import io.ternmq.http.call.BodyText;
 import io.ternmq.http.call.Call;
 import io.ternmq.http.call.MessageJson;
@@ -21,7 +22,11 @@ import org.jspecify.annotations.Nullable;
 final class TakenAnswer implements TakeGathering {
     private static final long BYTES_MAX = 4L * 1024 * 1024;
 
+    /** The body as bytes, as text, and encoded. */
+    private static final int COPIES = 3;
+
     private final Call call;
+    private final MemoryLimit.Share memory;
     private final String group;
     private final long leaseMs;
     private final BodyText.@Nullable Encoding encoding;
@@ -41,6 +46,7 @@ final class TakenAnswer implements TakeGathering {
 
     TakenAnswer(Call call, String group, long leaseMs, BodyText.@Nullable Encoding encoding) {
         this.call = call;
+        this.memory = call.client().memory();
         this.group = group;
         this.leaseMs = leaseMs;
         this.encoding = encoding;
@@ -58,9 +64,10 @@ final class TakenAnswer implements TakeGathering {
     }
 
     private TakenSink.Answer accept(MessageRecord record, TakenSink.Taken taken) {
-        if (!messages.isEmpty() && bytes + taken.length() > BYTES_MAX) {
+        if (messages.isEmpty() ? !memory.hasRoom() : bytes + taken.length() > BYTES_MAX) {
             return TakenSink.Answer.FULL;
         }
+        memory.hold((long) COPIES * taken.length());
         QueueRef queue = new QueueRef(group, taken.from().topic(), taken.from().queueId());
         messages.add(new TakenMessage(
                 LeaseText.of(queue, taken.offset(), popTimeMs),
@@ -84,6 +91,7 @@ final class TakenAnswer implements TakeGathering {
     @Override
     public void drop() {
         messages.clear();
+        memory.release(COPIES * bytes);
         bytes = 0;
     }
 
@@ -93,6 +101,7 @@ final class TakenAnswer implements TakeGathering {
             call.problem(Problem.of(RefusedException.busy()));
         } else {
             call.json(Map.of("items", messages));
+            drop();
         }
     }
 

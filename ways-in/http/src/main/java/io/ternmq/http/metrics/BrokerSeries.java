@@ -234,6 +234,28 @@ final class BrokerSeries {
                     "consume_mode",
                     mode));
         }
+        pollers(text);
+    }
+
+    private void pollers(MetricText text) {
+        Map<List<String>, Integer> counts = new HashMap<>();
+        broker.membership()
+                .pollers()
+                .all()
+                .forEach(active -> counts.merge(
+                        List.of(active.poller().group(), active.poller().protocol()), 1, Integer::sum));
+        counts.forEach((labels, count) -> text.value(
+                count,
+                "consumer_group",
+                labels.get(0),
+                "language",
+                labels.get(1),
+                "version",
+                "0",
+                "protocol_type",
+                labels.get(1),
+                "consume_mode",
+                "lease"));
     }
 
     private static List<String> client(Member member) {

@@ -64,7 +64,11 @@ public final class Metrics {
         if (registry == null) {
             registry = open();
         }
-        ExpositionFormatWriter writer = ExpositionFormats.init().findWriter(accept);
+        // Not findWriter: it prefers protobuf, whose writer is not shipped. Scrapers that ask for it accept text too.
+        ExpositionFormats formats = ExpositionFormats.init();
+        ExpositionFormatWriter writer = formats.getOpenMetricsTextFormatWriter().accepts(accept)
+                ? formats.getOpenMetricsTextFormatWriter()
+                : formats.getPrometheusTextFormatWriter();
         String type = writer.getContentType();
         ByteBuf text = Unpooled.compositeBuffer(Integer.MAX_VALUE); // grows without copying
         try (OutputStream out = packs ? new FastGzip(new ByteBufOutputStream(text)) : new ByteBufOutputStream(text)) {

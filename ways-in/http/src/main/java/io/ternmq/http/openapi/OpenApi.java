@@ -13,10 +13,12 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -28,6 +30,9 @@ public final class OpenApi {
 
     private final Map<String, Object> schemas = new TreeMap<>();
 
+    private final Map<String, Class<?>> schemaTypes = new HashMap<>();
+    private final Descriptions descriptions = Descriptions.load();
+
     private OpenApi() {}
 
     /** @return the document, to be written as JSON */
@@ -36,7 +41,9 @@ public final class OpenApi {
         Map<String, Map<String, Object>> paths = new TreeMap<>();
         for (Operation operation : operations) {
             paths.computeIfAbsent(operation.path(), path -> new LinkedHashMap<>())
-                    .put(operation.method().name().toLowerCase(Locale.ROOT), api.operation(operation));
+                    .put(
+                            operation.method().name().toLowerCase(Locale.ROOT),
+                            api.operation(operation, id(operation, operations)));
         }
         api.schemas.put("Problem", api.object(Problem.class));
         Map<String, Object> document = new LinkedHashMap<>();
@@ -51,7 +58,8 @@ public final class OpenApi {
                         "description",
                         "Times are ISO 8601. Errors are problems (RFC 9457) that name field, value and what was"
                                 + " expected."));
-        document.put("servers", List.of(Map.of("url", "/")));
+        // Relative to this document, so that it is right under any path prefix.
+        document.put("servers", List.of(Map.of("url", "../..")));
         document.put("paths", paths);
         document.put(
                 "components",
@@ -64,21 +72,30 @@ public final class OpenApi {
         return document;
     }
 
-    private Map<String, Object> operation(Operation operation) {
+    private Map<String, Object> operation(Operation operation, String id) {
         Map<String, Object> described = new LinkedHashMap<>();
         described.put("tags", List.of(operation.group()));
-        described.put("operationId", id(operation));
+        described.put("operationId", id);
         described.put("summary", operation.summary());
         List<Object> parameters = new ArrayList<>();
         Matcher names = PATH_PARAMETER.matcher(operation.path());
         while (names.find()) {
-            parameters.add(
-                    Map.of("name", names.group(1), "in", "path", "required", true, "schema", Map.of("type", "string")));
+            parameters.add(Map.of(
+                    "name",
+                    names.group(1),
+                    "in",
+                    "path",
+                    "required",
+                    true,
+                    "description",
+                    Objects.requireNonNullElse(descriptions.ofProperty("path", names.group(1)), ""),
+                    "schema",
+                    Map.of("type", "string")));
         }
         operation.parameters().forEach(parameter -> parameters.add(parameter(parameter)));
         described.put("parameters", parameters);
         if (operation.body() != null) {
-            described.put("requestBody", Map.of("content", Map.of(JSON, Map.of("schema", schema(operation.body())))));
+            described.put("requestBody", Map.of("content", requestContent(operation.body(), operation.takesRawBody())));
         }
         Map<String, Object> problem = Map.of(
                 "description",
@@ -87,6 +104,25 @@ public final class OpenApi {
                 Map.of("application/problem+json", Map.of("schema", reference("Problem"))));
         described.put("responses", Map.of("2XX", answer(operation.answer()), "default", problem));
         return described;
+    }
+
+    private Map<String, Object> requestContent(Class<?> body, boolean takesRawBody) {
+        Map<String, Object> content = new LinkedHashMap<>();
+        if (body != byte[].class) {
+            content.put(JSON, Map.of("schema", schema(body)));
+        }
+        if (body == byte[].class || takesRawBody) {
+            content.put("application/octet-stream", Map.of("schema", Map.of("type", "string", "format", "binary")));
+        }
+        return content;
+    }
+
+    /** A path outside the API's base gives way where one inside would have the same id. */
+    private static String id(Operation operation, List<Operation> all) {
+        String id = id(operation);
+        boolean isTaken = !operation.path().startsWith(Call.BASE)
+                && all.stream().filter(other -> id(other).equals(id)).count() > 1;
+        return isTaken ? id + "-at-root" : id;
     }
 
     private static String id(Operation operation) {
@@ -98,15 +134,19 @@ public final class OpenApi {
     }
 
     private static Map<String, Object> parameter(Parameter<?> parameter) {
+        Map<String, Object> schema = new TreeMap<>(parameter.schema());
+        schema.put("type", parameter.type());
         return Map.of(
                 "name",
                 parameter.name(),
                 "in",
                 "query",
+                "required",
+                parameter.isRequired(),
                 "description",
                 parameter.doc() + " Expected: " + parameter.expected() + ".",
                 "schema",
-                Map.of("type", parameter.type()));
+                schema);
     }
 
     private Map<String, Object> answer(Shape shape) {
@@ -114,13 +154,14 @@ public final class OpenApi {
             return Map.of("description", "It is done");
         }
         if (shape.form() == Shape.Form.TEXT) {
-            return Map.of(
-                    "description", "Text", "content", Map.of("text/plain", Map.of("schema", Map.of("type", "string"))));
+            Map<String, Object> content = new LinkedHashMap<>();
+            shape.mediaTypes().forEach(type -> content.put(type, Map.of("schema", Map.of("type", "string"))));
+            return Map.of("description", "Done", "content", content);
         }
         Object schema = schema(shape.type());
         if (shape.form() != Shape.Form.ONE) {
             Map<String, Object> members = new LinkedHashMap<>();
-            members.put("items", Map.of("type", "array", "items", schema));
+            members.put("items", Map.of("type", "array", "items", schema, "description", "The results."));
             if (shape.form() == Shape.Form.PAGE) {
                 members.put(
                         "next",
@@ -135,7 +176,7 @@ public final class OpenApi {
         return Map.of("$ref", "#/components/schemas/" + name);
     }
 
-    private Object schema(Type type) {
+    private Map<String, Object> schema(Type type) {
         if (type instanceof WildcardType wildcard) {
             return schema(wildcard.getUpperBounds()[0]);
         }
@@ -147,9 +188,11 @@ public final class OpenApi {
         }
         Class<?> plain = (Class<?>) type;
         if (plain.isRecord()) {
-            if (!schemas.containsKey(plain.getSimpleName())) {
-                schemas.put(plain.getSimpleName(), Map.of()); // it may name itself
+            Class<?> known = schemaTypes.putIfAbsent(plain.getSimpleName(), plain); // first, as it may name itself
+            if (known == null) {
                 schemas.put(plain.getSimpleName(), object(plain));
+            } else if (known != plain) {
+                throw new IllegalStateException("two schemas have one name: " + known + " and " + plain);
             }
             return reference(plain.getSimpleName());
         }
@@ -166,8 +209,9 @@ public final class OpenApi {
             return Map.of("type", "string", "format", "date-time");
         }
         return switch (plain.getSimpleName()) {
-            case "int", "long", "Integer", "Long" -> Map.of("type", "integer");
-            case "double", "Double" -> Map.of("type", "number");
+            case "int", "Integer" -> Map.of("type", "integer", "format", "int32");
+            case "long", "Long" -> Map.of("type", "integer", "format", "int64");
+            case "double", "Double" -> Map.of("type", "number", "format", "double");
             case "boolean", "Boolean" -> Map.of("type", "boolean");
             case "String" -> Map.of("type", "string");
             default -> Map.of();
@@ -177,7 +221,12 @@ public final class OpenApi {
     private Map<String, Object> object(Class<?> type) {
         Map<String, Object> members = new LinkedHashMap<>();
         for (RecordComponent component : type.getRecordComponents()) {
-            members.put(component.getName(), schema(component.getGenericType()));
+            Map<String, Object> member = new TreeMap<>(schema(component.getGenericType()));
+            String description = descriptions.ofProperty(type.getSimpleName(), component.getName());
+            if (description != null) {
+                member.put("description", description);
+            }
+            members.put(component.getName(), member);
         }
         return Map.of("type", "object", "properties", members);
     }

@@ -52,6 +52,8 @@ public final class PageRoute {
             response.setStatusCode(304).end();
             return;
         }
-        response.putHeader(HttpHeaders.CONTENT_TYPE, file.type()).end(Buffer.buffer(file.bytes()));
+        response.putHeader(HttpHeaders.CONTENT_TYPE, file.type());
+        var unused =
+                request.method().equals(HttpMethod.HEAD) ? response.end() : response.end(Buffer.buffer(file.bytes()));
     }
 }

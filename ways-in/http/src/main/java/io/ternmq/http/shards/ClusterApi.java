@@ -140,7 +140,13 @@ public final class ClusterApi {
             own.handler().accept(call);
             return;
         }
-        own.parameters().forEach(call::get); // refuses values that are wrong
+        // The shards reject parameters that have no effect.
+        own.parameters().forEach(call::get);
+        String unusedBroker = call.get(BROKER);
+        Class<?> bodyType = own.body();
+        if (bodyType != null && call.bodyBytes().length > 0) {
+            Object unusedBody = call.body(bodyType); // validates and meters what the rules parse again
+        }
         MemoryLimit.Share held = memory.newShare();
         call.whenEnded(held::close);
         call.then(

@@ -7,6 +7,8 @@ import io.ternmq.http.call.Json;
 import io.ternmq.http.call.Problem;
 import io.ternmq.http.call.ProblemException;
 import io.vertx.core.buffer.Buffer;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.Collection;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -37,8 +39,7 @@ record ClusterResponse(int status, String type, Buffer body) {
             ArrayNode missing = object.putArray(MISSING);
             silent.forEach(missing::add);
         }
-        return new ClusterResponse(
-                status, JSON, Buffer.buffer(Json.bytes(object)).appendString("\n"));
+        return new ClusterResponse(status, JSON, Json.line(object));
     }
 
     /** @return an object with the items, as lists of the API are */
@@ -49,7 +50,11 @@ record ClusterResponse(int status, String type, Buffer body) {
     }
 
     ObjectNode json() {
-        return (ObjectNode) Json.read(body.getBytes(), JsonNode.class);
+        try {
+            return (ObjectNode) Json.tree(body.getBytes());
+        } catch (IOException e) {
+            throw new UncheckedIOException("a merged response is no JSON", e);
+        }
     }
 
     /** @return as one shard has answered; throws what it refused */

@@ -30,9 +30,7 @@ final class MergedAudit implements ClusterOperation {
         ObjectNode page = found.json();
         ArrayNode deeds = Json.mapper().createArrayNode();
         for (JsonNode line : page.path(ITEMS)) {
-            ObjectNode details = line.path("body") instanceof ObjectNode body
-                    ? body
-                    : Json.mapper().createObjectNode();
+            ObjectNode details = details(line.path("body"));
             details.remove("when");
             ObjectNode deed = deeds.addObject();
             deed.set("time", line.get("stored"));
@@ -46,6 +44,12 @@ final class MergedAudit implements ClusterOperation {
         page.set(ITEMS, deeds);
         return new ClusterResponse(
                 found.status(), found.type(), Buffer.buffer(Json.bytes(page)).appendString("\n"));
+    }
+
+    private static ObjectNode details(JsonNode body) {
+        return body.isPojo() && Json.read(Json.bytes(body), JsonNode.class) instanceof ObjectNode details
+                ? details
+                : Json.mapper().createObjectNode();
     }
 
     /** The topic comes into being with the first line. */

@@ -2,6 +2,7 @@ package io.ternmq.http.shards;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.ternmq.http.api.MessageResource;
 import io.ternmq.http.call.Call;
 import io.ternmq.http.call.Problem;
 import io.ternmq.http.call.ProblemException;
@@ -53,7 +54,8 @@ final class MessagePages implements ClusterOperation {
                                             cluster.aside()));
         }
         int countMax = request.limit(Call.LIMIT_DEFAULT);
-        boolean isWhole = request.get("key") != null; // which has no pages
+        boolean isWhole = request.get("key") != null // the key index has no pages
+                && MessageResource.SCANNING.stream().allMatch(parameter -> request.get(parameter.name()) == null);
         return ShardResponses.whenAll(pages)
                 .thenApplyAsync(all -> merge(all, countMax, isNewestFirst, isWhole), cluster.aside());
     }

@@ -3,13 +3,13 @@ package io.ternmq.http.shards;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.ternmq.broker.send.RoundRobin;
 import io.ternmq.http.call.TimeText;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -27,7 +27,7 @@ final class RoundRobinTakes {
     private static final Pattern OF_SHARD = Pattern.compile("(.*/leases/)(\\d{1,3})\\.(.*)");
 
     private final LongSupplier clockMs;
-    private final AtomicInteger turn = new AtomicInteger();
+    private final RoundRobin turns = new RoundRobin();
 
     /** @param clockMs milliseconds that only grow */
     RoundRobinTakes(LongSupplier clockMs) {
@@ -37,7 +37,9 @@ final class RoundRobinTakes {
     CompletableFuture<ClusterResponse> take(Shards cluster, ShardRequest request) {
         Duration wait = TimeText.duration(Objects.requireNonNullElse(request.get(WAIT), "0s"));
         long endMs = clockMs.getAsLong() + (wait == null ? 0 : wait.toMillis());
-        return new Search(cluster, request, endMs, new ArrayList<>()).from(turn.getAndIncrement(), 0);
+        int source = Objects.hash(request.path(), request.get("topic")); // not the names, which are not validated yet
+        int first = turns.counter(Integer.toString(source)).getAndIncrement();
+        return new Search(cluster, request, endMs, new ArrayList<>()).from(first, 0);
     }
 
     private final class Search {

@@ -4,6 +4,7 @@ import io.netty.handler.codec.http.QueryStringDecoder;
 import io.netty.handler.codec.http.QueryStringEncoder;
 import io.ternmq.broker.request.MemoryLimit;
 import io.ternmq.http.call.Call;
+import io.ternmq.http.guard.TrustedProxies;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
 import java.net.URLDecoder;
@@ -47,12 +48,13 @@ record ShardRequest(
                 headers.put(name, value);
             }
         }
+        headers.put(TrustedProxies.FORWARDED_FOR, call.origin().ip());
         Map<String, String> query = new LinkedHashMap<>();
         new QueryStringDecoder(call.request().uri())
                 .parameters()
                 .forEach((name, values) -> query.put(name, values.get(0)));
         return new ShardRequest(
-                call.request().method(),
+                call.method(),
                 call.request().path(),
                 query,
                 headers,
@@ -76,9 +78,12 @@ record ShardRequest(
     ShardRequest with(String... namesAndValues) {
         Map<String, String> changed = new LinkedHashMap<>(query);
         for (int i = 0; i < namesAndValues.length; i += 2) {
-            changed.put(namesAndValues[i], namesAndValues[i + 1]);
+            if (namesAndValues[i + 1].isEmpty()) {
+                changed.remove(namesAndValues[i]);
+            } else {
+                changed.put(namesAndValues[i], namesAndValues[i + 1]);
+            }
         }
-        changed.values().removeIf(String::isEmpty);
         return new ShardRequest(method, path, changed, headers, body, who, memory);
     }
 

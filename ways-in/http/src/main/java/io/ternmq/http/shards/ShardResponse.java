@@ -68,7 +68,7 @@ record ShardResponse(ShardAddress from, int status, String type, Buffer body) {
             return Json.mapper().createObjectNode();
         }
         try {
-            JsonNode answer = Json.mapper().readTree(body.getBytes());
+            JsonNode answer = Json.tree(body.getBytes());
             if (answer instanceof ObjectNode object) {
                 return object;
             }

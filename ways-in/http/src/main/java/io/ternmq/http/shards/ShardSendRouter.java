@@ -4,6 +4,7 @@ import io.ternmq.broker.catalog.Topic;
 import io.ternmq.broker.command.RefusedException;
 import io.ternmq.broker.request.MemoryLimit;
 import io.ternmq.broker.send.Draft;
+import io.ternmq.broker.send.RoundRobin;
 import io.ternmq.http.call.Call;
 import io.ternmq.http.call.Problem;
 import io.ternmq.http.messaging.OrderStore;
@@ -34,7 +35,7 @@ final class ShardSendRouter implements SendRouter {
     private final ShardAddress own;
     private final MemoryLimit memory;
     private final SendBatches batches = new SendBatches();
-    private final AtomicInteger turn = new AtomicInteger();
+    private final RoundRobin turns = new RoundRobin();
 
     /** @param memory holds what other shards are to store */
     ShardSendRouter(Shards cluster, MemoryLimit memory) {
@@ -53,6 +54,7 @@ final class ShardSendRouter implements SendRouter {
         if (hasOnePlace(topic)) {
             return own.equals(cluster.first());
         }
+        AtomicInteger turn = turns.counter(topic);
         int next = turn.get();
         return Math.floorMod(next, cluster.shards().size()) == cluster.own()
                 && cluster.broker().readOnlyReason() == null
@@ -103,7 +105,7 @@ final class ShardSendRouter implements SendRouter {
             return List.of(cluster.shards().get((int) (hash % count)));
         }
         List<ShardAddress> places = new ArrayList<>(count);
-        int first = turn.getAndIncrement();
+        int first = turns.counter(order.topic()).getAndIncrement();
         for (int i = 0; i < count; i++) {
             ShardAddress shard = cluster.shards().get(Math.floorMod(first + i, count));
             if (shard.equals(own)

@@ -1,0 +1,301 @@
+package io.ternmq.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.DynamicTest.dynamicTest;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.DynamicTest;
+
+/** What the REST API promises on one server and across shards alike. */
+final class HttpContract {
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
+
+    /** Any round trip through a tree changes it: the numbers, the spaces, the escape and the repeated member. */
+    private static final String EXACT =
+            "{\"a\": 12345678.90,\"b\":[1.123456789012345678, 1E400, -0],\"a\":\"\\u00e9\"}";
+
+    /** Method, path, body, and the field that the 400 must name. */
+    private static final List<List<String>> REJECTED = List.of(
+            List.of("POST", "topics/known/messages?key=1&key=2", "{}", "key"),
+            List.of("POST", "topics/known/messages?key=1", "{\"key\":\"2\"}", "key"),
+            List.of("POST", "topics/known/messages?delay=soon", "{}", "delay"),
+            List.of("POST", "topics/known/messages?delay=1h&deliver-at=2030-01-01T00:00:00Z", "{}", "delay"),
+            List.of("POST", "topics/known/messages", "{\"properties\":{\"a\":null}}", "properties.a"),
+            List.of("POST", "topics/known/messages/batch", "{\"messages\":[null]}", "messages.[0]"),
+            List.of(
+                    "POST",
+                    "topics/known/messages/batch",
+                    "{\"messages\":[{\"orderingKey\":\"a\"},{\"orderingKey\":\"b\"}]}",
+                    "orderingKey"),
+            List.of("POST", "topics/known/messages?delay=9999999999999999d", "{}", "delay"),
+            List.of("POST", "topics/known/messages?delay=PT2562047788015215H", "{}", "delay"),
+            List.of("POST", "topics/known/messages", "{\"deliverAt\":\"+999999999-01-01T00:00:00Z\"}", "deliverAt"),
+            List.of("PUT", "topics/a%00b", "", "topic"),
+            List.of("POST", "groups/g/take", "", "topic"),
+            List.of("POST", "groups/g/take?topic=known&tag=a&sql=a%3D1", "", "tag"),
+            List.of("POST", "groups/g/take?topic=known", "{\"count\":5}", "body"),
+            List.of("GET", "topics/known/messages?key=1&offset=x", "", "offset"),
+            List.of("GET", "events?tag=paid", "", "tag"),
+            List.of("GET", "history?of=a&topic=b", "", "of"),
+            List.of("POST", "definitions", "{\"version\":1,\"topics\":[{\"partitions\":4}]}", "name"),
+            List.of("POST", "definitions", "{\"groups\":[{}]}", "name"),
+            List.of("POST", "definitions", "{\"schedules\":[null]}", "schedules.[0]"),
+            List.of("PUT", "groups/g", "{\"retryDelays\":[null]}", "retryDelays.[0]"));
+
+    private final HttpApi api;
+    private final int shards;
+
+    HttpContract(HttpApi api, int shards) {
+        this.api = api;
+        this.shards = shards;
+    }
+
+    Stream<DynamicTest> tests() throws Exception {
+        topic("known", 1);
+        return Stream.concat(
+                Stream.of(
+                        dynamicTest("JSON is sent and read byte for byte", this::sendsKeepJson),
+                        dynamicTest("JSON in edits and schedules is kept byte for byte", this::editsKeepJson),
+                        dynamicTest("events keep JSON, and their framing", this::eventsKeepJson),
+                        dynamicTest("the query of a JSON send is honoured", this::queryOfJsonSend),
+                        dynamicTest("a key combines with other filters, and is exported", this::keyWithFilters),
+                        dynamicTest("a flag without a value is honoured", this::bareFlag),
+                        dynamicTest("an ordered group gets one key's messages in order", this::orderedGroup),
+                        dynamicTest("sends to topics in turn fill all partitions", this::allPartitions),
+                        dynamicTest("a consumer is a member of its group", this::consumersAreMembers),
+                        dynamicTest("escapes in a path are decoded once, and a plus stays a plus", this::escapedPaths),
+                        dynamicTest("a body that is no JSON does not fail a JSON read", this::mixedBodies),
+                        dynamicTest("HEAD is like GET without a body", this::head),
+                        dynamicTest("a wrong method gets 405 and Allow", this::wrongMethod)),
+                REJECTED.stream()
+                        .map(row -> dynamicTest("rejects " + row, () -> {
+                            HttpResponse<String> response = api.send(row.get(0), row.get(1), row.get(2));
+                            assertThat(response.statusCode())
+                                    .as(response.body())
+                                    .isEqualTo(400);
+                            assertThat(response.body()).contains("\"field\":\"" + row.get(3) + "\"");
+                        })));
+    }
+
+    private void sendsKeepJson() throws Exception {
+        topic("exact", 1);
+        String id = api.json("POST", "topics/exact/messages?key=k", "{\"body\": " + EXACT + " }")
+                .get("id")
+                .asText();
+        api.text("POST", "topics/exact/messages/batch", "{\"messages\":[{\"body\":" + EXACT + "}]}");
+        api.text("POST", "/pub", "{\"topic\":\"exact\",\"body\":" + EXACT + "}");
+        assertThat(api.get("topics/exact/messages").findValuesAsText("body")).containsExactly(EXACT, EXACT, EXACT);
+        for (String path : List.of("?", "?key=k&", "/" + id + "?")) {
+            assertThat(api.text("GET", "topics/exact/messages" + path + "encoding=json", ""))
+                    .contains("\"body\":" + EXACT);
+        }
+        assertThat(api.text("POST", "groups/exact/take?topic=exact&wait=30s&encoding=json", ""))
+                .contains("\"body\":" + EXACT);
+        assertThat(api.get("topics/exact/messages/export?max=1").get("body").asText())
+                .isEqualTo(EXACT);
+    }
+
+    private void editsKeepJson() throws Exception {
+        topic("failing", 1);
+        topic("edited", 1);
+        api.text("PUT", "groups/failing", "{\"retriesMax\":0}");
+        String id = api.json("POST", "topics/failing/messages", "{\"body\":" + EXACT + "}")
+                .get("id")
+                .asText();
+        api.text("POST", "leases/" + take("failing").get(0).get("lease").asText() + "/give-back", "");
+        await().atMost(PATIENCE)
+                .ignoreExceptions()
+                .untilAsserted(() -> assertThat(api.send("GET", "groups/failing/dead-letters?encoding=json", "")
+                                .body())
+                        .contains("\"body\":" + EXACT));
+        String dead =
+                api.get("groups/failing/dead-letters").findValue("offsetId").asText();
+        String edit = "{\"topic\":\"edited\",\"body\":" + EXACT + "}";
+        api.text("POST", "groups/failing/dead-letters/" + dead + "/redrive", edit);
+        api.text("POST", "topics/failing/messages/" + id + "/resend", edit);
+        String schedule = "\"topic\":\"edited\",\"every\":\"24h\",\"paused\":true,\"body\":" + EXACT + "}";
+        api.text("PUT", "schedules/exact", "{" + schedule);
+        api.text("POST", "definitions", "{\"schedules\":[{\"name\":\"imported\"," + schedule + "]}");
+        for (String name : List.of("exact", "imported")) {
+            api.text("POST", "schedules/" + name + "/run", "");
+        }
+        await().atMost(PATIENCE)
+                .untilAsserted(
+                        () -> assertThat(api.get("topics/edited/messages").findValuesAsText("body"))
+                                .containsExactly(EXACT, EXACT, EXACT, EXACT));
+        assertThat(api.get("definitions").get("schedules").findValuesAsText("body"))
+                .contains(EXACT);
+    }
+
+    private void eventsKeepJson() throws Exception {
+        topic("streamed", 1);
+        var request = api.request("GET", "events?tail=streamed&key=k&encoding=json", "")
+                .build();
+        try (Stream<String> lines =
+                api.client().send(request, BodyHandlers.ofLines()).body()) {
+            var events = lines.iterator();
+            StringBuilder seen = new StringBuilder();
+            while (seen.indexOf("\"body\":" + EXACT) < 0 || seen.indexOf("\"body\":\"[1.10,\\r\\n2]\"") < 0) {
+                String line = events.next();
+                assertThat(line).matches("|event: (stats|messages)|data: .*").doesNotContain("other key");
+                assertThat(seen.append(line)).hasSizeLessThan(100_000);
+                if (line.equals("event: stats")) { // the stream may not have found its start before
+                    for (String body : List.of(EXACT, "[1.10,\r\n2]")) {
+                        api.text("POST", "topics/streamed/messages?key=k", "{\"body\":" + body + "}");
+                    }
+                    api.text("POST", "topics/streamed/messages?key=x", "{\"body\":\"other key\"}");
+                }
+            }
+        }
+    }
+
+    private void queryOfJsonSend() throws Exception {
+        topic("later", 1);
+        api.text("POST", "topics/later/messages?delay=1h&key=42&tag=paid&id=mine", "{\"body\":\"x\",\"tag\":\"paid\"}");
+        assertThat(api.get("topics/later/messages").get("items")).isEmpty();
+        assertThat(api.get("timed-messages?topic=later").findValue("message").toString())
+                .contains("\"key\":\"42\"", "\"tag\":\"paid\"", "\"id\":\"mine\"");
+    }
+
+    private void keyWithFilters() throws Exception {
+        topic("keyed", 2);
+        for (String query : List.of("key=a%20b&tag=x", "key=a&tag=y", "key=ab&tag=x", "key=a&tag=x")) {
+            api.text("POST", "topics/keyed/messages?" + query, "{\"body\":\"a\"}");
+        }
+        assertThat(api.get("topics/keyed/messages?key=a").get("items")).hasSize(3);
+        assertThat(api.get("topics/keyed/messages?key=a&tag=x").findValuesAsText("key"))
+                .containsExactlyInAnyOrder("a b", "a");
+        assertThat(api.get("topics/keyed/messages?key=a&order=oldest&limit=1").has("next"))
+                .isTrue();
+        assertThat(api.text("GET", "topics/keyed/messages/export?key=a", "").lines())
+                .hasSize(3);
+    }
+
+    private void bareFlag() throws Exception {
+        assertThat(api.get("topics?all&sort=messages&limit=1000").findValuesAsText("name"))
+                .contains("SCHEDULE_TOPIC_XXXX");
+    }
+
+    private void orderedGroup() throws Exception {
+        topic("steps", 4);
+        api.text("PUT", "groups/steps", "{\"ordered\":true}");
+        for (int i = 0; i < 3; i++) {
+            api.text("POST", "topics/steps/messages?ordering-key=one", "{\"body\":" + i + "}");
+        }
+        JsonNode first = take("steps").get(0);
+        assertThat(api.json("POST", "groups/steps/take?topic=steps", "").get("items"))
+                .isEmpty();
+        api.text("POST", "leases/" + first.get("lease").asText() + "/give-back?delay=200ms", "");
+        List<String> bodies = new ArrayList<>();
+        for (int i = 0; i < 3; i++) {
+            JsonNode taken = take("steps").get(0);
+            bodies.add(taken.at("/message/body").asText());
+            api.text("POST", "leases/" + taken.get("lease").asText() + "/acknowledge", "{}");
+        }
+        assertThat(bodies).containsExactly("0", "1", "2");
+    }
+
+    private void allPartitions() throws Exception {
+        int topics = 2 * shards;
+        for (int topic = 0; topic < topics; topic++) {
+            topic("turn" + topic, 2);
+        }
+        Set<String> used = new HashSet<>();
+        for (int i = 0; i < 2 * shards * topics; i++) {
+            JsonNode receipt = api.json("POST", "topics/turn" + i % topics + "/messages", "");
+            used.add(receipt.get("topic") + " " + receipt.get("broker") + " " + receipt.get("partition"));
+        }
+        assertThat(used).hasSize(2 * shards * topics);
+    }
+
+    private void consumersAreMembers() throws Exception {
+        topic("polled", 1);
+        api.text("PUT", "groups/polled", "{}");
+        api.text("POST", "topics/polled/messages/batch", "{\"messages\":[{},{}]}");
+        assertThat(api.get("groups/polled").get("members").intValue()).isZero();
+        assertThat(take("polled")).hasSize(1);
+        assertThat(api.get("groups/polled").get("members").intValue()).isOne();
+        assertThat(api.get("groups/polled/members").findValuesAsText("language"))
+                .containsExactly("HTTP");
+        assertThat(api.get("connections?group=polled").findValuesAsText("role")).containsExactly("consumer");
+        assertThat(api.text("GET", "/metrics", "")).containsPattern("consumer_connections.*\"polled\".*\"http\"");
+        if (shards == 1) { // what the rule no-consumer compares
+            await().atMost(PATIENCE)
+                    .until(() ->
+                            api.get("alerts/reading").at("/lags/polled/members").asInt() == 1);
+        }
+    }
+
+    private void escapedPaths() throws Exception {
+        topic("escaped", 1);
+        String id = "a/b+c%2F#?";
+        api.text("POST", "topics/escaped/messages", "{\"id\":\"" + id + "\"}");
+        assertThat(api.get("topics/escaped/messages/a%2Fb+c%252F%23%3F")
+                        .get("id")
+                        .asText())
+                .isEqualTo(id);
+    }
+
+    private void mixedBodies() throws Exception {
+        topic("mixed", 1);
+        api.text("POST", "topics/mixed/messages/batch", """
+                {"messages": [{"body": "MjIAAAFv", "encoding": "base64"}, {"body": "1 2"}, {}, {"body": [1]}]}""");
+        var request = api.request("POST", "groups/mixed/take?topic=mixed&wait=30s&count=9&encoding=json", "")
+                .header("Accept", "application/json");
+        assertThat(api.client().send(request.build(), BodyHandlers.ofString()).body())
+                .containsSubsequence(
+                        "\"base64\",\"body\":\"MjIAAAFv\"",
+                        "\"text\",\"body\":\"1 2\"",
+                        "\"text\",\"body\":\"\"",
+                        "\"json\",\"body\":[1]");
+    }
+
+    private void head() throws Exception {
+        Map<String, String> types = Map.of(
+                "/health/ready", "application/json",
+                "/metrics", "text/plain",
+                "topics/known", "application/json",
+                "events", "text/event-stream",
+                "topics/known/messages/export", "application/jsonl",
+                "topics/missing", "application/problem+json");
+        for (Map.Entry<String, String> path : types.entrySet()) {
+            HttpResponse<String> response = api.send("HEAD", path.getKey(), "");
+            assertThat(response.statusCode()).isEqualTo(path.getKey().endsWith("missing") ? 404 : 200);
+            assertThat(response.headers().firstValue("Content-Type").orElse("")).startsWith(path.getValue());
+            assertThat(response.headers().firstValue("Content-Length")).isNotEqualTo(Optional.of("0"));
+            assertThat(response.body()).isEmpty();
+        }
+    }
+
+    private void wrongMethod() throws Exception {
+        Map<String, String> allowed =
+                Map.of("/health/ready", "GET, HEAD", "topics/known", "DELETE, GET, HEAD, PUT", "groups/g/take", "POST");
+        for (Map.Entry<String, String> path : allowed.entrySet()) {
+            HttpResponse<String> response = api.send("PATCH", path.getKey(), "");
+            assertThat(response.statusCode()).isEqualTo(405);
+            assertThat(response.headers().firstValue("Allow")).contains(path.getValue());
+        }
+        assertThat(api.send("PATCH", "nothing", "").statusCode()).isEqualTo(404);
+    }
+
+    private void topic(String name, int partitions) throws Exception {
+        api.text("PUT", "topics/" + name, "{\"partitions\":" + partitions + "}");
+    }
+
+    /** Takes from the topic for the group of the same name. */
+    private JsonNode take(String name) throws Exception {
+        return api.json("POST", "groups/" + name + "/take?wait=30s&topic=" + name, "")
+                .get("items");
+    }
+}

@@ -1,0 +1,83 @@
+package io.ternmq.http.call;
+
+import io.vertx.core.MultiMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The query parameters of one request. No operation can ignore a parameter: one that is unknown, repeated or invalid is
+ * rejected before the handler runs, and one that the handler has not read is rejected before it acts. Thread-safe.
+ */
+final class Query {
+    private final MultiMap given;
+    private final List<Parameter<?>> declared;
+    private final Set<String> read = ConcurrentHashMap.newKeySet();
+
+    Query(MultiMap given, List<Parameter<?>> declared) {
+        this.given = given;
+        this.declared = declared;
+    }
+
+    /** Rejects parameters that are unknown, repeated, invalid, or required and missing. */
+    void validate() {
+        for (Map.Entry<String, String> entry : given) {
+            Object unused = declared(entry.getKey()).parse(entry.getValue());
+            List<String> values = given.getAll(entry.getKey());
+            if (values.size() > 1) {
+                throw new ProblemException(
+                        Problem.wrongValue(entry.getKey(), "given " + values.size() + " times", "once"));
+            }
+        }
+        for (Parameter<?> parameter : declared) {
+            if (parameter.isRequired()) {
+                String unused = Problem.needed(parameter.name(), given.get(parameter.name()), parameter.expected());
+            }
+        }
+    }
+
+    private Parameter<?> declared(String name) {
+        for (Parameter<?> parameter : declared) {
+            if (parameter.name().equals(name)) {
+                return parameter;
+            }
+        }
+        String names = declared.stream().map(Parameter::name).collect(Collectors.joining(", "));
+        throw new ProblemException(
+                Problem.wrongValue(name, "not known", names.isEmpty() ? "no parameter" : "one of " + names));
+    }
+
+    /** @return the value as it was written, or null; the parameter counts as read */
+    @Nullable
+    String read(String name) {
+        String text = given.get(name);
+        if (text != null) {
+            read.add(name);
+        }
+        return text;
+    }
+
+    /** @return whether the parameter is given; it does not count as read */
+    boolean has(String name) {
+        return given.contains(name);
+    }
+
+    /** Rejects a parameter that has not been read. */
+    void requireAllRead() {
+        if (read.size() == given.size()) {
+            return;
+        }
+        for (Map.Entry<String, String> entry : given) {
+            if (!read.contains(entry.getKey())) {
+                throw new ProblemException(Problem.wrongValue(
+                        entry.getKey(),
+                        entry.getValue(),
+                        "none, as it has no effect in this request. "
+                                + declared(entry.getKey()).doc()));
+            }
+        }
+    }
+}

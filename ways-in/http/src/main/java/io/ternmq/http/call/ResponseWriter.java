@@ -1,0 +1,120 @@
+package io.ternmq.http.call;
+
+import io.ternmq.broker.request.MemoryLimit;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.HttpServerResponse;
+import io.vertx.core.http.impl.HttpServerConnection;
+import io.vertx.ext.web.RoutingContext;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes one response. Large bodies are charged to the client's memory until the socket has taken them, so clients that
+ * do not read cannot exhaust the server. Runs in the event loop of the connection.
+ */
+final class ResponseWriter {
+    /** Smaller bodies fit into the socket's buffer. */
+    private static final int UNCHARGED_BYTES_MAX = 16 * 1024;
+
+    /** A client that takes longer to read one body or part is disconnected. */
+    private static final long FLUSH_MS_MAX = 120_000;
+
+    private final RoutingContext context;
+    private final MemoryLimit.Share memory;
+    private int flushing;
+    private boolean hasEnded;
+
+    /** @param memory is closed once the response has been flushed or the connection is lost */
+    ResponseWriter(RoutingContext context, MemoryLimit.Share memory) {
+        this.context = context;
+        this.memory = memory;
+        context.addEndHandler(ended -> {
+            hasEnded = true;
+            closeIfDone();
+        });
+    }
+
+    /** @return false if nothing was written for lack of memory; that happens only to reads, which can be repeated */
+    boolean end(int status, @Nullable String type, Buffer body) {
+        HttpServerResponse response = context.response();
+        if (response.ended() || response.closed()) {
+            return true;
+        }
+        if (response.headWritten()) { // a stream has failed, and must not look complete
+            var unused = response.reset();
+            return true;
+        }
+        HttpMethod method = context.request().method();
+        boolean isHead = method.equals(HttpMethod.HEAD);
+        int charged = isHead ? 0 : chargeOf(body);
+        if (!hold(charged, !method.equals(HttpMethod.GET))) {
+            return false;
+        }
+        response.setStatusCode(status);
+        if (type != null) {
+            response.putHeader("Content-Type", type);
+        }
+        releaseAfter(isHead ? response.end() : response.end(body), charged);
+        return true;
+    }
+
+    /** @return completes when the part of a streamed body is flushed; null if there is no memory for it now */
+    @Nullable
+    Future<Void> write(Buffer part) {
+        int charged = chargeOf(part);
+        if (!hold(charged, false)) {
+            return null;
+        }
+        Future<Void> flushed = context.response().write(part);
+        releaseAfter(flushed, charged);
+        return flushed;
+    }
+
+    private static int chargeOf(Buffer body) {
+        return body.length() <= UNCHARGED_BYTES_MAX ? 0 : body.length();
+    }
+
+    private boolean hold(int bytes, boolean isForced) {
+        if (bytes == 0) {
+            return true;
+        }
+        if (isForced) {
+            memory.hold(bytes);
+        } else if (!memory.tryHold(bytes)) {
+            return false;
+        }
+        flushing++;
+        return true;
+    }
+
+    private void releaseAfter(Future<Void> flushed, int bytes) {
+        if (bytes == 0) {
+            return;
+        }
+        HttpServerConnection connection =
+                (HttpServerConnection) context.request().connection();
+        long timer = context.vertx().setTimer(FLUSH_MS_MAX, fired -> {
+            // HttpConnection.close would wait for the flush.
+            if (connection.channelHandlerContext().channel().isOpen()) {
+                var unused = connection
+                        .channelHandlerContext()
+                        .pipeline()
+                        .firstContext()
+                        .close();
+            }
+        });
+        flushed.onComplete(done -> {
+            boolean unused = context.vertx().cancelTimer(timer);
+            memory.release(bytes);
+            flushing--;
+            closeIfDone();
+        });
+    }
+
+    private void closeIfDone() {
+        if (hasEnded && flushing == 0) {
+            memory.close();
+        }
+    }
+}
