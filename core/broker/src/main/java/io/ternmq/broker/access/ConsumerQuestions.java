@@ -61,14 +61,7 @@ public final class ConsumerQuestions {
      */
     public CompletableFuture<ConsumerTrial> consume(String group, String clientId, byte[] record) {
         Addressee consumer = find(group, clientId);
-        String topic = new MessageRecord()
-                .wrap(new UnsafeBuffer(record), 0, record.length)
-                .topic();
-        if (!authorizer.mayDeliver(consumer.member().principal(), topic, group)) {
-            throw new RefusedException(
-                    Refusal.NOT_PERMITTED,
-                    "client: " + clientId + " (expected: one whose user may receive from the topic '" + topic + "')");
-        }
+        requireDeliver(consumer.member(), group, record);
         return answer(consumer, answer -> {
             if (consumer.member().connection() instanceof AskedConsumer other) {
                 other.consume(
@@ -96,6 +89,19 @@ public final class ConsumerQuestions {
                     courier.goOnAt(new Addressee(group, member), topic, offsets);
                 }
             }
+        }
+    }
+
+    /** Throws {@link RefusedException} unless the member's user may receive the message that an operator hands to it. */
+    public void requireDeliver(Member member, String group, byte[] record) {
+        String topic = new MessageRecord()
+                .wrap(new UnsafeBuffer(record), 0, record.length)
+                .topic();
+        if (!authorizer.mayDeliver(member.principal(), topic, group)) {
+            throw new RefusedException(
+                    Refusal.NOT_PERMITTED,
+                    "client: " + member.clientId() + " (expected: one whose user may receive from the topic '" + topic
+                            + "')");
         }
     }
 

@@ -4,7 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.ternmq.broker.access.AskedConsumer;
-import io.ternmq.broker.claim.Connection;
+import io.ternmq.broker.command.RefusedException;
 import io.ternmq.broker.member.ConsumerGroupView;
 import io.ternmq.broker.member.Member;
 import io.ternmq.broker.request.Completion;
@@ -49,11 +49,11 @@ public final class ConsumerRequests {
     /** Asks a consumer how it is, or has it try a message. */
     public void ask(Exchange exchange, RemotingFrame request) {
         String group = request.getRequired("consumerGroup");
-        Connection asked = connection(group, request.get("clientId"));
-        if (asked instanceof AskedConsumer other) {
-            ask(exchange, request, other);
-        } else if (asked instanceof ClientConnection consumer) {
-            ask(exchange, request, consumer);
+        Member member = member(group, request.get("clientId"));
+        if (member != null && member.connection() instanceof AskedConsumer other) {
+            ask(exchange, request, member, other);
+        } else if (member != null && member.connection() instanceof ClientConnection consumer) {
+            ask(exchange, request, member, consumer);
         } else {
             exchange.answer(
                     ResponseCode.SYSTEM_ERROR,
@@ -61,7 +61,7 @@ public final class ConsumerRequests {
         }
     }
 
-    private void ask(Exchange exchange, RemotingFrame request, ClientConnection consumer) {
+    private void ask(Exchange exchange, RemotingFrame request, Member member, ClientConnection consumer) {
         Map<String, String> fields = new LinkedHashMap<>();
         for (int i = 0; i < request.fieldCount(); i++) {
             fields.put(request.fieldName(i), request.fieldValue(i));
@@ -71,19 +71,24 @@ public final class ConsumerRequests {
         int code = request.code();
         if (code == RequestCode.CONSUME_MESSAGE_DIRECTLY && messageId != null) {
             fields.put("brokerName", access.identity().brokerName());
-            withMessage(exchange, messageId, record -> call(exchange, consumer, new ClientCall(code, fields, record)));
+            withMessage(
+                    exchange,
+                    request,
+                    member,
+                    record -> call(exchange, consumer, new ClientCall(code, fields, record)));
         } else {
             call(exchange, consumer, new ClientCall(code, fields, ByteBufUtil.getBytes(request.body())));
         }
     }
 
     /** A consumer of another protocol: what it is asked and answers is translated. */
-    private void ask(Exchange exchange, RemotingFrame request, AskedConsumer consumer) {
+    private void ask(Exchange exchange, RemotingFrame request, Member member, AskedConsumer consumer) {
         String messageId = request.get("msgId");
         if (request.code() == RequestCode.CONSUME_MESSAGE_DIRECTLY && messageId != null) {
             withMessage(
                     exchange,
-                    messageId,
+                    request,
+                    member,
                     record -> consumer.consume(
                             record, verdict -> answer(exchange, verdict == null ? null : tried(verdict))));
         } else if (request.code() == RequestCode.GET_CONSUMER_RUNNING_INFO) {
@@ -121,7 +126,7 @@ public final class ConsumerRequests {
         });
     }
 
-    private @Nullable Connection connection(String group, @Nullable String clientId) {
+    private @Nullable Member member(String group, @Nullable String clientId) {
         Member member;
         if (clientId == null || clientId.isEmpty()) {
             ConsumerGroupView members = access.membership().consumers(group);
@@ -129,14 +134,22 @@ public final class ConsumerRequests {
         } else {
             member = access.membership().consumer(group, clientId);
         }
-        return member == null ? null : member.connection();
+        return member;
     }
 
-    private void withMessage(Exchange exchange, String messageId, Consumer<byte[]> next) {
+    private void withMessage(Exchange exchange, RemotingFrame request, Member member, Consumer<byte[]> next) {
+        String messageId = request.getRequired("msgId");
+        String group = request.getRequired("consumerGroup");
         try {
             messages.byPosition(exchange, OffsetMessageId.decode(messageId).position(), record -> {
                 byte[] bytes = ByteBufUtil.getBytes(record);
                 record.release();
+                try {
+                    access.broker().consumerQuestions().requireDeliver(member, group, bytes);
+                } catch (RefusedException why) {
+                    exchange.refuse(why);
+                    return;
+                }
                 next.accept(bytes);
             });
         } catch (MalformedMessageException e) {
