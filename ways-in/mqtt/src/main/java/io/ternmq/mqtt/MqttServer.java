@@ -1,6 +1,7 @@
 package io.ternmq.mqtt;
 
 import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
@@ -14,8 +15,6 @@ import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
-import io.netty.handler.codec.mqtt.MqttDecoder;
-import io.netty.handler.codec.mqtt.MqttEncoder;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.Future;
 import io.ternmq.broker.access.Broker;
@@ -25,7 +24,7 @@ import io.ternmq.broker.catalog.SettingKey;
 import io.ternmq.mqtt.access.Access;
 import io.ternmq.mqtt.connection.Connections;
 import io.ternmq.mqtt.connection.Logins;
-import io.ternmq.mqtt.connection.PacketHandler;
+import io.ternmq.mqtt.connection.PacketReader;
 import io.ternmq.mqtt.session.Sessions;
 import io.ternmq.tls.TlsOrPlain;
 import java.net.InetSocketAddress;
@@ -43,7 +42,12 @@ import org.slf4j.LoggerFactory;
 public final class MqttServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MqttServer.class);
     private static final int BACKLOG = 1_024;
-    private static final int CLIENT_ID_BYTES_MAX = 65_535;
+
+    /** Small reads bound what a paused connection has buffered. */
+    private static final int READ_BYTES_MAX = 32 * 1024;
+
+    private static final int READ_BYTES_INITIAL = 2 * 1024;
+    private static final int READ_BYTES_MIN = 64;
     private static final long SWEEP_MS = 1_000;
     private static final long CLOSE_MS_MAX = 2_000;
 
@@ -103,7 +107,7 @@ public final class MqttServer implements AutoCloseable {
             Connections made = new Connections(
                     access,
                     settings.connections(),
-                    new Logins(broker.authentication(), isReached),
+                    new Logins(broker.authentication(), broker.authorizer(), isReached),
                     new Sessions(access, settings.sessions()));
             Future<?> unused = loop.scheduleWithFixedDelay(made::sweep, SWEEP_MS, SWEEP_MS, TimeUnit.MILLISECONDS);
             connections = made;
@@ -121,16 +125,15 @@ public final class MqttServer implements AutoCloseable {
                 .option(ChannelOption.SO_REUSEADDR, true)
                 .childOption(ChannelOption.TCP_NODELAY, true)
                 .childOption(ChannelOption.SO_KEEPALIVE, true)
+                .childOption(
+                        ChannelOption.RECVBUF_ALLOCATOR,
+                        new AdaptiveRecvByteBufAllocator(READ_BYTES_MIN, READ_BYTES_INITIAL, READ_BYTES_MAX))
                 .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, new WriteBufferWaterMark(highBytes / 2, highBytes))
                 .childHandler(new ChannelInitializer<>() {
                     @Override
                     protected void initChannel(Channel channel) {
-                        channel.pipeline()
-                                .addLast(
-                                        tls.newHandler(),
-                                        new MqttDecoder(settings.connections().packetBytesMax(), CLIENT_ID_BYTES_MAX),
-                                        MqttEncoder.INSTANCE,
-                                        new PacketHandler(connections()));
+                        channel.pipeline().addLast(tls.newHandler());
+                        PacketReader.addTo(channel, connections());
                     }
                 });
         for (int port : settings.ports()) {

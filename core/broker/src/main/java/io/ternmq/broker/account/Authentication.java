@@ -230,6 +230,10 @@ public final class Authentication {
         return clock.time() < token.expiresMs() && catalog.get().setting(token.key()) != null;
     }
 
+    boolean exists(String name) {
+        return catalog.get().setting(Account.key(name)) != null;
+    }
+
     /** What is no name is not remembered as one: it may be anything. */
     private RefusedException failed(HostAddress from, String name, String detail) {
         attempts.failed(from, Account.isName(name) || name.equals(A_TOKEN) ? name : "?");

@@ -40,6 +40,13 @@ public final class Authorizer {
         return user == Principal.ANONYMOUS || user.hasIdentity(identity) ? user : Principal.STRANGER;
     }
 
+    /** Returns whether the user of a stored identity was deleted, as opposed to disabled. Its name may be in use again. */
+    public boolean isDeleted(String identity) {
+        String name = Principal.nameOf(identity);
+        return !restore(identity).isKnown()
+                && (!authentication.exists(name) || authentication.again(name).isKnown());
+    }
+
     /** Returns whether a message of the topic may be delivered to a subscriber that has no consumer group. */
     public boolean mayDeliver(Principal login, String topic) {
         return current(login).mayReceiveAlone(topic);

@@ -1,5 +1,6 @@
 package io.ternmq.broker.send;
 
+import io.ternmq.broker.catalog.GroupConfig;
 import io.ternmq.broker.catalog.SettingKey;
 import io.ternmq.broker.catalog.Topic;
 import io.ternmq.broker.catalog.TopicConfig;
@@ -12,6 +13,7 @@ import io.ternmq.broker.command.RefusedException;
 import io.ternmq.broker.record.CommittedOffset;
 import io.ternmq.broker.record.OffsetsCommitted;
 import io.ternmq.broker.retry.HandBack;
+import io.ternmq.broker.state.Progress;
 import io.ternmq.broker.state.Settings;
 import io.ternmq.log.CommandLimits;
 import io.ternmq.protocol.message.HostAddress;
@@ -67,6 +69,30 @@ public final class Bundle implements AppendRule {
             if (decision.state().topics().get(config.name()) == null) {
                 decision.state().topics().decidePut(config).ifPresent(decision::append);
             }
+        });
+    }
+
+    /** Creates a group with default settings, unless it exists. */
+    public Bundle makeGroup(String name) {
+        return change(RECORD_BYTES + name.length(), decision -> {
+            if (decision.state().groups().get(name) == null) {
+                decision.state().groups().decidePut(GroupConfig.of(name)).ifPresent(decision::append);
+            }
+        });
+    }
+
+    /** Starts a group at the current end of each partition of the topic in which it has no offset yet. */
+    public Bundle startAtEnd(String group, String topicName) {
+        return change(RECORD_BYTES, decision -> {
+            Topic topic = decision.state().topics().get(topicName);
+            List<CommittedOffset> starts = new ArrayList<>();
+            for (int queueId = 0; topic != null && queueId < topic.queueCount(); queueId++) {
+                if (decision.progress().get(group, topicName, queueId) == Progress.NONE) {
+                    starts.add(new CommittedOffset(
+                            group, topicName, queueId, decision.nextOffset(topic.queueNo(queueId))));
+                }
+            }
+            OffsetsCommitted.inParts(starts).forEach(decision::append);
         });
     }
 

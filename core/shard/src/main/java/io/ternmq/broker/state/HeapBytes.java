@@ -60,7 +60,9 @@ public final class HeapBytes {
         int delays = group.retryPolicy() instanceof RetryPolicy.Custom custom
                 ? custom.delaysMs().size()
                 : 0;
-        return GROUP + 4L * group.name().length() + of(group.attributes()) + 4L * Long.BYTES * delays;
+        // The server's own groups are few, and must be available when the budget is used up.
+        boolean isOwn = Names.isSystemGroup(group.name()) || group.name().equals(SettingKey.MQTT);
+        return (isOwn ? 0 : GROUP + 4L * group.name().length()) + of(group.attributes()) + 4L * Long.BYTES * delays;
     }
 
     /** @return the estimate for a stored setting; 0 when the value is null */

@@ -1,25 +1,27 @@
 package io.ternmq.mqtt.connection;
 
+import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelFutureListener;
 import io.netty.handler.codec.mqtt.MqttMessage;
 import io.netty.handler.codec.mqtt.MqttMessageType;
-import io.netty.handler.codec.mqtt.MqttProperties;
 import io.netty.handler.ssl.SslHandler;
 import io.ternmq.broker.account.Principal;
 import io.ternmq.broker.claim.Connection;
 import io.ternmq.broker.command.Command;
 import io.ternmq.broker.command.RefusedException;
-import io.ternmq.broker.member.Member;
+import io.ternmq.broker.memory.Charge;
+import io.ternmq.broker.memory.MemoryAccount;
+import io.ternmq.broker.memory.MemoryBudget;
+import io.ternmq.broker.memory.MemoryUse;
 import io.ternmq.broker.request.Client;
 import io.ternmq.broker.request.Completion;
 import io.ternmq.broker.request.LoopReplies;
 import io.ternmq.broker.request.MemoryLimit;
+import io.ternmq.mqtt.memory.DeliveryMemory;
 import io.ternmq.mqtt.message.Publication;
 import io.ternmq.mqtt.session.Delivery;
 import io.ternmq.mqtt.session.Peer;
 import io.ternmq.mqtt.session.Session;
-import io.ternmq.mqtt.topic.TopicName;
 import io.ternmq.protocol.message.HostAddress;
 import java.net.InetSocketAddress;
 import java.security.cert.X509Certificate;
@@ -29,28 +31,50 @@ import org.jspecify.annotations.Nullable;
 /** A client's connection, from its first packet on. In MQTT's event loop, but for what {@link Connection} promises. */
 @SuppressWarnings("FutureReturnValueIgnored") // a write or close that fails shows as the end of the connection
 final class ClientConnection implements Client, Connection, Peer {
-    /** By this name operators find MQTT's clients among all others. */
-    private static final String GROUP = "MQTT";
+    /** The heap estimate of an idle connection with its session, and what TLS adds. */
+    static final int HEAP_BYTES = 4 * 1024;
+
+    private static final int TLS_HEAP_BYTES = 16 * 1024;
+    private static final int REASON_CHARS_MAX = 512;
+
+    /** A packet's fixed header, packet id, reason code, and the lengths that go with a reason string. */
+    private static final int REPLY_BYTES_MAX = 14;
 
     private final Channel channel;
     private final Connections connections;
     private final HostAddress address;
     private final MemoryLimit.Share memory = new MemoryLimit(Long.MAX_VALUE, Long.MAX_VALUE).newShare();
+    private final PacketReader reader;
+    private final PacketWriter writer;
+    private final Presence presence;
+    private final Charge ownCharge;
+    private final Charge aliasCharge;
     private final long openedMs;
     private boolean isFive;
     private volatile String id = "";
-    private String user = "";
+    private Principal login = Principal.STRANGER;
+    private boolean wantsReasons = true;
+    private volatile boolean isEnded;
     private long packetBytesMax = Long.MAX_VALUE;
     private long silenceMsMax = Long.MAX_VALUE;
     private long heardMs;
     private long unreadSinceMs = Long.MAX_VALUE;
     private boolean isHeld;
+    private long heldBytes;
+    private boolean isThrottled;
     private int publishes;
     private long publishBytes;
     private @Nullable Session session;
-    private @Nullable Will will;
+    private @Nullable LastWill will;
 
-    ClientConnection(Channel channel, Connections connections) {
+    ClientConnection(Channel channel, Connections connections, PacketReader reader) {
+        MemoryAccount account = connections.access().broker().memory();
+        this.reader = reader;
+        this.writer = new PacketWriter(
+                channel, connections.sessions().memory(), connections.sessions().cache());
+        this.presence = new Presence(connections, this);
+        this.ownCharge = account.newCharge(MemoryUse.CONNECTIONS);
+        this.aliasCharge = account.newCharge(MemoryUse.SUBSCRIPTIONS);
         this.channel = channel;
         this.connections = connections;
         this.address = HostAddress.of((InetSocketAddress) channel.remoteAddress());
@@ -67,7 +91,7 @@ final class ClientConnection implements Client, Connection, Peer {
 
     @Override
     public Principal principal() {
-        return connections.logins().now(user);
+        return connections.logins().now(login);
     }
 
     @Override
@@ -85,9 +109,31 @@ final class ClientConnection implements Client, Connection, Peer {
         return "mqtt";
     }
 
+    /** It stays open after the client has closed it, until the packets that came before are handled. */
     @Override
     public boolean isOpen() {
-        return channel.isActive();
+        return !isEnded;
+    }
+
+    @Override
+    public boolean isDraining() {
+        return !isEnded && reader.isInputClosed();
+    }
+
+    /** Charges the connection itself; again once it is known whether it uses TLS, and under which client id. */
+    void charge() {
+        ownCharge.resize(HEAP_BYTES
+                + (long) Character.BYTES * id.length()
+                + (channel.pipeline().get(SslHandler.class) == null ? 0 : TLS_HEAP_BYTES));
+    }
+
+    /** @return holds the memory of its topic aliases until it ends */
+    Charge aliasCharge() {
+        return aliasCharge;
+    }
+
+    Presence presence() {
+        return presence;
     }
 
     /** Nothing to tell: what such a client gets is not shared out by queues. */
@@ -98,42 +144,44 @@ final class ClientConnection implements Client, Connection, Peer {
         return isFive;
     }
 
-    void speaks(boolean newIsFive) {
+    /**
+     * What the client's CONNECT says about the packets that it accepts.
+     *
+     * @param packetBytes its Maximum Packet Size
+     * @param newWantsReasons its Request Problem Information
+     */
+    void speaks(boolean newIsFive, long packetBytes, boolean newWantsReasons) {
         isFive = newIsFive;
+        packetBytesMax = packetBytes;
+        wantsReasons = newWantsReasons;
     }
 
     /**
      * The client has logged in.
      *
      * @param silenceMs how long it may be silent
-     * @param packetBytes the largest packet that it takes
      */
-    void isNow(String clientId, String newUser, long silenceMs, long packetBytes, @Nullable Will newWill) {
+    void isNow(String clientId, Principal newLogin, long silenceMs) {
         id = clientId;
-        user = newUser;
+        login = newLogin;
         silenceMsMax = silenceMs;
-        packetBytesMax = packetBytes;
+        charge();
+    }
+
+    void has(LastWill newWill) {
         will = newWill;
     }
 
-    /** Its session has begun, or goes on. */
+    /** Its session has begun, or is resumed. */
     void has(Session newSession) {
         session = newSession;
-        sayPresent();
+        presence.renew(newSession);
     }
 
     /** @return null until it is connected */
     @Nullable
     Session session() {
         return session;
-    }
-
-    private void sayPresent() {
-        connections
-                .access()
-                .broker()
-                .membership()
-                .joinProducers(new Member(id, "MQTT", isFive ? 5 : 3, this, principal()), GROUP);
     }
 
     /** @return what the client has shown in the handshake, and an authority of the server's has issued; null for none */
@@ -177,94 +225,128 @@ final class ClientConnection implements Client, Connection, Peer {
         heardMs = connections.access().nowMs();
     }
 
-    /** It is not read while an earlier packet of it holds up the rest. */
-    void hold(boolean newIsHeld) {
-        isHeld = newIsHeld;
-        if (isHeld) {
-            channel.config().setAutoRead(false);
-        } else {
-            readAgain();
-        }
+    /**
+     * Later packets wait until {@link #goOn}.
+     *
+     * @param bytes the heap estimate of the request, charged until then
+     */
+    void hold(long bytes) {
+        isHeld = true;
+        heldBytes = bytes;
+        connections.requestBytesChanged(bytes);
     }
 
-    /** It has sent a message that is not stored yet: it is not read while there are too many. */
+    void goOn() {
+        releaseHold();
+        reader.resume();
+    }
+
+    private void releaseHold() {
+        long bytes = heldBytes;
+        heldBytes = 0;
+        connections.requestBytesChanged(-bytes);
+        isHeld = false;
+    }
+
+    /** A message is being stored: later packets wait while there are too many. */
     void publishing(long bytes) {
         publishes++;
         publishBytes += bytes;
-        connections.publishing(bytes);
+        connections.requestBytesChanged(bytes);
         ConnectionLimits limits = connections.limits();
-        if (publishes >= limits.publishesMax() || publishBytes >= limits.publishBytesMax() || connections.isFull()) {
-            channel.config().setAutoRead(false);
-        }
+        isThrottled |=
+                publishes >= limits.publishesMax() || publishBytes >= limits.publishBytesMax() || connections.isFull();
     }
 
-    /** The message is stored, or was refused. */
+    /** The message is stored, or was rejected. */
     void published(long bytes) {
         publishes--;
         publishBytes -= bytes;
-        connections.publishing(-bytes);
+        connections.requestBytesChanged(-bytes);
         readAgain();
     }
 
     void readAgain() {
         ConnectionLimits limits = connections.limits();
-        if (!isHeld
-                && !channel.config().isAutoRead()
+        if (isThrottled
                 && publishes <= limits.publishesMax() / 2
                 && publishBytes <= limits.publishBytesMax() / 2
                 && !connections.isFull()) {
-            channel.config().setAutoRead(true);
+            isThrottled = false;
+            reader.resume();
         }
+    }
+
+    /** @return whether its next packet has to wait */
+    boolean isPaused() {
+        return isHeld || isThrottled || (writer.hasTooManyUnreadReplies() && channel.isActive());
     }
 
     // ---- what goes
 
     @Override
     public boolean isReady() {
-        return channel.isActive() && channel.isWritable();
+        return writer.isReady();
     }
 
     @Override
-    public boolean publish(Delivery delivery, int packetId, boolean isRepeated) {
-        Publication message = delivery.publication();
-        long secondsLeft =
-                message == null ? 0 : message.secondsLeft(connections.access().nowMs());
-        if (message == null || secondsLeft == 0) {
+    public boolean publish(Delivery delivery, Publication message, int packetId, boolean isRepeated) {
+        long nowMs = connections.access().nowMs();
+        long secondsLeft = message.secondsLeft(nowMs);
+        PublishEncoder packet = new PublishEncoder(delivery, message, packetId, isFive, secondsLeft);
+        if (secondsLeft == 0 || packet.packetBytes() > packetBytesMax) {
             return false;
         }
-        MqttProperties properties =
-                isFive ? Packets.properties(delivery, message, secondsLeft) : MqttProperties.NO_PROPERTIES;
-        if (packetBytesMax != Long.MAX_VALUE && Packets.sizeMax(message, properties) > packetBytesMax) {
-            return false;
-        }
-        channel.write(Packets.publish(delivery, message, packetId, isRepeated, properties), channel.voidPromise());
+        writer.publish(packet, message, isRepeated, nowMs);
         return true;
+    }
+
+    /**
+     * Fits a reason string into an acknowledgement.
+     *
+     * @param otherBytes of reason codes beyond the first
+     * @return empty where the client wants none, or the packet would exceed its maximum
+     */
+    String reason(String text, int otherBytes) {
+        return wantsReasons ? lastReason(text, otherBytes) : "";
+    }
+
+    /** The same for CONNACK and DISCONNECT, which may have one whatever the client asked for. */
+    String lastReason(String text, int otherBytes) {
+        String shortened = text.length() > REASON_CHARS_MAX ? text.substring(0, REASON_CHARS_MAX) : text;
+        return (long) REPLY_BYTES_MAX + otherBytes + ByteBufUtil.utf8Bytes(shortened) <= packetBytesMax
+                ? shortened
+                : "";
     }
 
     @Override
     public void release(int packetId) {
-        write(Packets.reply(MqttMessageType.PUBREL, packetId, ReasonCode.SUCCESS, "", isFive));
-    }
-
-    void write(MqttMessage packet) {
-        channel.write(packet, channel.voidPromise());
+        writer.write(Packets.reply(MqttMessageType.PUBREL, packetId, ReasonCode.SUCCESS, "", isFive));
     }
 
     void answer(MqttMessage packet) {
-        channel.writeAndFlush(packet, channel.voidPromise());
+        writer.write(packet);
+        writer.flush();
     }
 
     @Override
     public void flush() {
-        channel.flush();
+        writer.flush();
     }
 
     void writabilityChanged() {
         if (channel.isWritable()) {
             unreadSinceMs = Long.MAX_VALUE;
-            if (session != null) {
+            writer.resume();
+            if (session == null) {
+                writer.flush();
+            } else {
                 session.pump();
             }
+            if (reader.isPaused()) {
+                later(0, reader::resume);
+            } // not from inside a flush
+
         } else {
             unreadSinceMs = connections.access().nowMs();
         }
@@ -273,19 +355,54 @@ final class ClientConnection implements Client, Connection, Peer {
     // ---- how it ends
 
     /** Ends connections of clients that are silent, or leave unread what they are sent. */
-    void sweep(boolean isPresence) {
+    void sweep(boolean isPresence, boolean requestsWait) {
         long nowMs = connections.access().nowMs();
+        if (isEnded) {
+            return;
+        }
+        if (reader.isPaused() && channel.isWritable()) {
+            heardMs = nowMs;
+        } // its pings are not being read
         if (session == null && nowMs - openedMs > connections.limits().connectMs()) {
-            channel.close();
+            close();
         } else if (nowMs - heardMs > silenceMsMax) {
             end(ReasonCode.KEEP_ALIVE_TIMEOUT, "");
         } else if (nowMs - unreadSinceMs > connections.limits().stalledMs()) {
-            channel.close();
+            close();
         } else if (session != null && !principal().isKnown()) {
             end(ReasonCode.NOT_AUTHORIZED, "no login"); // there are users now, or this one has gone
-        } else if (isPresence && session != null) {
-            sayPresent();
+        } else if (isLagging(nowMs - DeliveryMemory.LAG_MS_MAX)) {
+            end(
+                    ReasonCode.QUOTA_EXCEEDED,
+                    connections.access().broker().memory().reportRejection(MemoryUse.DELIVERIES));
+        } else {
+            if (isPresence && session != null) {
+                session.renewMemberships();
+                presence.renew(session);
+            }
+            reader.sweep(nowMs, requestsWait);
         }
+    }
+
+    /** While memory is tight, a client that holds more than its share loses old QoS 0 messages, and then its connection. */
+    private boolean isLagging(long beforeMs) {
+        DeliveryMemory deliveries = connections.sessions().memory();
+        long unreadBytes = writer.heldBytes();
+        long shareBytes = deliveries.fairShareBytes(connections.count());
+        if (session == null || !deliveries.isTight() || unreadBytes + session.deliveryBytes() <= shareBytes) {
+            return false;
+        }
+        long bytesBefore = session.deliveryBytes();
+        boolean isBehind = session.shed(beforeMs) || unreadSinceMs < beforeMs || writer.isWritingSince(beforeMs);
+        if (session.deliveryBytes() < bytesBefore) {
+            connections
+                    .complaints()
+                    .warn(
+                            "shed",
+                            "Dropped QoS 0 messages for the slow MQTT client '" + id + "': " + MemoryBudget.SETTING
+                                    + " is used up");
+        }
+        return isBehind && unreadBytes + session.deliveryBytes() > shareBytes;
     }
 
     @Override
@@ -294,16 +411,14 @@ final class ClientConnection implements Client, Connection, Peer {
             case TAKEN_OVER -> end(ReasonCode.SESSION_TAKEN_OVER, "");
             case TOO_SLOW -> end(ReasonCode.QUOTA_EXCEEDED, "too many messages wait for this client");
         }
-        closed();
     }
 
-    /** Ends the connection; who speaks MQTT 5 is told why. */
+    /** Ends the connection; an MQTT 5 client is told why, if it still reads. */
     void end(int reason, String text) {
         if (isFive && !id.isEmpty()) {
-            channel.writeAndFlush(Packets.disconnected(reason, text)).addListener(ChannelFutureListener.CLOSE);
-        } else {
-            channel.close();
+            answer(Packets.disconnected(reason, lastReason(text, 0)));
         }
+        close();
     }
 
     /** The client cannot go on, since something was refused; what may pass a moment later it is to try again. */
@@ -314,54 +429,51 @@ final class ClientConnection implements Client, Connection, Peer {
         }
     }
 
-    /** The client is not let in. */
+    /** Rejects the CONNECT with that CONNACK. */
     void refuse(MqttMessage why) {
-        channel.writeAndFlush(why).addListener(ChannelFutureListener.CLOSE);
+        answer(why);
+        close();
     }
 
-    /** The connection ends as it should, and nothing is published on that account. */
+    /** The connection ends as it should, so its will is not published. */
     void goesInPeace() {
-        will = null;
-    }
-
-    /** The connection has ended; called once or more. */
-    void closed() {
-        connections.closed(this);
-        connections.access().broker().membership().connectionLost(this);
-        Session ended = session;
-        session = null;
-        if (ended != null) {
-            Will left = will;
+        if (will != null) {
+            will.discard();
             will = null;
-            if (left != null) {
-                publish(left, ended);
-            }
-            connections.sessions().disconnected(ended, this);
         }
     }
 
-    /** At once, or when the client has had its time to come back. */
-    private void publish(Will left, Session ended) {
-        Principal who = principal();
-        long delayS = Math.min(left.delayS(), ended.expiryS());
-        Completion publishing = () -> {
-            boolean isBack = delayS > 0 && ended.isConnected();
-            if (!isBack && who.maySend(TopicName.of(left.content().topic()).topic())) {
-                connections
-                        .publishing()
-                        .publish(connections.access().own(), ended, left.content(), 0, new Ignored(connections, id));
-            }
-        };
-        if (delayS == 0) {
-            publishing.finish();
-        } else {
-            later(delayS * 1_000, publishing);
+    /** Releases what the connection holds, and leaves its session; called once or more. */
+    void closed() {
+        isEnded = true;
+        connections.closed(this);
+        presence.end();
+        writer.close();
+        reader.release();
+        releaseHold();
+        ownCharge.resize(0);
+        aliasCharge.resize(0);
+        Session ended = session;
+        session = null;
+        if (ended != null && will != null) {
+            will.trigger(ended);
+            will = null;
+        }
+        goesInPeace();
+        if (ended != null) {
+            connections.sessions().disconnected(ended, this);
         }
     }
 
     /** Ends the connection without a reason: clients connect again then, while some that are told one, as mosquitto's, go for good. */
     @Override
     public void close() {
-        channel.close();
+        if (channel.eventLoop().inEventLoop()) {
+            isEnded = true;
+            channel.close();
+            closed();
+        } else {
+            channel.close();
+        }
     }
 }

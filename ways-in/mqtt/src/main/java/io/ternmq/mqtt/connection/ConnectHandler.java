@@ -7,8 +7,12 @@ import io.netty.handler.codec.mqtt.MqttProperties;
 import io.netty.handler.codec.mqtt.MqttProperties.IntegerProperty;
 import io.netty.handler.codec.mqtt.MqttProperties.StringProperty;
 import io.netty.handler.codec.mqtt.MqttVersion;
+import io.ternmq.broker.account.Principal;
 import io.ternmq.broker.command.Refusal;
 import io.ternmq.broker.command.RefusedException;
+import io.ternmq.broker.memory.Charge;
+import io.ternmq.broker.memory.MemoryAccount;
+import io.ternmq.broker.memory.MemoryUse;
 import io.ternmq.broker.request.Answer;
 import io.ternmq.mqtt.session.Sessions;
 import io.ternmq.mqtt.topic.TopicName;
@@ -27,19 +31,26 @@ final class ConnectHandler {
 
     private final Connections connections;
     private final ClientConnection client;
-    private final Runnable goOn;
 
-    /** @param goOn takes in what the client has sent since */
-    ConnectHandler(Connections connections, ClientConnection client, Runnable goOn) {
+    ConnectHandler(Connections connections, ClientConnection client) {
         this.connections = connections;
         this.client = client;
-        this.goOn = goOn;
     }
 
     void connect(MqttConnectMessage packet) {
         MqttConnectVariableHeader header = packet.variableHeader();
         boolean isFive = header.version() == MqttVersion.MQTT_5.protocolLevel();
-        client.speaks(isFive);
+        long packetBytesMax = number(header.properties(), MqttProperties.MAXIMUM_PACKET_SIZE, Long.MAX_VALUE);
+        client.speaks(
+                isFive,
+                packetBytesMax,
+                number(header.properties(), MqttProperties.REQUEST_PROBLEM_INFORMATION, 1) != 0);
+        client.charge();
+        MemoryAccount memory = connections.access().broker().memory();
+        if (!memory.hasRoom(MemoryUse.CONNECTIONS, 1)) {
+            refuse(RefusedException.overBudget(memory, MemoryUse.CONNECTIONS));
+            return;
+        }
         String given = packet.payload().clientIdentifier();
         String clientId = given == null || given.isEmpty()
                 ? "auto-" + UUID.randomUUID().toString().replace("-", "")
@@ -80,9 +91,9 @@ final class ConnectHandler {
                 : null;
     }
 
-    /** Goes on with the user's name. */
+    /** Continues after the login. */
     private interface LoggedIn {
-        void as(String user);
+        void as(Principal user);
     }
 
     /** On another thread, since checking a password takes its time. */
@@ -91,7 +102,7 @@ final class ConnectHandler {
         connections.access().broker().readers().runAside(() -> {
             Runnable step;
             try {
-                String user = connections.logins().login(client.address(), name, password, certificate);
+                Principal user = connections.logins().login(client.address(), name, password, certificate);
                 step = () -> next.as(user);
             } catch (RefusedException why) {
                 step = () -> refuse(why);
@@ -101,7 +112,7 @@ final class ConnectHandler {
     }
 
     private void enter(
-            MqttConnectVariableHeader header, String clientId, boolean isOurs, String user, @Nullable Will will) {
+            MqttConnectVariableHeader header, String clientId, boolean isOurs, Principal user, @Nullable Will will) {
         if (!client.isOpen()) {
             return;
         }
@@ -118,7 +129,7 @@ final class ConnectHandler {
         }
         int keepAliveS = header.keepAliveTimeSeconds();
         long silenceMs = keepAliveS == 0 ? Long.MAX_VALUE : keepAliveS * SECOND_MS * 3 / 2;
-        client.isNow(clientId, user, silenceMs, packetBytesMax, will);
+        client.isNow(clientId, user, silenceMs);
         if (will != null) {
             String topic = TopicName.of(will.content().topic()).topic();
             if (!client.principal().maySend(topic) || !TopicName.isForApplications(topic)) {
@@ -126,6 +137,13 @@ final class ConnectHandler {
                         Refusal.NOT_PERMITTED, "the user may not send to the topic '" + topic + "'"));
                 return;
             }
+            MemoryAccount memory = connections.access().broker().memory();
+            Charge charge = memory.newCharge(MemoryUse.SUBSCRIPTIONS);
+            if (!charge.tryAdd(will.heapBytes())) {
+                refuse(RefusedException.overBudget(memory, MemoryUse.SUBSCRIPTIONS));
+                return;
+            }
+            client.has(new LastWill(connections, user, will, charge));
         }
         Sessions.Arrival arrival =
                 new Sessions.Arrival(clientId, user, header.isCleanSession(), expiryS, inFlightMax, client);
@@ -142,7 +160,7 @@ final class ConnectHandler {
                         connected.wasThere(),
                         client.isFive() ? terms(expiryS, isOurs ? clientId : null) : MqttProperties.NO_PROPERTIES));
                 connected.session().pump();
-                goOn.run();
+                client.goOn();
             }
 
             @Override
@@ -200,7 +218,7 @@ final class ConnectHandler {
         connections.complaints().warn("connect", "Refused the MQTT client " + client.remoteAddress() + ": " + text);
         client.refuse(
                 client.isFive()
-                        ? Packets.connected(code, false, Packets.reasonText(text))
+                        ? Packets.connected(code, false, Packets.reasonText(client.lastReason(text, 0)))
                         : Packets.connected(older(code), false, MqttProperties.NO_PROPERTIES));
     }
 

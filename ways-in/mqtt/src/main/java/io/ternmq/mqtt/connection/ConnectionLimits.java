@@ -6,8 +6,8 @@ package io.ternmq.mqtt.connection;
  * @param connectionsMax open connections; more are closed at once
  * @param packetBytesMax the largest packet that a client may send
  * @param publishesMax messages of one client that are not stored yet; above it the client is not read
- * @param publishBytesMax bytes of the same
- * @param allPublishBytesMax bytes of messages of all clients that are not stored yet; above it those that send are not read
+ * @param publishBytesMax the heap that they take, in bytes
+ * @param allPublishBytesMax the heap that the requests of all clients take; above it those that send are not read
  * @param writeHighBytes bytes waiting to be written to one client; above it no more is written until that is less
  * @param stalledMs how long a client may leave them unread before its connection ends
  * @param connectMs how long a client may take to say who it is
@@ -28,7 +28,7 @@ public record ConnectionLimits(
 
     /** What a server has that nobody configured. */
     public static final ConnectionLimits DEFAULT =
-            new ConnectionLimits(4_096, 4 * MIB + 64 * KIB, 1_000, 2 * MIB, 24L * MIB, 256 * KIB, 30_000, 10_000, 0);
+            new ConnectionLimits(4_096, 4 * MIB + 64 * KIB, 1_000, 4 * MIB, 48L * MIB, 256 * KIB, 30_000, 10_000, 0);
 
     /** @return the same with other numbers of connections and topic aliases, and for clients that do not read */
     public ConnectionLimits with(int newConnectionsMax, long newStalledMs, int newTopicAliasesMax) {

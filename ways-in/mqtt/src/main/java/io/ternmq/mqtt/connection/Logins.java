@@ -1,6 +1,7 @@
 package io.ternmq.mqtt.connection;
 
 import io.ternmq.broker.account.Authentication;
+import io.ternmq.broker.account.Authorizer;
 import io.ternmq.broker.account.Principal;
 import io.ternmq.broker.account.Token;
 import io.ternmq.broker.command.Refusal;
@@ -18,30 +19,29 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Logins {
     private final Authentication authentication;
+    private final Authorizer authorizer;
     private final boolean isReached;
 
     /** @param isReached whether other machines can connect */
-    public Logins(Authentication authentication, boolean isReached) {
+    public Logins(Authentication authentication, Authorizer authorizer, boolean isReached) {
+        this.authorizer = authorizer;
         this.authentication = authentication;
         this.isReached = isReached;
     }
 
-    /** @return who does not say who he is, or did before and may have other rights now */
-    Principal now(String user) {
-        if (authentication.isRequired()) {
-            return user.isEmpty() ? Principal.STRANGER : authentication.again(user);
-        }
-        return isReached ? Principal.STRANGER : Principal.OWNER;
+    /** @return the same login with today's rights */
+    Principal now(Principal login) {
+        return isReached && !authentication.isRequired() ? Principal.STRANGER : authorizer.current(login);
     }
 
     /**
      * Knows a client by name and password, by a token in the place of the password, or by its certificate. May take a tenth of a second.
      *
      * @param certificate that an authority of the server's has issued; null for none
-     * @return the user's name; empty where nobody has to log in
+     * @return the user; anonymous where nobody has to log in
      * @throws RefusedException when the client is not who it says, or does not say it where that is asked
      */
-    String login(
+    Principal login(
             HostAddress from, @Nullable String name, @Nullable String password, @Nullable X509Certificate certificate) {
         if (!authentication.isRequired()) {
             if (isReached) {
@@ -49,7 +49,7 @@ public final class Logins {
                         "no users (expected: at least one, since other machines can reach this server: tern user create admin"
                                 + " --role admin --save admin.credentials)");
             }
-            return "";
+            return authentication.anonymous();
         }
         Principal known;
         if (password != null && password.startsWith(Token.PREFIX)) {
@@ -60,7 +60,7 @@ public final class Logins {
             known = certificate == null ? Principal.STRANGER : authentication.again(commonName(certificate));
         }
         known.toBeKnown();
-        return known.name();
+        return known;
     }
 
     private static RefusedException unauthenticated(String detail) {

@@ -1,6 +1,5 @@
 package io.ternmq.mqtt.connection;
 
-import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.mqtt.MqttConnAckMessage;
 import io.netty.handler.codec.mqtt.MqttConnAckVariableHeader;
 import io.netty.handler.codec.mqtt.MqttConnectReturnCode;
@@ -10,22 +9,14 @@ import io.netty.handler.codec.mqtt.MqttMessageIdAndPropertiesVariableHeader;
 import io.netty.handler.codec.mqtt.MqttMessageIdVariableHeader;
 import io.netty.handler.codec.mqtt.MqttMessageType;
 import io.netty.handler.codec.mqtt.MqttProperties;
-import io.netty.handler.codec.mqtt.MqttProperties.IntegerProperty;
-import io.netty.handler.codec.mqtt.MqttProperties.MqttProperty;
-import io.netty.handler.codec.mqtt.MqttProperties.StringPair;
 import io.netty.handler.codec.mqtt.MqttProperties.StringProperty;
 import io.netty.handler.codec.mqtt.MqttPubReplyMessageVariableHeader;
-import io.netty.handler.codec.mqtt.MqttPublishMessage;
-import io.netty.handler.codec.mqtt.MqttPublishVariableHeader;
 import io.netty.handler.codec.mqtt.MqttQoS;
 import io.netty.handler.codec.mqtt.MqttReasonCodeAndPropertiesVariableHeader;
 import io.netty.handler.codec.mqtt.MqttSubAckMessage;
 import io.netty.handler.codec.mqtt.MqttSubAckPayload;
 import io.netty.handler.codec.mqtt.MqttUnsubAckMessage;
 import io.netty.handler.codec.mqtt.MqttUnsubAckPayload;
-import io.ternmq.mqtt.message.Publication;
-import io.ternmq.mqtt.session.Delivery;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /** Makes the packets that the server sends. What MQTT 3.1.1 has no word for is left out for its clients. */
@@ -33,8 +24,6 @@ final class Packets {
     static final MqttMessage PING_ANSWER = new MqttMessage(header(MqttMessageType.PINGRESP, 0));
 
     private static final int FIRST_FAILURE = 0x80;
-    private static final int LENGTH_BYTES = 2;
-    private static final int HEADER_BYTES = 1 + 4 + LENGTH_BYTES + LENGTH_BYTES + 4;
 
     private Packets() {}
 
@@ -87,62 +76,5 @@ final class Packets {
         return new MqttMessage(
                 header(MqttMessageType.DISCONNECT, 0),
                 new MqttReasonCodeAndPropertiesVariableHeader((byte) reason, reasonText(text)));
-    }
-
-    static MqttPublishMessage publish(
-            Delivery delivery, Publication message, int packetId, boolean isRepeated, MqttProperties properties) {
-        return new MqttPublishMessage(
-                new MqttFixedHeader(
-                        MqttMessageType.PUBLISH,
-                        isRepeated,
-                        MqttQoS.valueOf(packetId == 0 ? 0 : delivery.qos()),
-                        delivery.isRetained(),
-                        0),
-                new MqttPublishVariableHeader(message.topic(), packetId, properties),
-                Unpooled.wrappedBuffer(message.payload()));
-    }
-
-    /** @return what MQTT 5 says beside a message */
-    static MqttProperties properties(Delivery delivery, Publication message, long secondsLeft) {
-        MqttProperties properties = new MqttProperties();
-        message.properties().forEach(properties::add);
-        for (int identifier : delivery.identifiers()) {
-            properties.add(new IntegerProperty(MqttProperties.SUBSCRIPTION_IDENTIFIER, identifier));
-        }
-        if (secondsLeft != Long.MAX_VALUE) {
-            properties.add(new IntegerProperty(MqttProperties.PUBLICATION_EXPIRY_INTERVAL, (int) secondsLeft));
-        }
-        return properties;
-    }
-
-    /** @return how long the packet will be at most */
-    static long sizeMax(Publication message, MqttProperties properties) {
-        long size = HEADER_BYTES + utf8(message.topic()) + message.payload().length;
-        for (MqttProperty<?> property : properties.listAll()) {
-            size += 1 + valueSizeMax(property.value());
-        }
-        return size;
-    }
-
-    private static long valueSizeMax(Object value) {
-        if (value instanceof String text) {
-            return LENGTH_BYTES + utf8(text);
-        }
-        if (value instanceof byte[] bytes) {
-            return LENGTH_BYTES + (long) bytes.length;
-        }
-        if (value instanceof List<?> pairs) {
-            long size = 0;
-            for (Object pair : pairs) {
-                StringPair each = (StringPair) pair;
-                size += 1 + LENGTH_BYTES + utf8(each.key) + LENGTH_BYTES + utf8(each.value);
-            }
-            return size;
-        }
-        return Integer.BYTES;
-    }
-
-    private static long utf8(String text) {
-        return text.getBytes(StandardCharsets.UTF_8).length;
     }
 }

@@ -7,40 +7,45 @@ import io.netty.handler.codec.mqtt.MqttProperties.IntegerProperty;
 import io.netty.handler.codec.mqtt.MqttPublishMessage;
 import io.ternmq.broker.command.Refusal;
 import io.ternmq.broker.command.RefusedException;
+import io.ternmq.broker.memory.MemoryUse;
 import io.ternmq.broker.request.Answer;
 import io.ternmq.mqtt.message.PublicationDraft;
 import io.ternmq.mqtt.session.Session;
 import io.ternmq.mqtt.topic.TopicName;
+import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Takes in what one client publishes, and answers as its quality of service wants it. */
 final class PublishHandler {
     private static final int EXACTLY_ONCE = 2;
+    private static final int ALIAS_HEAP_BYTES = 100;
 
     private final Connections connections;
     private final ClientConnection client;
-    private final Runnable hold;
-    private final Runnable goOn;
+
     private final Map<Integer, String> aliases = new HashMap<>();
     /** Packet ids (QoS 2) of which the client will get an answer without asking again. */
     private final Set<Integer> underWay = new HashSet<>();
 
-    /**
-     * @param hold has all that comes later wait
-     * @param goOn takes that in
-     */
-    PublishHandler(Connections connections, ClientConnection client, Runnable hold, Runnable goOn) {
-        this.connections = connections;
-        this.client = client;
-        this.hold = hold;
-        this.goOn = goOn;
+    /** Acknowledgements go out in the order of their PUBLISH packets, also when a later one is rejected at once. */
+    private final Queue<Acknowledgement> acknowledgements = new ArrayDeque<>(0);
+
+    private static final class Acknowledgement {
+        private @Nullable Runnable send;
     }
 
-    void publish(Session session, MqttPublishMessage packet) {
+    PublishHandler(Connections connections, ClientConnection client) {
+        this.connections = connections;
+        this.client = client;
+    }
+
+    /** @param heapBytes charged until the message is stored */
+    void publish(Session session, MqttPublishMessage packet, long heapBytes) {
         String topic = topic(packet);
         if (topic == null) {
             return;
@@ -52,10 +57,32 @@ final class PublishHandler {
         if (problem == null && (topic.charAt(0) == '$' || !TopicName.isForApplications(place.topic()))) {
             problem = "topic: '" + topic + "' (expected: one that is not the server's own)";
         }
+        client.presence().published(session);
         if (problem != null) {
-            refuse(qos, packetId, ReasonCode.TOPIC_INVALID, problem);
+            client.publishing(heapBytes);
+            decided(expect(), refusal(qos, packetId, ReasonCode.TOPIC_INVALID, problem), heapBytes);
         } else if (qos != EXACTLY_ONCE || underWay.add(packetId)) {
-            store(session, packet, topic, place, qos, packetId);
+            store(session, packet, topic, place, heapBytes);
+        }
+    }
+
+    private Acknowledgement expect() {
+        Acknowledgement next = new Acknowledgement();
+        acknowledgements.add(next);
+        return next;
+    }
+
+    /** @param send writes the acknowledgement, when all earlier ones are written */
+    private void decided(Acknowledgement acknowledgement, Runnable send, long heapBytes) {
+        acknowledgement.send = () -> {
+            send.run();
+            client.published(heapBytes);
+        };
+        for (Acknowledgement first = acknowledgements.peek();
+                first != null && first.send != null;
+                first = acknowledgements.peek()) {
+            acknowledgements.remove();
+            first.send.run();
         }
     }
 
@@ -74,12 +101,23 @@ final class PublishHandler {
             client.end(ReasonCode.TOPIC_ALIAS_INVALID, "topic alias: " + number + " (expected: " + expected + ")");
             return null;
         }
+        if (!client.aliasCharge().tryAdd(aliasBytes(known) - aliasBytes(aliases.get(number)))) {
+            client.end(
+                    ReasonCode.QUOTA_EXCEEDED,
+                    connections.access().broker().memory().reportRejection(MemoryUse.SUBSCRIPTIONS));
+            return null;
+        }
         aliases.put(number, known);
         return known;
     }
 
-    private void store(
-            Session session, MqttPublishMessage packet, String topic, TopicName place, int qos, int packetId) {
+    private static long aliasBytes(@Nullable String topic) {
+        return topic == null ? 0 : ALIAS_HEAP_BYTES + (long) Character.BYTES * topic.length();
+    }
+
+    private void store(Session session, MqttPublishMessage packet, String topic, TopicName place, long heapBytes) {
+        int qos = packet.fixedHeader().qosLevel().value();
+        int packetId = packet.variableHeader().packetId();
         byte[] payload = ByteBufUtil.getBytes(packet.payload());
         PublicationDraft.Content content = new PublicationDraft.Content(
                 topic,
@@ -89,22 +127,15 @@ final class PublishHandler {
                 packet.variableHeader().properties());
         // a topic is made before its first message is stored, and the next ones must not overtake that
         boolean isFirst = connections.access().broker().catalog().topic(place.topic()) == null;
-        client.publishing(payload.length);
+        client.publishing(heapBytes);
+        Acknowledgement acknowledgement = expect();
         if (isFirst) {
-            hold.run();
+            client.hold(0);
         }
         connections.publishing().publish(client, session, content, qos == EXACTLY_ONCE ? packetId : 0, new Answer<>() {
             @Override
             public void done(Boolean stored) {
-                ended();
-                if (qos > 0) {
-                    reply(
-                            qos == EXACTLY_ONCE ? MqttMessageType.PUBREC : MqttMessageType.PUBACK,
-                            packetId,
-                            ReasonCode.SUCCESS,
-                            "");
-                }
-                goOnIfFirst();
+                ended(() -> acknowledge(qos, packetId, ReasonCode.SUCCESS, ""));
             }
 
             @Override
@@ -113,28 +144,23 @@ final class PublishHandler {
                     unknown(why.detail()); // the next connection may lead to a node that takes it
                     return;
                 }
-                ended();
-                refuse(qos, packetId, ReasonCode.of(why.refusal()), why.detail());
-                goOnIfFirst();
+                ended(refusal(qos, packetId, ReasonCode.of(why.refusal()), why.detail()));
             }
 
             /** The client will send it again, and is told nothing before. */
             @Override
             public void unknown(String detail) {
-                ended();
                 client.close();
+                ended(() -> {});
             }
 
-            private void ended() {
+            private void ended(Runnable send) {
                 if (qos == EXACTLY_ONCE) {
                     underWay.remove(packetId);
                 }
-                client.published(payload.length);
-            }
-
-            private void goOnIfFirst() {
+                decided(acknowledgement, send, heapBytes);
                 if (isFirst) {
-                    goOn.run();
+                    client.goOn();
                 }
             }
         });
@@ -144,17 +170,21 @@ final class PublishHandler {
      * MQTT 3.1.1 cannot say that a message was refused: its client has to take it for stored, or lose the connection. Nobody waits for an answer with QoS
      * 0, so that only the server's log has it.
      */
-    private void refuse(int qos, int packetId, int reason, String text) {
+    private Runnable refusal(int qos, int packetId, int reason, String text) {
         connections.complaints().warn("refused", "Refused a message of the MQTT client '" + client.id() + "': " + text);
-        if (qos > 0 && client.isFive()) {
+        return qos > 0 && !client.isFive()
+                ? () -> client.end(reason, text)
+                : () -> acknowledge(qos, packetId, reason, text);
+    }
+
+    private void acknowledge(int qos, int packetId, int reason, String text) {
+        if (qos > 0) {
             reply(qos == EXACTLY_ONCE ? MqttMessageType.PUBREC : MqttMessageType.PUBACK, packetId, reason, text);
-        } else if (qos > 0) {
-            client.end(reason, text);
         }
     }
 
     private void reply(MqttMessageType type, int packetId, int reason, String text) {
-        client.answer(Packets.reply(type, packetId, reason, text, client.isFive()));
+        client.answer(Packets.reply(type, packetId, reason, client.reason(text, 0), client.isFive()));
     }
 
     /**

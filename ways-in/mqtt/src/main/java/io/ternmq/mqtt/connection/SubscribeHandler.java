@@ -52,18 +52,22 @@ final class SubscribeHandler {
                 text[0] = obstacle.text;
             }
         }
-        connections.sessions().subscribe(session, wanted, new Answer<>() {
+        connections.subscribing().subscribe(session, wanted, new Answer<>() {
             @Override
-            public void done(List<Boolean> granted) {
+            public void done(List<String> rejections) {
                 int next = 0;
                 for (int i = 0; i < codes.size(); i++) {
-                    if (codes.get(i) < ReasonCode.UNSPECIFIED && !granted.get(next++)) {
+                    String rejection = codes.get(i) < ReasonCode.UNSPECIFIED ? rejections.get(next++) : "";
+                    if (!rejection.isEmpty()) {
                         codes.set(i, ReasonCode.QUOTA_EXCEEDED);
-                        text[0] = "too many subscriptions of one client";
+                        text[0] = rejection;
                     }
                 }
-                client.answer(Packets.subscribed(packetId, codes, text[0], client.isFive()));
+                client.presence().renew(session);
+                client.answer(
+                        Packets.subscribed(packetId, codes, client.reason(text[0], codes.size()), client.isFive()));
                 session.pump();
+                client.goOn();
             }
 
             /** What the client believes of its subscriptions, and what the server has, would not be the same. */
@@ -132,7 +136,7 @@ final class SubscribeHandler {
 
     void unsubscribe(Session session, MqttUnsubscribeMessage packet) {
         int packetId = packet.variableHeader().messageId();
-        connections.sessions().unsubscribe(session, packet.payload().topics(), new Answer<>() {
+        connections.subscribing().unsubscribe(session, packet.payload().topics(), new Answer<>() {
             @Override
             public void done(List<Boolean> known) {
                 List<Short> codes = new ArrayList<>(Collections.nCopies(known.size(), (short) ReasonCode.SUCCESS));
@@ -141,7 +145,9 @@ final class SubscribeHandler {
                         codes.set(i, (short) ReasonCode.NO_SUBSCRIPTION);
                     }
                 }
+                client.presence().renew(session);
                 client.answer(Packets.unsubscribed(packetId, codes));
+                client.goOn();
             }
 
             @Override

@@ -4,6 +4,7 @@ import io.netty.handler.codec.mqtt.MqttConnectMessage;
 import io.netty.handler.codec.mqtt.MqttProperties;
 import io.netty.handler.codec.mqtt.MqttProperties.IntegerProperty;
 import io.ternmq.mqtt.message.PublicationDraft;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,6 +13,33 @@ import org.jspecify.annotations.Nullable;
  * @param delayS how many seconds the client has to come back before that
  */
 record Will(PublicationDraft.Content content, long delayS) {
+    private static final int OBJECT_BYTES = 512;
+    private static final int PROPERTY_BYTES = 128;
+
+    /** @return its heap estimate in bytes */
+    long heapBytes() {
+        long bytes = OBJECT_BYTES
+                + (long) content.payload().length
+                + (long) Character.BYTES * content.topic().length();
+        for (MqttProperties.MqttProperty<?> property : content.properties().listAll()) {
+            bytes += heapBytes(property.value());
+        }
+        return bytes;
+    }
+
+    private static long heapBytes(Object value) {
+        if (value instanceof List<?> pairs) {
+            return pairs.stream().mapToLong(Will::heapBytes).sum();
+        }
+        if (value instanceof MqttProperties.StringPair pair) {
+            return heapBytes(pair.key) + heapBytes(pair.value);
+        }
+        if (value instanceof String text) {
+            return PROPERTY_BYTES + (long) Character.BYTES * text.length();
+        }
+        return PROPERTY_BYTES + (value instanceof byte[] binary ? (long) binary.length : 0);
+    }
+
     static @Nullable Will of(MqttConnectMessage connect) {
         if (!connect.variableHeader().isWillFlag()) {
             return null;

@@ -10,36 +10,50 @@ import io.ternmq.broker.send.Bundle;
 import io.ternmq.mqtt.access.Access;
 import io.ternmq.mqtt.topic.TopicFilter;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import org.agrona.collections.IntArrayList;
 
 /**
- * Follows the topics that somebody may want: those that filters name in their first level, and all that applications have while a filter begins with a
- * wildcard. Where sessions outlive their connections, the progress of the group {@link #GROUP} says from where on a topic is read after a restart. In
- * MQTT's event loop.
+ * Follows the topics that have subscribers: those that filters name in their first level, and all application topics
+ * while a filter begins with a wildcard. For persistent sessions, the offsets of the group {@link #GROUP} say where
+ * reading continues after a restart. Event loop only.
  */
 public final class Followers {
     /** The group that reads for all MQTT clients. */
     public static final String GROUP = "TERN_MQTT";
 
     private static final String ROW = "followed/";
-    private static final long TRY_AGAIN_MS = 500;
+    private static final int OFFSETS_PER_BUNDLE = 2_048;
 
     private final Access access;
-    private final Arrivals arrivals;
-    private final Map<String, List<FollowedQueue>> followed = new HashMap<>();
+    private final QueueReads reads;
+    private final Map<String, FollowedTopic> followed = new HashMap<>();
     private final Wants wants = new Wants();
-    /** Those of sessions that outlive their connections. */
+
+    /** The filters of persistent sessions. */
     private final Wants lasting = new Wants();
 
-    private final List<FollowedShard> otherShards;
+    /** The queues whose stored offset is out of date. */
+    private final QueueSet unstored = new QueueSet();
 
-    /** @param arrivals takes in what is read */
+    private final List<FollowedShard> otherShards;
+    private boolean isStoring;
+
+    /** Where reading begins in a queue. */
+    private enum Start {
+        BEGIN,
+        END,
+        STORED
+    }
+
+    /** @param arrivals gets what is read */
     public Followers(Access access, Arrivals arrivals) {
         this.access = access;
-        this.arrivals = arrivals;
+        this.reads = new QueueReads(access, arrivals, this::moved);
         this.otherShards = access.broker().copies().stream()
                 .map(copy -> new FollowedShard(access, copy, wants, arrivals, ROW + copy.number()))
                 .toList();
@@ -54,13 +68,14 @@ public final class Followers {
     }
 
     /**
-     * Somebody has a filter from now on: what comes later is read.
+     * Adds a filter: messages from now on are read. For a persistent session, {@link #storeProgress} must follow.
      *
-     * @param isLasting whether the session outlives its connection
-     * @return progress that is to be stored together with the session
+     * @param isLasting whether the session is persistent
      */
-    public List<CommittedOffset> want(TopicFilter filter, boolean isLasting) {
-        List<Topic> topics = topics(filter);
+    public void want(TopicFilter filter, boolean isLasting) {
+        boolean isCovered = (isLasting ? lasting : wants).includesAll();
+        List<Topic> topics = isCovered ? List.of() : topics(filter);
+        topics.forEach(topic -> follow(topic, Start.BEGIN)); // one created just now, for the earlier subscribers
         List<Topic> begun = isLasting
                 ? topics.stream()
                         .filter(topic -> !lasting.include(topic.name()))
@@ -70,58 +85,125 @@ public final class Followers {
         if (isLasting) {
             lasting.add(filter);
         }
-        topics.forEach(topic -> follow(topic, this::atEnd));
+        topics.forEach(topic -> follow(topic, Start.END));
         otherShards.forEach(FollowedShard::follow);
-        List<CommittedOffset> progress = new ArrayList<>();
-        for (Topic topic : begun) {
-            followed.getOrDefault(topic.name(), List.of()).forEach(queue -> progress.add(queue.progress()));
-        }
-        return progress;
+        begun.forEach(topic -> Arrays.stream(topic.queueNos()).forEach(this::moved));
     }
 
-    /** Somebody had a filter when the server stopped: what came since is read as well. */
+    /** Adds a filter that was stored when the server stopped: what came since is read as well. */
     public void wantAgain(TopicFilter filter) {
+        List<Topic> topics = wants.includesAll() ? List.of() : topics(filter);
         wants.add(filter);
         lasting.add(filter);
-        topics(filter).forEach(topic -> follow(topic, this::whereItWas));
+        topics.forEach(topic -> follow(topic, Start.STORED));
         otherShards.forEach(FollowedShard::followAgain);
     }
 
-    /** Somebody does not have a filter any more. */
+    /** Removes a filter. */
     public void leave(TopicFilter filter, boolean isLasting) {
         wants.remove(filter);
         if (isLasting) {
             lasting.remove(filter);
         }
-        String only = filter.queueTopic();
-        List<String> candidates = only == null ? List.copyOf(followed.keySet()) : List.of(only);
-        for (String topic : candidates) {
-            if (!wants.include(topic)) {
-                end(topic);
+        if (!wants.includesAll()) {
+            String only = filter.queueTopic();
+            List<String> candidates = only == null ? List.copyOf(followed.keySet()) : List.of(only);
+            candidates.stream().filter(topic -> !wants.include(topic)).forEach(this::end);
+        }
+    }
+
+    /**
+     * Stores how far all queues and other shards were read, and with the last part of that a bundle of the caller's.
+     *
+     * @param lastChanges adds the caller's changes to the last bundle, right before it is submitted
+     */
+    public void storeProgress(Consumer<Bundle> lastChanges, Answer<Bundle> answer) {
+        storeProgress(unstored.size(), lastChanges, answer);
+    }
+
+    private void storeProgress(int leftCount, Consumer<Bundle> lastChanges, Answer<Bundle> answer) {
+        IntArrayList queueNos = new IntArrayList();
+        List<CommittedOffset> offsets = new ArrayList<>();
+        int left = leftCount;
+        for (; left > 0 && !unstored.isEmpty() && offsets.size() < OFFSETS_PER_BUNDLE; left--) {
+            int queueNo = unstored.remove();
+            CommittedOffset offset = reads.progress(queueNo);
+            if (offset != null) {
+                queueNos.addInt(queueNo);
+                offsets.add(offset);
             }
         }
-    }
-
-    /** Has it stored together with a session that outlives its connection how far other shards were read. */
-    public void noteShards(Bundle bundle) {
-        otherShards.forEach(shard -> shard.note(bundle));
-    }
-
-    /** Notes how far was read where nothing else has said it. */
-    public void noteProgress() {
-        if (!lasting.isEmpty() && otherShards.stream().anyMatch(shard -> shard.hasMoved(0))) {
-            Bundle bundle = access.sending().bundle();
-            noteShards(bundle);
-            access.sending().store(access.own(), bundle, new Unheard<>());
+        int stillLeft = Math.min(left, unstored.size());
+        Bundle bundle = access.sending().bundle();
+        if (!offsets.isEmpty()) {
+            Bundle unused = bundle.goOnAt(offsets);
         }
-        followed.forEach((topic, queues) -> {
-            if (lasting.include(topic)) {
-                queues.stream()
-                        .filter(queue -> queue.isIdle() && queue.hasMoved())
-                        .forEach(queue ->
-                                access.receiving().offsets().commit(access.own(), queue.progress(), new Unheard<>()));
+        if (stillLeft == 0) {
+            otherShards.forEach(shard -> shard.note(bundle));
+            lastChanges.accept(bundle);
+        }
+        if (bundle.isEmpty()) {
+            answer.done(bundle);
+            return;
+        }
+        access.sending().store(access.own(), bundle, new Answer<>() {
+            @Override
+            public void done(Bundle stored) {
+                if (stillLeft == 0) {
+                    answer.done(stored);
+                } else {
+                    storeProgress(stillLeft, lastChanges, answer);
+                }
+            }
+
+            @Override
+            public void refused(RefusedException why) {
+                queueNos.forEachInt(unstored::add);
+                answer.refused(why);
+            }
+
+            @Override
+            public void unknown(String detail) {
+                answer.unknown(detail);
             }
         });
+    }
+
+    /** Stores offsets that advanced without a message for a persistent session. To be called each second. */
+    public void noteProgress() {
+        boolean hasMoved = !unstored.isEmpty() || otherShards.stream().anyMatch(shard -> shard.hasMoved(0));
+        if (isStoring || lasting.isEmpty() || !hasMoved) {
+            return;
+        }
+        isStoring = true;
+        storeProgress(bundle -> {}, new Answer<>() {
+            @Override
+            public void done(Bundle stored) {
+                isStoring = false;
+            }
+
+            @Override
+            public void refused(RefusedException why) {
+                isStoring = false;
+            }
+
+            @Override
+            public void unknown(String detail) {
+                isStoring = false;
+            }
+        });
+    }
+
+    /** The server stops. */
+    public void close() {
+        reads.close();
+    }
+
+    private void moved(int queueNo) {
+        String topic = reads.topicName(queueNo);
+        if (topic != null && lasting.include(topic)) {
+            unstored.add(queueNo);
+        }
     }
 
     private List<Topic> topics(TopicFilter filter) {
@@ -133,72 +215,55 @@ public final class Followers {
         return topic == null ? List.of() : List.of(topic);
     }
 
-    private void end(String topic) {
-        List<FollowedQueue> queues = followed.remove(topic);
-        if (queues != null) {
-            queues.forEach(FollowedQueue::end);
+    private void end(String name) {
+        FollowedTopic topic = followed.remove(name);
+        for (int queueId = 0; topic != null && queueId < topic.queueCount(); queueId++) {
+            reads.remove(topic.queueNo(queueId));
         }
     }
 
-    /** One that was not followed though it is wanted is new: all of its messages are. */
+    /** A topic or partition that has subscribers and is not followed yet is new, and so are all of its messages. */
     private void changed(String name) {
         Topic topic = access.broker().catalog().topic(name);
         if (topic == null) {
             end(name);
         } else {
-            follow(topic, this::atBegin);
+            follow(topic, Start.BEGIN);
         }
     }
 
-    /** Says where to begin with a queue. */
-    private interface Start {
-        void find(String topic, int queueId, Consumer<Long> begin);
-    }
-
     private void follow(Topic topic, Start start) {
+        FollowedTopic known = followed.get(topic.name());
+        if (known != null && !known.isSameAs(topic)) {
+            end(topic.name());
+        }
         if (!wants.include(topic.name())
                 || !Permission.isReadable(topic.config().permission())) {
             return;
         }
-        List<FollowedQueue> queues = followed.computeIfAbsent(topic.name(), missing -> new ArrayList<>());
-        for (int queueId = queues.size(); queueId < topic.queueCount(); queueId++) {
-            FollowedQueue queue = new FollowedQueue(access, topic.name(), queueId, arrivals);
-            queues.add(queue);
-            start.find(topic.name(), queueId, queue::begin);
+        FollowedTopic found = followed.computeIfAbsent(topic.name(), name -> new FollowedTopic(topic));
+        int knownCount = found.queueCount();
+        if (knownCount < topic.queueCount()) {
+            found.update(topic);
+            for (int queueId = knownCount; queueId < topic.queueCount(); queueId++) {
+                reads.add(found, queueId);
+                begin(found, queueId, start);
+            }
         }
     }
 
-    private void atEnd(String topic, int queueId, Consumer<Long> begin) {
-        begin.accept(
-                access.receiving().offsets().range(access.own(), topic, queueId).end());
-    }
-
-    private void atBegin(String topic, int queueId, Consumer<Long> begin) {
-        begin.accept(
-                access.receiving().offsets().range(access.own(), topic, queueId).begin());
-    }
-
-    /** A queue without progress came into being after the filter. */
-    private void whereItWas(String topic, int queueId, Consumer<Long> begin) {
-        access.receiving().offsets().committed(access.own(), GROUP, topic, queueId, new Answer<>() {
-            @Override
-            public void done(Long offset) {
-                if (offset == Offsets.NONE) {
-                    atBegin(topic, queueId, begin);
-                } else {
-                    begin.accept(offset);
-                }
-            }
-
-            @Override
-            public void refused(RefusedException why) {
-                access.own().later(TRY_AGAIN_MS, () -> whereItWas(topic, queueId, begin));
-            }
-
-            @Override
-            public void unknown(String detail) {
-                refused(RefusedException.busy());
-            }
-        });
+    private void begin(FollowedTopic topic, int queueId, Start start) {
+        Offsets.Range range;
+        try {
+            range = access.receiving().offsets().range(access.own(), topic.name(), queueId);
+        } catch (RefusedException deletedMeanwhile) {
+            return; // the catalog is about to report it
+        }
+        if (start == Start.END || range.begin() == range.end()) {
+            topic.offset(queueId, range.end());
+        } else {
+            topic.offset(queueId, start == Start.BEGIN ? range.begin() : FollowedTopic.STORED);
+            reads.readSoon(topic.queueNo(queueId));
+        }
     }
 }

@@ -43,6 +43,7 @@ public final class SharedFeed implements Arrivals {
     private final Wants wants = new Wants();
     private final List<FollowedShard> shards;
     private final Queue<Runnable> paused = new ArrayDeque<>();
+    private final List<Runnable> untilFollowing = new ArrayList<>();
     private int members;
     private long waiting;
 
@@ -64,12 +65,30 @@ public final class SharedFeed implements Arrivals {
         }
     }
 
+    /** Runs the step as soon as no later message of another shard can be missed, or the last member has left. */
+    public void whenFollowing(Runnable step) {
+        if (shards.isEmpty() || members == 0 || !wants.isEmpty()) {
+            step.run();
+        } else {
+            untilFollowing.add(step);
+        }
+    }
+
+    private void following() {
+        List<Runnable> steps = List.copyOf(untilFollowing);
+        untilFollowing.clear();
+        steps.forEach(Runnable::run);
+    }
+
     /** A client of the group has gone. */
     public void leave() {
         members--;
         if (members == 0 && !wants.isEmpty()) {
             wants.remove(shared.filter());
             goOn();
+        }
+        if (members == 0) {
+            following();
         }
     }
 
@@ -109,6 +128,7 @@ public final class SharedFeed implements Arrivals {
             wants.add(shared.filter());
             shards.forEach(FollowedShard::followAgain);
             noteAll();
+            following();
         }
     }
 

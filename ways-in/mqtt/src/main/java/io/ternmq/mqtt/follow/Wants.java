@@ -1,5 +1,6 @@
 package io.ternmq.mqtt.follow;
 
+import io.ternmq.broker.catalog.TopicConfig;
 import io.ternmq.broker.tail.WantedTopics;
 import io.ternmq.mqtt.topic.TopicFilter;
 import io.ternmq.mqtt.topic.TopicName;
@@ -25,7 +26,7 @@ final class Wants implements WantedTopics {
         if (topic == null) {
             all.incrementAndGet();
         } else {
-            topics.merge(topic, 1, Integer::sum);
+            topics.merge(shortened(topic), 1, Integer::sum);
         }
         version.incrementAndGet();
     }
@@ -35,7 +36,7 @@ final class Wants implements WantedTopics {
         if (topic == null) {
             all.decrementAndGet();
         } else {
-            topics.computeIfPresent(topic, (name, count) -> count == 1 ? null : count - 1);
+            topics.computeIfPresent(shortened(topic), (name, count) -> count == 1 ? null : count - 1);
         }
         version.incrementAndGet();
     }
@@ -43,6 +44,16 @@ final class Wants implements WantedTopics {
     @Override
     public boolean include(String topic) {
         return TopicName.isForApplications(topic) && (all.get() > 0 || topics.containsKey(topic));
+    }
+
+    /** A longer name matches no topic either way, and need not be kept whole. */
+    private static String shortened(String topic) {
+        return topic.substring(0, Math.min(topic.length(), TopicConfig.NAME_CHARS_MAX + 1));
+    }
+
+    /** @return whether some filter begins with a wildcard */
+    boolean includesAll() {
+        return all.get() > 0;
     }
 
     boolean isEmpty() {

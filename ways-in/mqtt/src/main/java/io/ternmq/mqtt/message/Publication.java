@@ -1,6 +1,5 @@
 package io.ternmq.mqtt.message;
 
-import io.netty.handler.codec.mqtt.MqttProperties.MqttProperty;
 import io.ternmq.broker.catalog.Names;
 import io.ternmq.mqtt.topic.TopicName;
 import io.ternmq.protocol.message.BodyDecompression;
@@ -8,7 +7,6 @@ import io.ternmq.protocol.message.MessageProperties;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.MessageRecordLayout;
 import io.ternmq.protocol.message.PropertyNames;
-import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -18,7 +16,7 @@ public final class Publication {
     public static final String RETAINED_TOPIC = "TERN_MQTT_RETAINED";
 
     /** What is kept in memory for one besides its payload. */
-    private static final int OBJECT_BYTES = 256;
+    private static final int OBJECT_BYTES = 384;
 
     private static final long SECOND_MS = 1_000;
     private static final int QOS_MAX = 2;
@@ -32,23 +30,24 @@ public final class Publication {
     private final long place;
     private final long queueOffset;
     private final long expiresMs;
-    private final List<MqttProperty<?>> properties;
+    private final byte[] properties;
 
-    private Publication(MessageRecord record, int shard, Map<String, String> kept) {
+    private Publication(MessageRecord record, long place, Map<String, String> kept) {
         byte[] stored = record.body();
         this.payload = BodyDecompression.decompress(record.sysFlag(), stored, MessageRecordLayout.BODY_BYTES_MAX);
-        this.queueTopic = homeOf(record);
-        this.topic = topicOf(record, queueTopic);
+        String home = homeOf(record);
+        this.topic = topicOf(record, home);
+        this.queueTopic = home.equals(RETAINED_TOPIC) ? TopicName.of(topic).topic() : home;
         this.publisher = kept.get(KeptProperties.CLIENT);
         this.qos = publisher == null ? QOS_MAX : (int) number(kept.get(KeptProperties.QOS), QOS_MAX);
         this.retained = kept.containsKey(KeptProperties.RETAIN);
-        this.place = Place.of(shard, record.position());
+        this.place = place;
         this.queueOffset = record.queueOffset();
         String expiry = kept.get(KeptProperties.EXPIRY);
         this.expiresMs = expiry == null
                 ? Long.MAX_VALUE
                 : record.storeTimestamp() + SECOND_MS * number(expiry, Integer.toUnsignedLong(-1));
-        this.properties = KeptProperties.restore(kept);
+        this.properties = PropertyEncoder.encode(KeptProperties.restore(kept));
     }
 
     /** @return the MQTT topic of a record's message */
@@ -81,9 +80,14 @@ public final class Publication {
 
     /** @return the message of a record in that shard's log; the record may be used again */
     public static Publication of(MessageRecord record, int shard) {
+        return at(record, Place.of(shard, record.position()));
+    }
+
+    /** @return the message of a record that was looked up by that place, even if compaction has moved it since */
+    public static Publication at(MessageRecord record, long place) {
         return new Publication(
                 record,
-                shard,
+                place,
                 MessageProperties.parse(record.buffer(), record.propertiesIndex(), record.propertiesLength()));
     }
 
@@ -121,7 +125,7 @@ public final class Publication {
         return clientId.equals(publisher);
     }
 
-    /** @return the topic of the queue that it is in */
+    /** @return the broker topic that it was sent to, and for which a subscriber needs the right; also of a retained copy */
     public String queueTopic() {
         return queueTopic;
     }
@@ -143,13 +147,16 @@ public final class Publication {
                 : Math.max(0, (expiresMs - nowMs + SECOND_MS - 1) / SECOND_MS);
     }
 
-    /** @return what MQTT 5 says of it, but for what is each subscriber's own; not to be changed */
-    public List<MqttProperty<?>> properties() {
+    /** @return the encoded MQTT 5 properties that all subscribers get; not to be changed */
+    public byte[] properties() {
         return properties;
     }
 
     /** @return what it takes in memory, about */
     public int heldBytes() {
-        return OBJECT_BYTES + payload.length + topic.length();
+        return OBJECT_BYTES
+                + payload.length
+                + properties.length
+                + Character.BYTES * (topic.length() + (publisher == null ? 0 : publisher.length()));
     }
 }

@@ -2,6 +2,7 @@ package io.ternmq.mqtt.session;
 
 import io.ternmq.broker.command.RefusedException;
 import io.ternmq.broker.member.Subscription;
+import io.ternmq.broker.memory.MemoryUse;
 import io.ternmq.broker.receive.Gathering;
 import io.ternmq.broker.receive.Read;
 import io.ternmq.broker.receive.ReadEnd;
@@ -10,12 +11,13 @@ import io.ternmq.broker.send.Bundle;
 import io.ternmq.log.RecordSink;
 import io.ternmq.mqtt.access.Access;
 import io.ternmq.mqtt.follow.Followers;
-import io.ternmq.mqtt.message.Publication;
 import io.ternmq.protocol.message.MessageRecord;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.Collection;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -34,17 +36,22 @@ final class Backlog implements Gathering<RecordSink, ReadEnd> {
     private static final int READ_COUNT_MAX = 128;
     private static final int READ_BYTES_MAX = 64 * 1024;
     private static final int AHEAD_COUNT_MAX = 512;
-    private static final long AHEAD_BYTES_MAX = 256 * 1024;
+    private static final int READ_COUNT_WHILE_TIGHT = 4;
+
+    /** Offsets acknowledged out of order that a session may have while the memory budget is used up. */
+    private static final int TRACKED_MAX_WHILE_FULL = 32;
+
     static final long TRY_AGAIN_MS = 500;
 
-    private final Access access;
-    private final SessionRows rows;
+    private final SessionContext context;
     private final String clientId;
-    private final Subscription everything;
-    private final Runnable whenRead;
-    private final long countMax;
-    private final Queue<Delivery> ahead = new ArrayDeque<>();
-    private List<Delivery> gathered = new ArrayList<>();
+    private final String topic;
+
+    /** Null while the client is offline, and so is {@link #ahead}: there may be very many such sessions. */
+    private @Nullable Outbox outbox;
+
+    private @Nullable Queue<Delivery> ahead;
+    private List<Delivery> gathered = List.of();
     private Flight flight;
     /** Up to here notes are in {@link #ahead}, or were. */
     private long readTo;
@@ -53,47 +60,34 @@ final class Backlog implements Gathering<RecordSink, ReadEnd> {
     private long end;
     private long sentTo;
     private long aheadBytes;
-    private boolean isConnected;
+
     private boolean isSending;
     private boolean isReading;
     private boolean isChanged;
     private boolean isStoring;
     private boolean isOver;
-    private List<Runnable> onceStored = new ArrayList<>();
+
     /** What the client has received, which is not stored yet. */
-    private final Set<Long> unstored = new HashSet<>();
+    private Set<Long> unstored = Set.of();
 
     /**
      * @param topic that is the queue
      * @param flight how far the client has come
      * @param end the offset that the next message will get
-     * @param countMax so many messages wait at most; then the oldest are dropped
-     * @param whenRead called when there is something to send that was not there before
      */
-    Backlog(
-            Access access,
-            SessionRows rows,
-            String clientId,
-            String topic,
-            Flight flight,
-            long end,
-            long countMax,
-            Runnable whenRead) {
-        this.access = access;
-        this.rows = rows;
+    Backlog(SessionContext context, String clientId, String topic, Flight flight, long end) {
+        this.context = context;
         this.clientId = clientId;
-        this.everything = Subscription.parse(topic, Subscription.TYPE_TAG, Subscription.EVERYTHING, 0);
+        this.topic = topic;
         this.flight = flight;
         this.readTo = flight.low();
         this.end = end;
         this.sentTo = Math.min(flight.sentTo(), end);
         this.isChanged = flight.sentTo() == Flight.ANY;
-        this.countMax = countMax;
-        this.whenRead = whenRead;
     }
 
     String topic() {
-        return everything.topic();
+        return topic;
     }
 
     static int packetId(long offset) {
@@ -103,7 +97,7 @@ final class Backlog implements Gathering<RecordSink, ReadEnd> {
     /** The client connects. That is noted once, in place of each message that it is sent: after a crash it may have got any of them. */
     void connecting(Bundle bundle) {
         isSending = true;
-        rows.putFlight(bundle, clientId, noted());
+        context.rows().putFlight(bundle, clientId, noted());
     }
 
     private Flight noted() {
@@ -111,9 +105,9 @@ final class Backlog implements Gathering<RecordSink, ReadEnd> {
     }
 
     /** The client has connected: it gets again what it has not finished. */
-    void connected() {
+    void connected(Outbox newOutbox) {
         disconnected();
-        isConnected = true;
+        outbox = newOutbox;
         isSending = true;
         isChanged = true; // an earlier connection may have ended since this one was noted
     }
@@ -121,9 +115,9 @@ final class Backlog implements Gathering<RecordSink, ReadEnd> {
     /** Nothing is held in memory for a client that is away. */
     void disconnected() {
         isChanged |= isSending;
-        isConnected = false;
+        outbox = null;
         isSending = false;
-        ahead.clear();
+        ahead = null;
         aheadBytes = 0;
         readTo = flight.low();
     }
@@ -131,35 +125,44 @@ final class Backlog implements Gathering<RecordSink, ReadEnd> {
     /** A note was stored. */
     void stored(Delivery delivery) {
         end = delivery.offset() + 1;
-        if (isConnected && !isReading && readTo == delivery.offset() && ahead.size() < AHEAD_COUNT_MAX) {
-            Publication publication = delivery.publication();
-            aheadBytes = (ahead.isEmpty() ? 0 : aheadBytes) + (publication == null ? 0 : publication.heldBytes());
-            if (aheadBytes > AHEAD_BYTES_MAX) {
-                delivery.forget();
-            }
-            ahead.add(delivery);
-            readTo = end;
+        if (outbox != null && !isReading && readTo == delivery.offset() && ahead().size() < aheadCountMax()) {
+            add(delivery);
         }
+    }
+
+    private int aheadCountMax() {
+        return context.memory().isTight() ? READ_COUNT_WHILE_TIGHT : AHEAD_COUNT_MAX;
     }
 
     /** @return the next message to send; null when there is none, or none was read yet */
     @Nullable
     Delivery next() {
-        Delivery next = ahead.peek();
+        Delivery next = ahead == null ? null : ahead.peek();
         while (next != null && flight.isDone(next.offset())) {
-            ahead.remove();
-            next = ahead.peek();
+            next = removeFirst();
         }
         if (next == null) {
             read();
             return null;
         }
-        return next.offset() - flight.low() < PACKET_IDS ? next : null; // else its packet id is another message's still
+        boolean isIdFree = next.offset() - flight.low() < PACKET_IDS;
+        boolean mayGrow = flight.size() < TRACKED_MAX_WHILE_FULL
+                || next.offset() < sentTo
+                || context.account().hasRoom(MemoryUse.METADATA, Delivery.HEAP_BYTES);
+        return isIdFree && mayGrow ? next : null;
+    }
+
+    /** @return the delivery after it; null when there is none */
+    private @Nullable Delivery removeFirst() {
+        Queue<Delivery> queue = Objects.requireNonNull(ahead);
+        aheadBytes -= queue.remove().heapBytes();
+        ahead = queue.isEmpty() ? null : queue;
+        return queue.peek();
     }
 
     /** The next one is taken. @return whether the client may have it already */
     boolean take(Delivery next) {
-        ahead.remove();
+        Delivery unused = removeFirst();
         boolean isRepeated = next.offset() < sentTo;
         if (!isRepeated) {
             sentTo = next.offset() + 1;
@@ -167,35 +170,58 @@ final class Backlog implements Gathering<RecordSink, ReadEnd> {
         return isRepeated;
     }
 
-    Iterable<Delivery> ahead() {
-        return ahead;
+    Collection<Delivery> ahead() {
+        return ahead == null ? List.of() : ahead;
+    }
+
+    long aheadBytes() {
+        return aheadBytes;
+    }
+
+    /** @return the heap estimate of what it tracks beyond an idle session */
+    long flightBytes() {
+        return flight.heapBytes();
+    }
+
+    /** The message at that place no longer exists. One that the client has received still needs its PUBREL. */
+    void gone(long place) {
+        for (Delivery delivery : ahead()) {
+            if (delivery.place() == place && !flight.isReceived(delivery.offset())) {
+                done(delivery.offset());
+            }
+        }
     }
 
     boolean isReceived(long offset) {
         return flight.isReceived(offset);
     }
 
-    /**
-     * The client has a message, and will not get it again.
-     *
-     * @param then is run once that is stored; not when it is being stored already, since the first caller's is run
-     */
-    void received(long offset, Runnable then) {
+    /** The client has received a message (QoS 2) and will not get it again. The outbox is told once that is stored. */
+    void received(long offset) {
         if (unstored.contains(offset)) {
             return;
         }
         if (flight.isReceived(offset)) {
-            then.run();
+            receiptStored(offset);
             return;
         }
         flight = flight.received(offset);
+        unstored = unstored.isEmpty() ? new LinkedHashSet<>() : unstored;
         unstored.add(offset);
-        onceStored.add(() -> {
-            unstored.remove(offset);
-            then.run();
-        });
         isChanged = true;
         store();
+    }
+
+    private void receiptStored(long offset) {
+        if (outbox != null) {
+            outbox.receiptStored(offset);
+        }
+    }
+
+    private void pump() {
+        if (outbox != null) {
+            outbox.pump();
+        }
     }
 
     /** The client has finished with a message. */
@@ -211,15 +237,19 @@ final class Backlog implements Gathering<RecordSink, ReadEnd> {
         }
         isChanged = false;
         isStoring = true;
-        List<Runnable> then = onceStored;
-        onceStored = new ArrayList<>();
+        List<Long> receipts = List.copyOf(unstored);
+        Access access = context.access();
         Bundle bundle = access.sending().bundle();
-        rows.putFlight(bundle, clientId, noted());
+        context.rows().putFlight(bundle, clientId, noted());
         access.sending().store(access.own(), bundle, new Answer<>() {
             @Override
             public void done(Bundle stored) {
                 isStoring = false;
-                then.forEach(Runnable::run);
+                for (long offset : receipts) {
+                    unstored.remove(offset);
+                    receiptStored(offset);
+                }
+                unstored = unstored.isEmpty() ? Set.of() : unstored;
                 store();
             }
 
@@ -234,7 +264,7 @@ final class Backlog implements Gathering<RecordSink, ReadEnd> {
             }
 
             private void tryAgain() {
-                onceStored.addAll(0, then);
+
                 isChanged = true;
                 access.own().later(TRY_AGAIN_MS, () -> {
                     isStoring = false;
@@ -250,6 +280,7 @@ final class Backlog implements Gathering<RecordSink, ReadEnd> {
     }
 
     private void read() {
+        long countMax = context.limits().messagesMax();
         if (end - readTo > countMax) {
             flight = flight.goOnAt(end - countMax);
             isChanged = true;
@@ -260,6 +291,8 @@ final class Backlog implements Gathering<RecordSink, ReadEnd> {
         }
         isReading = true;
         readingFrom = readTo;
+        Access access = context.access();
+        Subscription everything = Subscription.parse(topic, Subscription.TYPE_TAG, Subscription.EVERYTHING, 0);
         access.receiving()
                 .read(
                         access.own(),
@@ -270,7 +303,7 @@ final class Backlog implements Gathering<RecordSink, ReadEnd> {
                                 everything,
                                 false,
                                 readTo,
-                                READ_COUNT_MAX,
+                                Math.min(READ_COUNT_MAX, aheadCountMax()),
                                 READ_BYTES_MAX,
                                 0,
                                 Read.NOTHING_COMMITTED),
@@ -287,27 +320,29 @@ final class Backlog implements Gathering<RecordSink, ReadEnd> {
 
     @Override
     public void drop() {
-        gathered = new ArrayList<>();
+        gathered = List.of();
     }
 
     @Override
     public void done(ReadEnd read) {
         isReading = false;
         List<Delivery> found = gathered;
-        gathered = new ArrayList<>();
-        if (readingFrom == readTo) { // else the client has connected again meanwhile
+        gathered = List.of();
+        if (outbox != null && readingFrom == readTo) { // else the client has connected again meanwhile
             found.forEach(this::add);
             if (read.kind() == ReadEnd.Kind.OUT_OF_RANGE) {
                 flight = flight.goOnAt(read.nextOffset()); // retention has taken what was before
             }
             passOver(read.nextOffset());
         }
-        whenRead.run();
+        pump();
     }
 
     private void add(Delivery found) {
         passOver(found.offset());
+        ahead = ahead == null ? new ArrayDeque<>() : ahead;
         ahead.add(found);
+        aheadBytes += found.heapBytes();
         readTo = found.offset() + 1;
     }
 
@@ -320,9 +355,9 @@ final class Backlog implements Gathering<RecordSink, ReadEnd> {
 
     @Override
     public void refused(RefusedException why) {
-        access.own().later(TRY_AGAIN_MS, () -> {
+        context.access().own().later(TRY_AGAIN_MS, () -> {
             isReading = false;
-            whenRead.run();
+            pump();
         });
     }
 

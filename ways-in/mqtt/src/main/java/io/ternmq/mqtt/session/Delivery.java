@@ -5,79 +5,92 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A message on its way to one subscriber. Kept in a session's queue as a note:
+ * A reference to a message on its way to one subscriber; the body is in the cache or in the log. In
+ * a persistent session's queue it is stored as:
+ *
  * <pre>
  *   place of the message 8 | quality of service and flags 1 | subscription identifiers 4 each
  * </pre>
  */
 public final class Delivery {
-    /** It is in no queue of the log. */
+    /** It is not in a session's queue. */
     static final long NO_OFFSET = -1;
+
+    /** The heap estimate of a queued or unacknowledged delivery, without subscription identifiers. */
+    static final int HEAP_BYTES = 128;
 
     private static final int QOS_BITS = 3;
     private static final int RETAINED = 4;
+    private static final int[] NO_IDENTIFIERS = {};
 
     private final long place;
     private final int qos;
     private final boolean retained;
     private final int[] identifiers;
     private final long offset;
-    private @Nullable Publication publication;
-    private @Nullable Settled settled;
+    private @Nullable Lease lease;
+    private long sinceMs;
 
-    /** Hears what became of a message that others would get if this client had not. */
-    @FunctionalInterface
-    interface Settled {
-        /** @param isDone false when the client went before it had finished */
-        void settled(boolean isDone);
+    /** The lease of a message that a member of a shared subscription holds. */
+    interface Lease {
+        String group();
+
+        /** @param isDone false to return the message to the group */
+        void settle(boolean isDone);
     }
 
-    private Delivery(
-            long place, int qos, boolean retained, int[] identifiers, long offset, @Nullable Publication publication) {
+    private Delivery(long place, int qos, boolean retained, int[] identifiers, long offset) {
         this.place = place;
         this.qos = qos;
         this.retained = retained;
-        this.identifiers = identifiers;
+        this.identifiers = identifiers.length == 0 ? NO_IDENTIFIERS : identifiers;
         this.offset = offset;
-        this.publication = publication;
     }
 
     /**
      * @param qos 0 to 2
-     * @param retained whether the client is told that it was kept for those who come later
-     * @param identifiers of the subscriptions that it comes by; not changed any more
+     * @param retained the RETAIN flag that the client sees
+     * @param identifiers of the matching subscriptions; not changed any more
      */
-    static Delivery of(Publication publication, int qos, boolean retained, int... identifiers) {
-        return new Delivery(publication.place(), qos, retained, identifiers, NO_OFFSET, publication);
+    static Delivery of(long place, int qos, boolean retained, int... identifiers) {
+        return new Delivery(place, qos, retained, identifiers, NO_OFFSET);
     }
 
-    /** @return a message that was kept, for who comes later */
-    static Delivery ofRetained(long place, Wanted wanted) {
-        int[] identifiers = wanted.identifier() == 0 ? new int[0] : new int[] {wanted.identifier()};
-        return new Delivery(place, wanted.qos(), true, identifiers, NO_OFFSET, null);
+    /** @return a retained message for a new subscription */
+    static Delivery ofRetained(long place, SessionRows.Options options) {
+        return of(place, options.qos(), true, identifiers(options));
     }
 
-    /** @return a message that the client shares with others, and gets once it is its turn */
-    static Delivery ofShared(Publication publication, SessionRows.Options options, Settled settled) {
-        int qos = Math.min(Math.min(1, options.qos()), publication.qos());
-        int[] identifiers = options.identifier() == 0 ? new int[0] : new int[] {options.identifier()};
-        Delivery shared = of(publication, qos, false, identifiers);
-        shared.settled = settled;
+    /** @return a message for one member of a shared subscription */
+    static Delivery ofShared(Publication message, SessionRows.Options options, Lease lease) {
+        Delivery shared =
+                of(message.place(), Math.min(Math.min(1, options.qos()), message.qos()), false, identifiers(options));
+        shared.lease = lease;
         return shared;
     }
 
-    /** Says once what became of it. */
+    private static int[] identifiers(SessionRows.Options options) {
+        return options.identifier() == 0 ? NO_IDENTIFIERS : new int[] {options.identifier()};
+    }
+
+    /** @return the group of its shared subscription; null for other deliveries, and once it is settled */
+    @Nullable
+    String group() {
+        return lease == null ? null : lease.group();
+    }
+
+    /** Ends its lease, if it still has one. */
     void settle(boolean isDone) {
-        Settled hears = settled;
-        settled = null;
-        if (hears != null) {
-            hears.settled(isDone);
+        Lease held = lease;
+        lease = null;
+        if (held != null) {
+            held.settle(isDone);
         }
     }
 
     /** @return the same, which is now in the session's queue */
     Delivery at(long newOffset) {
-        return new Delivery(place, qos, retained, identifiers, newOffset, publication);
+        return new Delivery(place, qos, retained, identifiers, newOffset);
     }
 
     byte[] note() {
@@ -97,45 +110,44 @@ public final class Delivery {
         for (int i = 0; i < identifiers.length; i++) {
             identifiers[i] = fields.getInt();
         }
-        return new Delivery(place, flags & QOS_BITS, (flags & RETAINED) != 0, identifiers, offset, null);
+        return new Delivery(place, flags & QOS_BITS, (flags & RETAINED) != 0, identifiers, offset);
     }
 
-    /** @return where the message lies, see {@link io.ternmq.mqtt.message.Place} */
+    /** @return where the message is stored, see {@link io.ternmq.mqtt.message.Place} */
     long place() {
         return place;
     }
 
-    /** @return 0 to 2; no better than the message was published with, as far as that is known */
+    /** @return 0 to 2; the message is sent with the lower of this and its own */
     public int qos() {
-        return publication == null ? qos : Math.min(qos, publication.qos());
+        return qos;
     }
 
-    /** @return whether the client is told that the message was kept for those who come later */
+    /** @return the RETAIN flag that the client sees */
     public boolean isRetained() {
         return retained;
     }
 
-    /** @return of the subscriptions by which it comes, those that have one; not to be changed */
+    /** @return the identifiers of the matching subscriptions that have one; not to be changed */
     public int[] identifiers() {
         return identifiers;
     }
 
-    /** @return its number in the session's queue; {@link #NO_OFFSET} when it is kept in memory only */
+    /** @return its offset in the session's queue; {@link #NO_OFFSET} when it is in memory only */
     long offset() {
         return offset;
     }
 
-    /** @return the message; null while it is in the log only */
-    public @Nullable Publication publication() {
-        return publication;
+    int heapBytes() {
+        return HEAP_BYTES + Integer.BYTES * identifiers.length;
     }
 
-    void found(Publication found) {
-        publication = found;
+    /** @return since when it has been queued or, once sent, unacknowledged, in milliseconds since 1970 */
+    long sinceMs() {
+        return sinceMs;
     }
 
-    /** It is read again when its turn comes. */
-    void forget() {
-        publication = null;
+    void sinceMs(long nowMs) {
+        sinceMs = nowMs;
     }
 }

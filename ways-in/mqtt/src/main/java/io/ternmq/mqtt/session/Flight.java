@@ -1,5 +1,6 @@
 package io.ternmq.mqtt.session;
 
+import java.util.Collections;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -17,10 +18,14 @@ record Flight(long low, long sentTo, SortedSet<Long> done, SortedSet<Long> recei
     static final long ANY = Long.MAX_VALUE;
 
     private static final int FIELDS = 4;
+    private static final int OFFSET_HEAP_BYTES = 64;
+
+    /** Shared by all idle sessions; a set is created when the first offset is added. */
+    private static final SortedSet<Long> NONE = Collections.emptySortedSet();
 
     /** @return that of a session that begins; its own, since it is changed in place */
     static Flight begin() {
-        return new Flight(0, 0, new TreeSet<>(), new TreeSet<>());
+        return new Flight(0, 0, NONE, NONE);
     }
 
     static Flight parse(String text) {
@@ -32,13 +37,28 @@ record Flight(long low, long sentTo, SortedSet<Long> done, SortedSet<Long> recei
     }
 
     private static SortedSet<Long> numbers(String list) {
-        SortedSet<Long> numbers = new TreeSet<>();
+        SortedSet<Long> numbers = NONE;
         if (!list.isEmpty()) {
             for (String number : list.split(",", -1)) {
-                numbers.add(Long.parseLong(number));
+                numbers = with(numbers, Long.parseLong(number));
             }
         }
         return numbers;
+    }
+
+    private static SortedSet<Long> with(SortedSet<Long> offsets, long offset) {
+        SortedSet<Long> own = offsets.isEmpty() ? new TreeSet<>() : offsets;
+        own.add(offset);
+        return own;
+    }
+
+    /** @return how many offsets it tracks one by one */
+    int size() {
+        return done.size() + received.size();
+    }
+
+    long heapBytes() {
+        return (long) OFFSET_HEAP_BYTES * size();
     }
 
     String text() {
@@ -59,23 +79,25 @@ record Flight(long low, long sentTo, SortedSet<Long> done, SortedSet<Long> recei
 
     /** The sets are this session's own, and changed in place: there may be thousands in them. */
     Flight received(long offset) {
-        if (!isDone(offset)) {
-            received.add(offset);
-        }
-        return this;
+        return isDone(offset) ? this : new Flight(low, sentTo, done, with(received, offset));
     }
 
     Flight done(long offset) {
-        received.remove(offset);
+        if (!received.isEmpty()) {
+            received.remove(offset);
+        }
         if (offset < low) {
             return this;
         }
-        done.add(offset);
-        long next = low;
-        while (done.remove(next)) {
+        return offset == low ? advancedTo(low + 1, sentTo) : new Flight(low, sentTo, with(done, offset), received);
+    }
+
+    private Flight advancedTo(long offset, long newSentTo) {
+        long next = offset;
+        while (!done.isEmpty() && done.remove(next)) {
             next++;
         }
-        return next == low ? this : new Flight(next, sentTo, done, received);
+        return new Flight(next, newSentTo, done.isEmpty() ? NONE : done, received.isEmpty() ? NONE : received);
     }
 
     Flight sentTo(long offset) {
@@ -87,12 +109,13 @@ record Flight(long low, long sentTo, SortedSet<Long> done, SortedSet<Long> recei
         if (offset <= low) {
             return this;
         }
-        done.headSet(offset).clear();
-        received.headSet(offset).clear();
-        long next = offset;
-        while (done.remove(next)) {
-            next++;
+        if (!done.isEmpty()) {
+            done.headSet(offset).clear();
         }
-        return new Flight(next, Math.max(sentTo, next), done, received);
+        if (!received.isEmpty()) {
+            received.headSet(offset).clear();
+        }
+        Flight advanced = advancedTo(offset, sentTo);
+        return advanced.sentTo(Math.max(sentTo, advanced.low));
     }
 }

@@ -1,43 +1,47 @@
 package io.ternmq.mqtt.session;
 
-import io.ternmq.broker.command.RefusedException;
-import io.ternmq.broker.request.Answer;
-import io.ternmq.broker.request.MemoryLimit;
-import io.ternmq.broker.tail.FoundRecord;
-import io.ternmq.mqtt.access.Access;
+import io.ternmq.broker.account.Authorizer;
+import io.ternmq.mqtt.memory.PublicationCache;
 import io.ternmq.mqtt.message.Publication;
-import io.ternmq.protocol.message.MessageRecord;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Deque;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a connected client is still to get: from the queue of its session, where it has one, and what is kept in memory only. Messages that it takes too
- * long for are not held in memory but read again when their turn comes.
+ * What a connected client has yet to get or acknowledge, from its session's queue and from memory. Every message to an
+ * MQTT client passes {@link #send}, which authorizes it. It lives as long as the connection. Event loop only.
  */
-final class Outbox {
-    /** So many messages wait in memory for a client at most. */
+final class Outbox implements PublicationCache.Loader {
+    /** So many messages wait in memory for one client at most. */
     static final int WAITING_MAX = 100_000;
 
     private static final int PACKET_ID_MAX = 65_535;
-    private static final int FOUND_AT_ONCE = 32;
-    private static final long FOUND_BYTES_MAX = 256 * 1024;
+    private static final int LOADED_AT_ONCE = 32;
+    private static final int IN_FLIGHT_MAX_WHILE_TIGHT = 4;
 
-    private final Access access;
-    private final MemoryLimit.Share memory;
+    /** Java's collections never shrink, so those that held more than this are replaced once they are empty. */
+    private static final int KEPT_CAPACITY = 32;
+
+    private final SessionContext context;
+    private final Peer peer;
+    private final int inFlightMax;
     private final @Nullable Backlog backlog;
-    private final Deque<Delivery> waiting = new ArrayDeque<>();
-    private final Map<Integer, Sent> sent = new HashMap<>();
-    private @Nullable Peer peer;
-    private int inFlightMax;
+    private Deque<Delivery> waiting = new ArrayDeque<>();
+    private Map<Integer, Sent> sent = new LinkedHashMap<>();
+    private int largestCount;
+    private long deliveryBytes;
+    private long chargedBytes;
     private int nextPacketId = Backlog.PACKET_IDS + 1;
-    private boolean isFinding;
+    private boolean isLoading;
     private boolean isPumping;
     private boolean isWanted;
+    private boolean isClosed;
 
     /** A message that the client has not finished with. */
     private static final class Sent {
@@ -50,104 +54,147 @@ final class Outbox {
         }
     }
 
+    private enum Outcome {
+        /** The client has to acknowledge it. */
+        IN_FLIGHT,
+        /** It was sent with QoS 0, has expired, or is larger than the client accepts. */
+        FINISHED,
+        /** The client has no right to it. */
+        DENIED
+    }
+
     /**
-     * @param memory bounds what is held for the client
-     * @param backlog the queue of the session; null when that ends with the connection
+     * @param inFlightMax the client's receive maximum
+     * @param backlog the queue of the session; null unless the session is persistent
      */
-    Outbox(Access access, MemoryLimit.Share memory, @Nullable Backlog backlog) {
-        this.access = access;
-        this.memory = memory;
+    Outbox(SessionContext context, Peer peer, int inFlightMax, @Nullable Backlog backlog) {
+        this.context = context;
+        this.peer = peer;
+        this.inFlightMax = inFlightMax;
         this.backlog = backlog;
     }
 
-    /** @param newInFlightMax so many messages the client wants to work on at once */
-    void connected(Peer newPeer, int newInFlightMax) {
-        disconnected();
-        peer = newPeer;
-        inFlightMax = newInFlightMax;
-        if (backlog != null) {
-            backlog.connected();
-        }
+    Peer peer() {
+        return peer;
     }
 
-    void disconnected() {
-        peer = null;
-        if (backlog != null) {
-            backlog.disconnected();
-        }
+    /** The connection has ended: shared messages go back to their groups. */
+    void close() {
+        isClosed = true;
+        context.cache().cancel(this);
         List<Delivery> unfinished = new ArrayList<>(waiting);
-        waiting.forEach(this::release);
-        waiting.clear();
         sent.values().forEach(each -> unfinished.add(each.delivery));
+        waiting.clear();
         sent.clear();
+        charge();
         unfinished.forEach(delivery -> delivery.settle(false));
     }
 
-    /** Adds a message that is in no queue of the session. @return false when too many wait */
-    boolean add(Delivery delivery) {
+    /** Adds a message that is not in the session's queue. @return false when too many wait */
+    boolean add(Delivery delivery, long nowMs) {
         if (waiting.size() >= WAITING_MAX) {
             return false;
         }
-        Publication publication = delivery.publication();
-        if (publication != null && !memory.tryHold(publication.heldBytes())) {
-            delivery.forget();
-        }
+        delivery.sinceMs(nowMs);
         waiting.add(delivery);
+        largestCount = Math.max(largestCount, waiting.size());
+        deliveryBytes += delivery.heapBytes();
+        charge();
         return true;
     }
 
-    private void release(Delivery delivery) {
-        Publication publication = delivery.publication();
-        if (publication != null) {
-            memory.release(publication.heldBytes());
-        }
-    }
-
-    /** Sends what the client takes. What is read meanwhile may be there at once, and ask for the same. */
+    /** Sends as much as the client accepts. Re-entrant: a read may end at once and ask for the same. */
     void pump() {
-        Peer to = peer;
         isWanted = true;
-        if (to == null || isPumping) {
+        if (isClosed || isPumping) {
             return;
         }
         isPumping = true;
         try {
-            while (isWanted && to.isReady()) {
+            while (isWanted && !isClosed && peer.isReady()) {
                 isWanted = false;
-                boolean hasSent = sendWaiting(to);
-                if (sendFromQueue(to) || hasSent) { // in turn, so that neither waits for the other
+                boolean hasSent = sendWaiting();
+                if ((backlog != null && peer.isReady() && sendQueued(backlog))
+                        || hasSent) { // in turn, so that neither starves
                     isWanted = true;
                 }
             }
         } finally {
             isPumping = false;
         }
-        to.flush();
+        shrink();
+        charge();
+        peer.flush();
     }
 
     private boolean hasRoom() {
-        return sent.size() < inFlightMax;
+        return sent.size() < inFlightMax
+                && (sent.size() < IN_FLIGHT_MAX_WHILE_TIGHT || !context.memory().isTight());
     }
 
     /** @return whether there may be more */
-    private boolean sendWaiting(Peer to) {
+    private boolean sendWaiting() {
         Delivery next = waiting.peek();
-        if (next == null || (next.qos() > 0 && !hasRoom())) {
-            return false;
-        }
-        if (next.publication() == null) {
-            find(waiting);
+        Publication message = next == null || (next.qos() > 0 && !hasRoom()) ? null : find(next);
+        if (next == null || message == null) {
             return false;
         }
         waiting.remove();
-        release(next);
-        int packetId = next.qos() == 0 ? 0 : freePacketId();
-        if (to.publish(next, packetId, false) && packetId > 0) {
-            sent.put(packetId, new Sent(next, false));
-        } else {
-            next.settle(true);
+        deliveryBytes -= next.heapBytes();
+        Outcome outcome = send(next, message, Math.min(next.qos(), message.qos()) == 0 ? 0 : freePacketId(), false);
+        if (outcome != Outcome.IN_FLIGHT) {
+            next.settle(outcome == Outcome.FINISHED);
         }
         return true;
+    }
+
+    /** @return whether there may be more */
+    private boolean sendQueued(Backlog queue) {
+        Delivery next = !isClosed && hasRoom() ? queue.next() : null;
+        if (next == null) {
+            return false;
+        }
+        int packetId = Backlog.packetId(next.offset());
+        if (queue.isReceived(next.offset())) {
+            boolean unused = queue.take(next);
+            awaitAcknowledgement(next, packetId, true);
+            queue.received(next.offset());
+            return true;
+        }
+        Publication message = find(next);
+        if (message == null) {
+            return false;
+        }
+        boolean isAcknowledged = Math.min(next.qos(), message.qos()) > 0;
+        boolean isRepeated = queue.take(next);
+        if (send(next, message, isAcknowledged ? packetId : 0, isAcknowledged && isRepeated) != Outcome.IN_FLIGHT) {
+            queue.done(next.offset());
+        }
+        return true;
+    }
+
+    /** The one way out: live, retained, queued, resent, shared and will messages are authorized by today's rights. */
+    private Outcome send(Delivery delivery, Publication message, int packetId, boolean isRepeated) {
+        Authorizer authorizer = context.access().broker().authorizer();
+        String group = delivery.group();
+        boolean isAuthorized = group == null
+                ? authorizer.mayDeliver(peer.principal(), message.queueTopic())
+                : authorizer.mayDeliver(peer.principal(), message.queueTopic(), group);
+        if (!isAuthorized) {
+            return Outcome.DENIED;
+        }
+        if (!peer.publish(delivery, message, packetId, isRepeated) || packetId == 0) {
+            return Outcome.FINISHED;
+        }
+        awaitAcknowledgement(delivery, packetId, false);
+        return Outcome.IN_FLIGHT;
+    }
+
+    private void awaitAcknowledgement(Delivery delivery, int packetId, boolean isReceived) {
+        delivery.sinceMs(context.access().nowMs());
+        sent.put(packetId, new Sent(delivery, isReceived));
+        largestCount = Math.max(largestCount, sent.size());
+        deliveryBytes += delivery.heapBytes();
     }
 
     private int freePacketId() {
@@ -163,154 +210,97 @@ final class Outbox {
         return packetId == PACKET_ID_MAX ? Backlog.PACKET_IDS + 1 : packetId + 1;
     }
 
-    /** @return whether there may be more */
-    private boolean sendFromQueue(Peer to) {
-        Delivery next = backlog == null || !hasRoom() ? null : backlog.next();
-        if (backlog == null || next == null) {
-            return false;
+    /** @return the message; null when it is being loaded, after which {@link #pump} runs again */
+    private @Nullable Publication find(Delivery delivery) {
+        Publication message = context.cache().get(delivery.place());
+        if (message == null && !isLoading) {
+            isLoading = true;
+            context.cache().load(this);
         }
-        int packetId = Backlog.packetId(next.offset());
-        if (backlog.isReceived(next.offset())) {
-            boolean unused = backlog.take(next);
-            sent.put(packetId, new Sent(next, true));
-            release(backlog, next.offset());
-            return true;
-        }
-        if (next.publication() == null) {
-            find(backlog.ahead());
-            return false;
-        }
-        boolean isRepeated = backlog.take(next);
-        if (next.qos() == 0) {
-            boolean unused = to.publish(next, 0, false);
-            backlog.done(next.offset());
-        } else if (to.publish(next, packetId, isRepeated)) {
-            sent.put(packetId, new Sent(next, false));
-        } else {
-            backlog.done(next.offset());
-        }
-        next.forget();
-        return true;
+        return message;
     }
 
-    /** Reads the messages that are next. One that is gone, since it was too old, is left out. */
-    private void find(Iterable<Delivery> next) {
-        if (isFinding) {
+    @Override
+    public long[] missingPlaces() {
+        Delivery first = waiting.peek();
+        boolean isBlocked = first != null && first.qos() > 0 && !hasRoom();
+        Collection<Delivery> queued = backlog == null || isClosed ? List.of() : backlog.ahead();
+        return Stream.concat(
+                        waiting.stream().limit(isBlocked ? 0 : LOADED_AT_ONCE),
+                        queued.stream().limit(LOADED_AT_ONCE))
+                .mapToLong(Delivery::place)
+                .filter(place -> context.cache().get(place) == null)
+                .distinct()
+                .toArray();
+    }
+
+    /** Retention has deleted it. */
+    @Override
+    public void gone(long place) {
+        if (isClosed) {
             return;
         }
-        List<Delivery> wanted = new ArrayList<>();
-        for (Delivery delivery : next) {
-            if (wanted.size() == FOUND_AT_ONCE) {
-                break;
-            }
-            if (delivery.publication() == null) {
-                wanted.add(delivery);
-            }
+        List<Delivery> lost = waiting.stream()
+                .limit(LOADED_AT_ONCE)
+                .filter(delivery -> delivery.place() == place)
+                .toList();
+        for (Delivery delivery : lost) {
+            waiting.remove(delivery);
+            deliveryBytes -= delivery.heapBytes();
         }
-        isFinding = true;
-        Found found = new Found(wanted.size());
-        long[] places = wanted.stream().mapToLong(Delivery::place).toArray();
-        access.places().read(places, found, new Answer<>() {
-            @Override
-            public void done(Boolean all) {
-                isFinding = false;
-                Outbox.this.found(wanted, found);
-                pump();
-            }
-
-            @Override
-            public void refused(RefusedException why) {
-                access.own().later(Backlog.TRY_AGAIN_MS, () -> {
-                    isFinding = false;
-                    pump();
-                });
-            }
-
-            @Override
-            public void unknown(String detail) {
-                refused(RefusedException.busy());
-            }
-        });
+        if (backlog != null) {
+            backlog.gone(place);
+        }
+        lost.forEach(delivery -> delivery.settle(true));
     }
 
-    /** Takes in messages while they are not too long together; the others are read when it is their turn. */
-    private static final class Found implements FoundRecord {
-        private final @Nullable Publication[] messages;
-        private final boolean[] isLeft;
-        private long bytes;
-
-        Found(int count) {
-            this.messages = new @Nullable Publication[count];
-            this.isLeft = new boolean[count];
-        }
-
-        @Override
-        public void found(int i, MessageRecord record) {
-            isLeft[i] = bytes > FOUND_BYTES_MAX;
-            if (!isLeft[i]) {
-                Publication message = Publication.of(record);
-                messages[i] = message;
-                bytes += message.heldBytes();
-            }
-        }
+    @Override
+    public void loaded() {
+        isLoading = false;
+        pump();
     }
 
-    private void found(List<Delivery> wanted, Found found) {
-        for (int i = 0; i < wanted.size(); i++) {
-            Delivery delivery = wanted.get(i);
-            Publication publication = found.messages[i];
-            if (found.isLeft[i]) {
-                continue;
-            }
-            boolean isInMemory = delivery.offset() == Delivery.NO_OFFSET;
-            if (publication != null) {
-                delivery.found(publication);
-                if (isInMemory && waiting.contains(delivery)) {
-                    memory.hold(publication.heldBytes());
-                }
-            } else if (isInMemory) {
-                waiting.remove(delivery);
-                delivery.settle(true);
-            } else if (backlog != null) {
-                backlog.done(delivery.offset());
-            }
-        }
-    }
-
-    /** The client has finished with a message (QoS 1), or refuses it. */
+    /** The client has finished with a message (QoS 1), or rejects it. */
     void acknowledged(int packetId) {
-        finished(sent.remove(packetId));
+        Sent known = sent.remove(packetId);
+        if (known != null) {
+            deliveryBytes -= known.delivery.heapBytes();
+            known.delivery.settle(true);
+            if (backlog != null && known.delivery.offset() != Delivery.NO_OFFSET) {
+                backlog.done(known.delivery.offset());
+            }
+        }
+        pump();
     }
 
-    /** The client has a message (QoS 2). @return whether it was sent one with that packet id */
+    /** The client has received a message (QoS 2). @return whether one with that packet id is in flight */
     boolean received(int packetId) {
         Sent known = sent.get(packetId);
-        Peer to = peer;
-        if (known == null || to == null) {
+        if (known == null) {
             return false;
         }
         known.isReceived = true;
         if (known.delivery.offset() == Delivery.NO_OFFSET || backlog == null) {
-            to.release(packetId);
+            peer.release(packetId);
         } else {
-            release(backlog, known.delivery.offset());
+            backlog.received(known.delivery.offset());
         }
         return true;
     }
 
-    /** Not before it is stored that the client has the message: after a crash it would get it again, and take it for another one. */
-    private void release(Backlog from, long offset) {
+    /**
+     * The receipt of a QoS 2 message is stored, perhaps by an earlier connection. PUBREL waits for that: after a crash
+     * the client would take a resent message for a new one.
+     */
+    void receiptStored(long offset) {
         int packetId = Backlog.packetId(offset);
-        from.received(offset, () -> {
-            Peer to = peer; // perhaps by a later connection, which waits for the same
-            if (to != null && sent.containsKey(packetId)) {
-                to.release(packetId);
-                to.flush();
-            }
-        });
+        if (sent.containsKey(packetId)) {
+            peer.release(packetId);
+            peer.flush();
+        }
     }
 
-    /** The client has finished with a message that it said to have. */
+    /** The client has finished with a message that it had received (QoS 2). */
     void completed(int packetId) {
         Sent known = sent.get(packetId);
         if (known != null && known.isReceived) {
@@ -318,18 +308,41 @@ final class Outbox {
         }
     }
 
-    private void finished(@Nullable Sent known) {
-        if (known != null) {
-            known.delivery.settle(true);
-        }
-        if (known != null && backlog != null && known.delivery.offset() != Delivery.NO_OFFSET) {
-            backlog.done(known.delivery.offset());
-        }
-        pump();
+    /** @return the bytes charged for this client's deliveries */
+    long chargedBytes() {
+        return chargedBytes;
     }
 
-    /** @return whether the client has what it should have; for who watches how it does */
-    boolean isEmpty() {
-        return waiting.isEmpty() && sent.isEmpty();
+    /**
+     * Drops queued QoS 0 messages from before that time.
+     *
+     * @return whether messages from before that time remain queued or unacknowledged
+     */
+    boolean shed(long beforeMs) {
+        List<Delivery> dropped = new ArrayList<>();
+        waiting.removeIf(delivery -> delivery.qos() == 0
+                && delivery.sinceMs() < beforeMs
+                && delivery.group() == null
+                && dropped.add(delivery));
+        dropped.forEach(delivery -> deliveryBytes -= delivery.heapBytes());
+        charge();
+        Delivery queued = waiting.peek();
+        return (queued != null && queued.sinceMs() < beforeMs)
+                || (!sent.isEmpty() && sent.values().iterator().next().delivery.sinceMs() < beforeMs);
+    }
+
+    private void shrink() {
+        if (largestCount > KEPT_CAPACITY && waiting.isEmpty() && sent.isEmpty()) {
+            waiting = new ArrayDeque<>();
+            sent = new LinkedHashMap<>();
+            largestCount = 0;
+        }
+    }
+
+    private void charge() {
+        long capacityBytes = largestCount > KEPT_CAPACITY ? (long) Long.BYTES * largestCount : 0;
+        long bytes = isClosed ? 0 : deliveryBytes + capacityBytes + (backlog == null ? 0 : backlog.aheadBytes());
+        context.memory().add(bytes - chargedBytes);
+        chargedBytes = bytes;
     }
 }

@@ -1,11 +1,18 @@
 package io.ternmq.mqtt.session;
 
 import io.ternmq.broker.account.Principal;
+import io.ternmq.mqtt.message.Publication;
 
 /** The connection of a session's client. In MQTT's event loop. */
 public interface Peer {
     /** @return who is behind it now */
     Principal principal();
+
+    /** @return where the client connects from, for operators */
+    String remoteAddress();
+
+    /** @return whether the client has closed the connection, and packets that it sent before are still being processed */
+    boolean isDraining();
 
     /** @return whether the client takes what is written to it */
     boolean isReady();
@@ -13,12 +20,12 @@ public interface Peer {
     /**
      * Writes a message.
      *
-     * @param delivery has its publication
+     * @param message of the delivery, as the cache has just returned it
      * @param packetId 0 for a message that is not acknowledged
      * @param isRepeated whether the client may have it already
      * @return false when the client does not take messages of that size, so that it counts as delivered
      */
-    boolean publish(Delivery delivery, int packetId, boolean isRepeated);
+    boolean publish(Delivery delivery, Publication message, int packetId, boolean isRepeated);
 
     /** Tells the client that it may forget the packet id, since the message will not come again. */
     void release(int packetId);

@@ -1,7 +1,11 @@
 package io.ternmq.mqtt.session;
 
+import io.ternmq.broker.access.RateLimitedLog;
 import io.ternmq.broker.command.EncodedMessage;
 import io.ternmq.broker.command.RefusedException;
+import io.ternmq.broker.memory.Charge;
+import io.ternmq.broker.memory.MemoryAccount;
+import io.ternmq.broker.memory.MemoryUse;
 import io.ternmq.broker.request.Answer;
 import io.ternmq.broker.request.Client;
 import io.ternmq.broker.send.Bundle;
@@ -10,16 +14,25 @@ import io.ternmq.broker.send.StoredMessages;
 import io.ternmq.mqtt.access.Access;
 import io.ternmq.mqtt.message.PublicationDraft;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Takes in what clients publish. In MQTT's event loop. */
 public final class Publishing {
+    private static final Logger LOG = LoggerFactory.getLogger(Publishing.class);
+
+    /** Unreleased QoS 2 packet ids that a session may have while the memory budget is used up. */
+    private static final int UNRELEASED_MAX_WHILE_FULL = 32;
+
     private final Access access;
     private final Sessions sessions;
+    private final RateLimitedLog complaints;
 
     /** @param sessions of the clients that publish */
     public Publishing(Access access, Sessions sessions) {
         this.access = access;
         this.sessions = sessions;
+        this.complaints = new RateLimitedLog(LOG, access::nowMs);
     }
 
     /**
@@ -46,12 +59,40 @@ public final class Publishing {
 
     private void store(
             Client from, Session session, PublicationDraft.Content content, int packetId, Answer<Boolean> answer) {
-        RefusedException obstacle =
-                content.isRetained() && content.payload().length > 0 ? sessions.obstacle(content.topic()) : null;
-        if (obstacle != null) {
-            answer.refused(obstacle);
-            return;
+        RefusedException obstacle = packetId == 0 ? null : packetIdObstacle(session);
+        Charge reserved = access.broker().memory().newCharge(MemoryUse.METADATA);
+        if (obstacle == null && content.isRetained() && content.payload().length > 0) {
+            obstacle = sessions.reserveRetained(content.topic(), reserved);
         }
+        if (obstacle == null) {
+            store(from, session, content, packetId, content.isRetained(), new Reserved<>(reserved, answer));
+        } else if (content.qos() == 0 || from == access.own()) {
+            // The publisher of a will or a QoS 0 message cannot be told, so it at least reaches today's subscribers.
+            complaints.warn(
+                    "not retained",
+                    "Delivered a message of the MQTT client '" + session.clientId() + "' without retaining it: "
+                            + obstacle.detail());
+            store(from, session, content, packetId, false, answer);
+        } else {
+            answer.refused(obstacle);
+        }
+    }
+
+    private @Nullable RefusedException packetIdObstacle(Session session) {
+        MemoryAccount memory = access.broker().memory();
+        MemoryUse use = Subscriptions.useOf(session);
+        boolean fits =
+                session.received().size() < UNRELEASED_MAX_WHILE_FULL || memory.hasRoom(use, Delivery.HEAP_BYTES);
+        return fits ? null : RefusedException.overBudget(memory, use);
+    }
+
+    private void store(
+            Client from,
+            Session session,
+            PublicationDraft.Content content,
+            int packetId,
+            boolean retains,
+            Answer<Boolean> answer) {
         Bundle bundle = access.sending().bundle();
         Backlog backlog = session.backlog();
         if (packetId > 0 && backlog != null) {
@@ -59,7 +100,7 @@ public final class Publishing {
         }
         PublicationDraft draft =
                 new PublicationDraft(access.broker().catalog(), content, session.clientId(), access.nowMs(), bundle);
-        EncodedMessage kept = content.isRetained() ? retain(draft, content, bundle) : null;
+        EncodedMessage kept = retains ? retain(draft, content, bundle) : null;
         access.sending().send(from, draft, new SendAnswer() {
             @Override
             public void done(StoredMessages stored) {
@@ -111,15 +152,12 @@ public final class Publishing {
     public void release(Session session, int packetId, Answer<Boolean> answer) {
         Backlog backlog = session.backlog();
         if (backlog == null || !session.received().contains(packetId)) {
-            answer.done(session.received().remove(packetId));
+            answer.done(session.removeReceived(packetId));
             return;
         }
         Bundle bundle = access.sending().bundle();
         sessions.rows().removeReceived(bundle, backlog.topic(), packetId);
         access.sending()
-                .store(
-                        access.own(),
-                        bundle,
-                        answer.after(stored -> answer.done(session.received().remove(packetId))));
+                .store(access.own(), bundle, answer.after(stored -> answer.done(session.removeReceived(packetId))));
     }
 }

@@ -1,45 +1,62 @@
 package io.ternmq.mqtt.session;
 
+import io.ternmq.broker.memory.Charge;
+import io.ternmq.broker.memory.MemoryAccount;
+import io.ternmq.broker.memory.MemoryUse;
 import io.ternmq.mqtt.topic.TopicFilter;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.function.LongConsumer;
-import org.jspecify.annotations.Nullable;
 
-/** Where the messages lie that were kept for those who come later: the newest of each topic. In MQTT's event loop. */
+/** The log position of the retained message of each MQTT topic. Bodies stay on disk. Event loop only. */
 final class Retained {
+    /** No message is retained for the topic. */
+    static final long NONE = -1;
+
+    private static final int ENTRY_BYTES = 100;
+
     private final Map<String, Long> positions = new HashMap<>();
+    private final Charge charge;
+
+    Retained(MemoryAccount memory) {
+        this.charge = memory.newCharge(MemoryUse.METADATA);
+    }
+
+    /** @return what an entry for the topic is charged */
+    static long heapBytes(String topic) {
+        return ENTRY_BYTES + (long) Character.BYTES * topic.length();
+    }
 
     void put(String topic, long position) {
-        positions.put(topic, position);
+        if (positions.put(topic, position) == null) {
+            charge.add(heapBytes(topic));
+        }
     }
 
     void remove(String topic) {
-        positions.remove(topic);
+        if (positions.remove(topic) != null) {
+            charge.add(-heapBytes(topic));
+        }
     }
 
     boolean has(String topic) {
         return positions.containsKey(topic);
     }
 
+    /** @return the position, or {@link #NONE} */
+    long position(String topic) {
+        return positions.getOrDefault(topic, NONE);
+    }
+
     int count() {
         return positions.size();
     }
 
-    /** Hands over the positions of all that a filter matches. */
-    void match(TopicFilter filter, LongConsumer found) {
-        String only = filter.isExact() ? filter.toString() : null;
-        if (only != null) {
-            @Nullable Long position = positions.get(only);
-            if (position != null) {
-                found.accept(position);
-            }
-            return;
+    /** @return the topics with a retained message that the filter matches */
+    List<String> match(TopicFilter filter) {
+        if (filter.isExact()) {
+            return has(filter.toString()) ? List.of(filter.toString()) : List.of();
         }
-        positions.forEach((topic, position) -> {
-            if (filter.matches(topic)) {
-                found.accept(position);
-            }
-        });
+        return positions.keySet().stream().filter(filter::matches).toList();
     }
 }

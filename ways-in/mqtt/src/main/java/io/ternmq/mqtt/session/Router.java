@@ -2,18 +2,20 @@ package io.ternmq.mqtt.session;
 
 import io.ternmq.broker.command.EncodedMessage;
 import io.ternmq.broker.command.RefusedException;
+import io.ternmq.broker.memory.MemoryUse;
 import io.ternmq.broker.request.Answer;
 import io.ternmq.broker.send.Bundle;
 import io.ternmq.mqtt.access.Access;
 import io.ternmq.mqtt.follow.Arrivals;
 import io.ternmq.mqtt.follow.Source;
+import io.ternmq.mqtt.memory.DeliveryMemory;
 import io.ternmq.mqtt.message.Publication;
-import io.ternmq.mqtt.topic.FilterTree;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 
 /**
@@ -21,15 +23,26 @@ import java.util.Set;
  * the queues of their sessions first. Those notes are stored together with how far was read: after a crash each message is noted once.
  */
 final class Router implements Arrivals {
-    private static final long NOTES_BYTES_MAX = 1024 * 1024;
+    /** After this much, in deliveries and bodies, clients are written to and read from before routing continues. */
+    private static final long TURN_BYTES_MAX = 1024 * 1024;
+
+    /** What a note takes on the heap until it is stored. */
+    private static final int NOTE_HEAP_BYTES = 512;
+
+    private static final long NOTES_BYTES_MAX = 2 * 1024 * 1024;
+
+    private static final long BUNDLE_BYTES_MAX = 4 * 1024 * 1024;
     private static final long TRY_AGAIN_MS = 500;
 
     private final Access access;
-    private final FilterTree<Subscriber> tree;
+    private final SessionContext context;
+    private final Subscriptions subscriptions;
+    private long noteBytes;
 
-    Router(Access access, FilterTree<Subscriber> tree) {
-        this.access = access;
-        this.tree = tree;
+    Router(SessionContext context, Subscriptions subscriptions) {
+        this.access = context.access();
+        this.context = context;
+        this.subscriptions = subscriptions;
     }
 
     /** What the filters of one session come to for one message. */
@@ -48,7 +61,7 @@ final class Router implements Arrivals {
 
         Delivery delivery(Publication message) {
             return Delivery.of(
-                    message,
+                    message.place(),
                     Math.min(qos, message.qos()),
                     isRetainAsPublished && message.isRetained(),
                     identifiers.stream().mapToInt(Integer::intValue).toArray());
@@ -56,7 +69,7 @@ final class Router implements Arrivals {
     }
 
     /** A message that is to be noted in a session's queue. */
-    private record Note(Session session, Delivery delivery) {}
+    private record Note(Session session, Delivery delivery, Publication message) {}
 
     @Override
     public void arrived(Source from, List<Publication> messages, Runnable next) {
@@ -64,37 +77,67 @@ final class Router implements Arrivals {
     }
 
     private void route(Source from, List<Publication> messages, int begin, Runnable next) {
+        if (context.memory().isTight()
+                || (noteBytes > 0 && !context.account().hasRoom(MemoryUse.DELIVERIES, NOTES_BYTES_MAX))) {
+            access.own().later(DeliveryMemory.RETRY_MS, () -> route(from, messages, begin, next));
+            return;
+        }
         List<Note> notes = new ArrayList<>();
         Set<Session> touched = new LinkedHashSet<>();
+        long nowMs = access.nowMs();
         long bytes = 0;
+        long newNoteBytes = 0;
         int at = begin;
-        while (at < messages.size() && bytes < NOTES_BYTES_MAX) {
+        while (at < messages.size() && bytes < TURN_BYTES_MAX && newNoteBytes < NOTES_BYTES_MAX) {
             Publication message = messages.get(at++);
+            long bytesBefore = bytes;
             for (Map.Entry<Session, Match> match : matches(message).entrySet()) {
                 Session session = match.getKey();
                 Delivery delivery = match.getValue().delivery(message);
                 if (delivery.qos() > 0 && session.isKept()) {
-                    notes.add(new Note(session, delivery));
-                    bytes += Bundle.NOTE_BYTES;
+                    notes.add(new Note(session, delivery, message));
+                    newNoteBytes += NOTE_HEAP_BYTES + 2L * Integer.BYTES * delivery.identifiers().length;
                 } else {
-                    session.deliver(delivery);
+                    session.deliver(delivery, nowMs);
                     touched.add(session);
+                    bytes += delivery.heapBytes();
                 }
+            }
+            if (bytes > bytesBefore) {
+                context.cache().put(message);
+                bytes += message.heldBytes();
             }
         }
         touched.forEach(Session::pump);
         int end = at;
-        Runnable goOn = end == messages.size() ? next : () -> route(from, messages, end, next);
+        Runnable goOn =
+                end == messages.size() ? next : () -> access.own().later(0, () -> route(from, messages, end, next));
         if (notes.isEmpty()) {
             goOn.run();
         } else {
-            store(from, messages.get(end - 1), notes, goOn);
+            long chargedBytes = newNoteBytes;
+            chargeNotes(chargedBytes);
+            store(from, messages.get(end - 1), notes, 0, () -> {
+                chargeNotes(-chargedBytes);
+                goOn.run();
+            });
+        }
+    }
+
+    private void chargeNotes(long bytes) {
+        noteBytes += bytes;
+        context.account().charge(MemoryUse.DELIVERIES, bytes);
+    }
+
+    private void cache(Note note) {
+        if (note.session.peer() != null && context.cache().get(note.message.place()) == null) {
+            context.cache().put(note.message);
         }
     }
 
     private Map<Session, Match> matches(Publication message) {
         Map<Session, Match> matches = new LinkedHashMap<>();
-        tree.match(message.topic(), subscriber -> {
+        subscriptions.match(message.topic(), subscriber -> {
             Session session = subscriber.session();
             boolean isEcho = subscriber.options().isNoLocal() && message.isOf(session.clientId());
             if (!isEcho && isPermitted(session, message.queueTopic())) {
@@ -104,24 +147,31 @@ final class Router implements Arrivals {
         return matches;
     }
 
-    /** Rights may have been taken away since it subscribed, and a wildcard may find what nobody allowed. */
+    /** Keeps queues free of what {@link Outbox} would not deliver, and of what was sent before a right was granted. */
     private boolean isPermitted(Session session, String topic) {
-        return session.principal(access.broker().authentication()).mayReceiveAlone(topic);
+        return session.principal().mayReceiveAlone(topic);
     }
 
-    private void store(Source from, Publication last, List<Note> notes, Runnable next) {
+    /**
+     * One message can have more notes than a command holds. Then they are stored in parts, and the offset with the last
+     * one; a crash in between queues that message twice for some sessions, and loses nothing.
+     */
+    private void store(Source from, Publication last, List<Note> all, int begin, Runnable next) {
         Bundle bundle = access.sending().bundle();
-        List<EncodedMessage> stored = new ArrayList<>(notes.size());
-        for (Note note : notes) {
-            Backlog backlog = note.session.backlog();
-            if (backlog != null) {
-                stored.add(bundle.add(backlog.topic(), note.delivery.note(), "", Map.of()));
-            }
+        List<EncodedMessage> stored = new ArrayList<>();
+        while (begin + stored.size() < all.size() && bundle.bytes() < BUNDLE_BYTES_MAX) {
+            Note note = all.get(begin + stored.size());
+            stored.add(bundle.add(
+                    Objects.requireNonNull(note.session.backlog()).topic(), note.delivery.note(), "", Map.of()));
         }
-        from.noteDone(last, bundle);
+        int end = begin + stored.size();
+        List<Note> notes = all.subList(begin, end);
+        if (end == all.size()) {
+            from.noteDone(last, bundle);
+        }
         access.sending().store(access.own(), bundle, new Answer<>() {
             @Override
-            public void done(Bundle all) {
+            public void done(Bundle committed) {
                 Set<Session> touched = new LinkedHashSet<>();
                 for (int i = 0; i < notes.size(); i++) {
                     Note note = notes.get(i);
@@ -129,15 +179,20 @@ final class Router implements Arrivals {
                     if (offset >= 0) { // else the session has ended meanwhile
                         note.session.stored(note.delivery.at(offset));
                         touched.add(note.session);
+                        cache(note);
                     }
                 }
                 touched.forEach(Session::pump);
-                next.run();
+                if (end == all.size()) {
+                    next.run();
+                } else {
+                    store(from, last, all, end, next);
+                }
             }
 
             @Override
             public void refused(RefusedException why) {
-                access.own().later(TRY_AGAIN_MS, () -> store(from, last, notes, next));
+                access.own().later(TRY_AGAIN_MS, () -> store(from, last, all, begin, next));
             }
 
             @Override

@@ -1,11 +1,6 @@
 package io.ternmq.mqtt.session;
 
-import io.ternmq.broker.account.Authentication;
 import io.ternmq.broker.account.Principal;
-import io.ternmq.broker.request.MemoryLimit;
-import io.ternmq.mqtt.access.Access;
-import io.ternmq.mqtt.follow.SharedFeeds;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -14,58 +9,57 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** What the server knows of a client, for as long as that client wants it to. In MQTT's event loop. */
+/** The state of one client id. A persistent session that is offline holds as little as possible. Event loop only. */
 public final class Session {
     private static final long SECOND_MS = 1_000;
+    private static final int PACKET_ID_HEAP_BYTES = 56;
 
-    private final Access access;
+    private final SessionContext context;
     private final String clientId;
     private final @Nullable Backlog backlog;
-    private final Outbox outbox;
-    private final MemoryLimit.Share memory;
-    private final SharedFeeds feeds;
-    private final Map<String, Subscriber> subscribers = new LinkedHashMap<>();
-    private final Set<Integer> received = new HashSet<>();
-    private final UnderWay storing = new UnderWay();
-    private final Map<String, Share> shares = new HashMap<>();
-    private String user;
+    private final Map<String, Subscriber> subscribers = new LinkedHashMap<>(2);
+    private Set<Integer> received = Set.of();
+    private @Nullable UnderWay storing;
+    private Map<String, Share> shares = Map.of();
+    private @Nullable Outbox outbox;
+    private @Nullable PendingWill will;
+    private String owner;
     private long expiryS;
-    private @Nullable Peer peer;
     private long endsMs;
     private int arriving;
 
     /**
-     * @param user whose rights it has while the client is away
-     * @param expiryS for how many seconds after its connection it is kept
-     * @param feeds bring what it shares with others from other shards
-     * @param backlog its queue; null when it ends with the connection
+     * @param owner the {@linkplain Principal#identity() identity} of its user; empty without a login
+     * @param expiryS for how many seconds it outlives its connection
+     * @param backlog its queue; null unless it is persistent
      */
-    Session(
-            Access access,
-            String clientId,
-            String user,
-            long expiryS,
-            MemoryLimit.Share memory,
-            SharedFeeds feeds,
-            @Nullable Backlog backlog) {
-        this.access = access;
+    Session(SessionContext context, String clientId, String owner, long expiryS, @Nullable Backlog backlog) {
+        this.context = context;
         this.clientId = clientId;
-        this.user = user;
+        this.owner = owner.intern(); // a fleet of devices often shares one user
         this.expiryS = expiryS;
         this.backlog = backlog;
-        this.memory = memory;
-        this.feeds = feeds;
-        this.outbox = new Outbox(access, memory, backlog);
     }
 
-    /** @return what the client calls itself */
+    /** @return the client id */
     public String clientId() {
         return clientId;
     }
 
-    /** @return whether it is kept when the connection has ended, also over a restart of the server */
+    /** @return whether it is persistent: it outlives its connection and a restart of the server */
     public boolean isKept() {
         return backlog != null;
+    }
+
+    String owner() {
+        return owner;
+    }
+
+    /** A session without an owner, or with a bare name from an earlier version, is bound to the user that resumes it. */
+    void bindTo(Principal user) {
+        if (!user.identity().isEmpty()) {
+            owner = user.identity().intern();
+        }
     }
 
     @Nullable
@@ -75,17 +69,12 @@ public final class Session {
 
     @Nullable
     Peer peer() {
-        return peer;
-    }
-
-    /** @return whether its client is connected */
-    public boolean isConnected() {
-        return peer != null;
+        return outbox == null ? null : outbox.peer();
     }
 
     /** @return whether its client is connected by that connection */
     public boolean isOf(Peer connection) {
-        return peer == connection;
+        return peer() == connection;
     }
 
     /** Its client connects: until that is stored, the session does not end. */
@@ -98,28 +87,58 @@ public final class Session {
         arriving--;
     }
 
-    void connected(Peer newPeer, String newUser, long newExpiryS, int inFlightMax) {
-        peer = newPeer;
-        user = newUser;
+    void connected(Peer peer, long newExpiryS, int inFlightMax) {
+        closeOutbox();
+        Outbox opened = new Outbox(context, peer, inFlightMax, backlog);
+        outbox = opened;
         expiryS = newExpiryS;
-        outbox.connected(newPeer, inFlightMax);
+        if (backlog != null) {
+            backlog.connected(opened);
+        }
         subscribers.values().forEach(this::share);
     }
 
     void disconnected(long nowMs) {
-        peer = null;
         endsMs = nowMs + SECOND_MS * expiryS;
-        shares.values().forEach(Share::end);
-        shares.clear();
-        outbox.disconnected();
+        closeOutbox();
+    }
+
+    private void closeOutbox() {
+        Outbox closed = outbox;
+        outbox = null;
+        Map<String, Share> ended = shares;
+        shares = Map.of();
+        ended.values().forEach(Share::end);
+        if (backlog != null && closed != null) {
+            backlog.disconnected();
+        }
+        if (closed != null) {
+            closed.close();
+        }
     }
 
     void end() {
         if (backlog != null) {
             backlog.end();
         }
-        outbox.disconnected();
-        memory.close();
+        closeOutbox();
+        if (will != null) {
+            will.publish();
+            will = null;
+        }
+    }
+
+    /** Keeps a delayed will until the client resumes the session, or the session ends. */
+    public void delay(PendingWill newWill) {
+        discardWill();
+        will = newWill;
+    }
+
+    void discardWill() {
+        if (will != null) {
+            will.discard();
+            will = null;
+        }
     }
 
     /** The client wants it to be kept for so many seconds. */
@@ -128,69 +147,105 @@ public final class Session {
     }
 
     boolean isOver(long nowMs) {
-        return peer == null && arriving == 0 && nowMs >= endsMs;
+        return outbox == null && arriving == 0 && nowMs >= endsMs;
     }
 
-    /** @return for how many seconds after its connection it is kept */
+    /** @return for how many seconds it outlives its connection */
     public long expiryS() {
         return expiryS;
     }
 
-    /** @return who it is now: the client, or while that is away the user that it was last */
-    Principal principal(Authentication authentication) {
-        if (peer != null) {
-            return peer.principal();
-        }
-        return user.isEmpty() ? authentication.anonymous() : authentication.again(user);
+    /** @return the connected client or, while it is offline, the owner; with today's rights */
+    Principal principal() {
+        return outbox == null
+                ? context.access().broker().authorizer().restore(owner)
+                : outbox.peer().principal();
     }
 
-    /** @return its filters, by their text */
+    /** @return its subscriptions, by filter */
     Map<String, Subscriber> subscribers() {
         return subscribers;
     }
 
-    /** A connected client takes part where it shares messages with others; while it is away they get all. */
+    /** @return whether it has a subscription that is not shared */
+    public boolean hasPlainSubscription() {
+        return subscribers.values().stream().anyMatch(subscriber -> !subscriber.isShared());
+    }
+
+    /** @return whether it has any subscription */
+    public boolean hasSubscription() {
+        return !subscribers.isEmpty();
+    }
+
+    /** A connected client consumes from a shared subscription's group; while it is offline the other members get all. */
     void share(Subscriber subscriber) {
         unshare(subscriber.options().filter());
-        if (subscriber.isShared() && peer != null) {
-            Share share = new Share(access, this, peer, subscriber.options(), feeds);
+        if (subscriber.isShared() && outbox != null) {
+            Share share = new Share(context, this, outbox.peer(), subscriber.options());
+            shares = shares.isEmpty() ? new HashMap<>() : shares;
             shares.put(subscriber.options().filter(), share);
             share.begin();
         }
     }
 
     void unshare(String filter) {
-        Share before = shares.remove(filter);
+        Share before = shares.isEmpty() ? null : shares.remove(filter);
         if (before != null) {
             before.end();
         }
     }
 
-    SessionRows.Row row() {
-        List<SessionRows.Options> options = new ArrayList<>();
-        subscribers.values().forEach(subscriber -> options.add(subscriber.options()));
-        return new SessionRows.Row(expiryS, user, backlog == null ? "" : backlog.topic(), options);
+    /** Renews its membership in the groups of its shared subscriptions. */
+    public void renewMemberships() {
+        shares.values().forEach(Share::renewMembership);
     }
 
-    /** @return packet ids of messages that were stored, and of which the client has not said yet that it may forget them (QoS 2) */
+    SessionRows.Row row(long rowExpiryS) {
+        List<SessionRows.Options> options =
+                subscribers.values().stream().map(Subscriber::options).toList();
+        return new SessionRows.Row(rowExpiryS, owner, backlog == null ? "" : backlog.topic(), options);
+    }
+
+    /** @return the packet ids of stored QoS 2 messages that the client has not released; not to be changed */
     Set<Integer> received() {
         return received;
     }
 
-    /** @return messages of the client that are being stored (QoS 2) */
+    void addReceived(int packetId) {
+        received = received.isEmpty() ? new HashSet<>() : received;
+        received.add(packetId);
+    }
+
+    /** @return whether the packet id was known */
+    boolean removeReceived(int packetId) {
+        boolean isKnown = !received.isEmpty() && received.remove(packetId);
+        received = received.isEmpty() ? Set.of() : received;
+        return isKnown;
+    }
+
+    /** @return the heap estimate of the packet ids and offsets that it tracks one by one */
+    long trackedBytes() {
+        return (long) PACKET_ID_HEAP_BYTES * received.size() + (backlog == null ? 0 : backlog.flightBytes());
+    }
+
+    /** @return the client's QoS 2 messages that are being stored */
     UnderWay storing() {
+        if (storing == null) {
+            storing = new UnderWay();
+        }
         return storing;
     }
 
-    /** Hands over a message that is in no queue of the session. */
-    void deliver(Delivery delivery) {
-        if (peer == null) {
+    /** Queues a message that is not in the session's queue. */
+    void deliver(Delivery delivery, long nowMs) {
+        Outbox to = outbox;
+        if (to == null) {
             delivery.settle(false);
-        } else if (!outbox.add(delivery)) {
+        } else if (!to.add(delivery, nowMs)) {
             boolean isDropped = delivery.qos() == 0;
             delivery.settle(isDropped);
             if (!isDropped) {
-                peer.end(Peer.End.TOO_SLOW);
+                to.peer().end(Peer.End.TOO_SLOW);
             }
         }
     }
@@ -202,23 +257,43 @@ public final class Session {
         }
     }
 
-    /** Sends what the client takes. */
+    /** Sends as much as the client accepts. */
     public void pump() {
-        outbox.pump();
+        if (outbox != null) {
+            outbox.pump();
+        }
     }
 
-    /** The client has finished with a message, or refuses it. */
+    /** @return the bytes charged for its queued and unacknowledged deliveries */
+    public long deliveryBytes() {
+        return outbox == null ? 0 : outbox.chargedBytes();
+    }
+
+    /**
+     * Drops QoS 0 messages that were queued before that time.
+     *
+     * @return whether other messages from before that time remain queued or unacknowledged
+     */
+    public boolean shed(long beforeMs) {
+        return outbox != null && outbox.shed(beforeMs);
+    }
+
+    /** The client has finished with a message, or rejects it. */
     public void acknowledged(int packetId) {
-        outbox.acknowledged(packetId);
+        if (outbox != null) {
+            outbox.acknowledged(packetId);
+        }
     }
 
-    /** The client has a message (QoS 2). @return false when there is none of that packet id */
+    /** The client has received a message (QoS 2). @return false when there is none of that packet id */
     public boolean received(int packetId) {
-        return outbox.received(packetId);
+        return outbox != null && outbox.received(packetId);
     }
 
-    /** The client has finished with a message that it said to have. */
+    /** The client has finished with a message that it had received. */
     public void completed(int packetId) {
-        outbox.completed(packetId);
+        if (outbox != null) {
+            outbox.completed(packetId);
+        }
     }
 }

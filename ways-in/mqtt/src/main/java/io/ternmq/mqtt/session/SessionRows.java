@@ -1,5 +1,6 @@
 package io.ternmq.mqtt.session;
 
+import io.netty.buffer.ByteBufUtil;
 import io.ternmq.broker.catalog.Catalog;
 import io.ternmq.broker.catalog.SettingKey;
 import io.ternmq.broker.command.EncodedMessage;
@@ -26,6 +27,8 @@ final class SessionRows {
 
     private static final int SUBSCRIPTION_FIELDS = 6;
     private static final int HEAD_FIELDS = 3;
+    private static final int ROW_HEAP_BYTES = 500;
+    private static final int HEAP_BYTES_PER_STORED_BYTE = 12;
 
     private final Catalog catalog;
 
@@ -37,7 +40,7 @@ final class SessionRows {
      * A session as it is kept.
      *
      * @param expiryS for how many seconds after its connection
-     * @param user whose rights it has while the client is away; empty where there was no login
+     * @param user the identity of its owner, or a bare name as earlier versions stored it; empty without a login
      * @param queue the topic that its messages are noted in
      */
     record Row(long expiryS, String user, String queue, List<Options> subscriptions) {}
@@ -65,6 +68,11 @@ final class SessionRows {
                     Boolean.parseBoolean(fields[3]),
                     Integer.parseInt(fields[4]));
         }
+    }
+
+    /** @return an upper bound of what the shard charges for that much more text in a row, or for a new row of it */
+    static long heapBytesMax(String text) {
+        return ROW_HEAP_BYTES + (long) HEAP_BYTES_PER_STORED_BYTE * ByteBufUtil.utf8Bytes(text);
     }
 
     /** Hands over all rows of a kind, by what follows the kind in their keys. */

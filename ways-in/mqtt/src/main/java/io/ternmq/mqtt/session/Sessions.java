@@ -1,21 +1,21 @@
 package io.ternmq.mqtt.session;
 
+import io.ternmq.broker.account.Principal;
+import io.ternmq.broker.catalog.Topic;
 import io.ternmq.broker.catalog.TopicConfig;
-import io.ternmq.broker.command.EncodedMessage;
 import io.ternmq.broker.command.Refusal;
 import io.ternmq.broker.command.RefusedException;
-import io.ternmq.broker.record.CommittedOffset;
+import io.ternmq.broker.memory.Charge;
+import io.ternmq.broker.memory.MemoryAccount;
+import io.ternmq.broker.memory.MemoryUse;
 import io.ternmq.broker.request.Answer;
-import io.ternmq.broker.request.MemoryLimit;
 import io.ternmq.broker.send.Bundle;
 import io.ternmq.mqtt.access.Access;
 import io.ternmq.mqtt.follow.Followers;
 import io.ternmq.mqtt.follow.SharedFeeds;
-import io.ternmq.mqtt.topic.FilterTree;
-import io.ternmq.mqtt.topic.TopicFilter;
-import java.util.ArrayList;
+import io.ternmq.mqtt.memory.DeliveryMemory;
+import io.ternmq.mqtt.memory.PublicationCache;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -24,18 +24,29 @@ import org.jspecify.annotations.Nullable;
 public final class Sessions {
     private static final String QUEUE_PREFIX = "TERN_MQTT_SESSION_";
     private static final int HEX = 16;
-    private static final long WAIT_FOR_SHARDS_MS = 50;
-    private static final int WAITS_FOR_SHARDS_MAX = 200;
+
+    /** Each is a command, and after a restart all sessions expire in the same second. */
+    private static final int ENDED_PER_SWEEP_MAX = 1_000;
+
+    private static final long WAIT_FOR_DRAIN_MS = 5;
+
+    /** A persistent session that is offline, without its subscriptions and stored rows. */
+    private static final int SESSION_HEAP_BYTES = 500;
+
+    /** Its queue and its second row, which the shard charges once they are stored. */
+    private static final int QUEUE_HEAP_BYTES = 1_000;
 
     private final Access access;
     private final SessionLimits limits;
     private final SessionRows rows;
-    private final MemoryLimit memory;
+    private final SessionContext context;
     private final Map<String, Session> sessions = new HashMap<>();
-    private final FilterTree<Subscriber> tree = new FilterTree<>();
+    private final Subscriptions subscriptions;
     private final Followers followers;
-    private final SharedFeeds feeds;
-    private final Retained retained = new Retained();
+    private final Retained retained;
+    private final Charge keptCharge;
+    private final Charge trackedByKept;
+    private final Charge trackedByOthers;
     private int keptCount;
     private long lastQueue;
 
@@ -44,9 +55,21 @@ public final class Sessions {
         this.access = access;
         this.limits = limits;
         this.rows = new SessionRows(access.broker().catalog());
-        this.memory = new MemoryLimit(limits.memoryBytesMax(), limits.memoryBytesMax() / 4);
-        this.feeds = new SharedFeeds(access);
-        this.followers = new Followers(access, new Router(access, tree));
+        MemoryAccount account = access.broker().memory();
+        DeliveryMemory memory = new DeliveryMemory(account);
+        this.context = new SessionContext(
+                access,
+                limits,
+                rows,
+                memory,
+                new PublicationCache(access, memory, limits.memoryBytesMax()),
+                new SharedFeeds(access));
+        this.subscriptions = new Subscriptions(account);
+        this.retained = new Retained(account);
+        this.keptCharge = account.newCharge(MemoryUse.METADATA);
+        this.trackedByKept = account.newCharge(MemoryUse.METADATA);
+        this.trackedByOthers = account.newCharge(MemoryUse.SUBSCRIPTIONS);
+        this.followers = new Followers(access, new Router(context, subscriptions));
         rows.forEach(SessionRows.RETAINED, (topic, position) -> retained.put(topic, Long.parseLong(position)));
         rows.forEach(SessionRows.SESSION, this::restore);
         restoreReceived();
@@ -69,7 +92,7 @@ public final class Sessions {
             if (session == null) {
                 rows.removeReceived(leftovers, queue, packetId);
             } else {
-                session.received().add(packetId);
+                session.addReceived(packetId);
             }
         });
         store(leftovers, new Later<>("what sessions have left"));
@@ -90,8 +113,8 @@ public final class Sessions {
         for (SessionRows.Options options : row.subscriptions()) {
             Subscriber subscriber = new Subscriber(session, options);
             session.subscribers().put(options.filter(), subscriber);
+            subscriptions.add(subscriber);
             if (!subscriber.isShared()) {
-                tree.add(subscriber.filter(), subscriber);
                 followers.wantAgain(subscriber.filter());
             }
         }
@@ -99,26 +122,31 @@ public final class Sessions {
     }
 
     private Session keep(String clientId, String user, long expiryS, String queue, Flight flight, long end) {
-        Session[] made = new Session[1];
-        Backlog backlog =
-                new Backlog(access, rows, clientId, queue, flight, end, limits.messagesMax(), () -> made[0].pump());
-        made[0] = new Session(access, clientId, user, expiryS, memory.newShare(), feeds, backlog);
-        sessions.put(clientId, made[0]);
+        Topic stored = access.broker().catalog().topic(queue);
+        Backlog backlog = new Backlog(
+                context, clientId, stored == null ? queue : stored.name(), flight, end); // shares the string
+        Session session = new Session(context, clientId, user, expiryS, backlog);
+        sessions.put(clientId, session);
         keptCount++;
-        return made[0];
+        keptCharge.add(heapBytes(clientId));
+        return session;
+    }
+
+    private static long heapBytes(String clientId) {
+        return SESSION_HEAP_BYTES + (long) Character.BYTES * clientId.length();
     }
 
     /**
      * A client that connects.
      *
      * @param clientId what it calls itself
-     * @param user that has logged in; empty for none
+     * @param user that has logged in
      * @param isNew whether it wants nothing of an earlier session
      * @param expiryS for how many seconds after this connection the session shall be kept; 0 not at all
      * @param inFlightMax so many messages it wants to work on at once
      * @param peer its connection
      */
-    public record Arrival(String clientId, String user, boolean isNew, long expiryS, int inFlightMax, Peer peer) {}
+    public record Arrival(String clientId, Principal user, boolean isNew, long expiryS, int inFlightMax, Peer peer) {}
 
     /**
      * A client is connected.
@@ -133,46 +161,64 @@ public final class Sessions {
         return limits.expirySMax();
     }
 
-    /** Finds the client's session, or begins one. Another connection of the same client ends. */
+    /**
+     * Resumes the client's session, or begins one, and ends an earlier connection with the same client id. A client id is
+     * rejected while its session belongs to another user.
+     */
     public void connect(Arrival arrival, Answer<Connected> answer) {
         Session known = sessions.get(arrival.clientId());
-        if (known != null && known.peer() != null) {
-            Peer before = known.peer();
+        boolean isOwn = known == null || isOwner(arrival.user(), known);
+        if (known != null && !isOwn && !access.broker().authorizer().isDeleted(known.owner())) {
+            answer.refused(new RefusedException(
+                    Refusal.NOT_PERMITTED,
+                    "client id: '" + arrival.clientId()
+                            + "' (expected: one whose session does not belong to another user)"));
+            return;
+        }
+        Peer before = known == null ? null : known.peer();
+        if (before != null && before.isDraining()) {
+            access.own().later(WAIT_FOR_DRAIN_MS, () -> connect(arrival, answer));
+            return;
+        }
+        if (before != null) {
             before.end(Peer.End.TAKEN_OVER);
             known = sessions.get(arrival.clientId()); // it may have ended with its connection
         }
         Bundle bundle = access.sending().bundle();
-        if (known != null && (arrival.isNew() || !known.isKept())) {
+        boolean replacesKept = known != null && known.isKept();
+        if (known != null && (arrival.isNew() || !known.isKept() || !isOwn)) {
             remove(known, bundle);
             known = null;
         }
         boolean wasThere = known != null;
         long expiryS = Math.min(arrival.expiryS(), limits.expirySMax());
         Session session = known;
+        Charge reserved = context.account().newCharge(MemoryUse.METADATA);
         if (session == null && expiryS > 0) {
-            if (isFull()) {
-                answer.refused(full());
+            long rowBytes = QUEUE_HEAP_BYTES + 2 * SessionRows.heapBytesMax(arrival.clientId());
+            RefusedException obstacle =
+                    replacesKept ? null : reserve(reserved, rowBytes + heapBytes(arrival.clientId()));
+            if (obstacle != null) {
+                answer.refused(obstacle);
                 return;
             }
             String queue = newQueue();
             Bundle unused = bundle.makeTopic(TopicConfig.of(queue, 1));
-            session = keep(arrival.clientId(), arrival.user(), expiryS, queue, Flight.begin(), 0);
+            session = keep(arrival.clientId(), arrival.user().identity(), expiryS, queue, Flight.begin(), 0);
         } else if (session == null) {
-            session = new Session(access, arrival.clientId(), arrival.user(), 0, memory.newShare(), feeds, null);
+            session = new Session(context, arrival.clientId(), arrival.user().identity(), 0, null);
             sessions.put(arrival.clientId(), session);
         }
         Session found = session;
+        found.bindTo(arrival.user());
+        found.discardWill();
         Backlog backlog = found.backlog();
         if (backlog != null) {
-            SessionRows.Row row = found.row();
-            rows.putSession(
-                    bundle,
-                    arrival.clientId(),
-                    new SessionRows.Row(expiryS, arrival.user(), row.queue(), row.subscriptions()));
+            rows.putSession(bundle, arrival.clientId(), found.row(expiryS));
             backlog.connecting(bundle);
         }
         found.arrives();
-        store(bundle, new Answer<>() {
+        store(bundle, new Reserved<>(reserved, new Answer<>() {
             @Override
             public void done(Bundle stored) {
                 found.arrived();
@@ -182,6 +228,9 @@ public final class Sessions {
             @Override
             public void refused(RefusedException why) {
                 found.arrived();
+                if (!wasThere && has(found) && found.peer() == null) {
+                    endNow(found);
+                } // its queue was not created
                 answer.refused(why);
             }
 
@@ -190,7 +239,12 @@ public final class Sessions {
                 found.arrived();
                 answer.unknown(detail);
             }
-        });
+        }));
+    }
+
+    /** Without a login on either side there is no user to bind to. */
+    private static boolean isOwner(Principal user, Session session) {
+        return session.owner().isEmpty() || user.identity().isEmpty() || user.hasIdentity(session.owner());
     }
 
     private void enter(Arrival arrival, Session session, long expiryS, boolean wasThere, Answer<Connected> answer) {
@@ -199,10 +253,11 @@ public final class Sessions {
             return;
         }
         Peer before = session.peer();
-        session.connected(arrival.peer(), arrival.user(), expiryS, arrival.inFlightMax());
+        session.connected(arrival.peer(), expiryS, arrival.inFlightMax());
         if (before != null) {
             before.end(Peer.End.TAKEN_OVER); // only now, or the session might end with it
         }
+        session.discardWill();
         answer.done(new Connected(session, wasThere));
     }
 
@@ -210,7 +265,7 @@ public final class Sessions {
     void received(Session session, int packetId) {
         Backlog backlog = session.backlog();
         if (sessions.get(session.clientId()) == session) {
-            session.received().add(packetId);
+            session.addReceived(packetId);
         } else if (backlog != null) {
             Bundle bundle = access.sending().bundle();
             rows.removeReceived(bundle, backlog.topic(), packetId);
@@ -218,13 +273,14 @@ public final class Sessions {
         }
     }
 
-    private boolean isFull() {
-        return keptCount + retained.count() >= limits.rowsMax();
-    }
-
-    private RefusedException full() {
-        return new RefusedException(
-                Refusal.BUSY, "kept sessions and retained messages: " + limits.rowsMax() + " (expected: fewer)");
+    /** Reserves room for a new persistent session or retained topic. @return why there is none; null when there is */
+    private @Nullable RefusedException reserve(Charge reserved, long bytes) {
+        if (keptCount + retained.count() >= limits.rowsMax()) {
+            return new RefusedException(
+                    Refusal.BUSY,
+                    "persistent sessions and retained messages: " + limits.rowsMax() + " (expected: fewer)");
+        }
+        return reserved.tryAdd(bytes) ? null : RefusedException.overBudget(context.account(), MemoryUse.METADATA);
     }
 
     /** @return a name that no session had before, so that what comes late for an earlier one goes nowhere */
@@ -239,21 +295,36 @@ public final class Sessions {
         if (backlog != null) {
             rows.removeSession(bundle, session.clientId(), backlog.topic(), session.received());
             keptCount--;
+            keptCharge.add(-heapBytes(session.clientId()));
         }
-        session.end();
         boolean unused = sessions.remove(session.clientId(), session);
+        session.end();
     }
 
-    private void leave(Subscriber subscriber) {
+    /** Undoes a subscription that is no longer in its session. */
+    void leave(Subscriber subscriber) {
+        subscriptions.remove(subscriber);
         if (subscriber.isShared()) {
             subscriber.session().unshare(subscriber.options().filter());
         } else {
-            tree.remove(subscriber.filter(), subscriber);
+
             followers.leave(subscriber.filter(), subscriber.session().isKept());
         }
     }
 
-    private void store(Bundle bundle, Answer<Bundle> answer) {
+    /** @return whether the session has not ended */
+    boolean has(Session session) {
+        return sessions.get(session.clientId()) == session;
+    }
+
+    /** Adds the session as it is now to the bundle, if it is persistent and has not ended. */
+    void putRow(Session session, Bundle bundle) {
+        if (session.isKept() && has(session)) {
+            rows.putSession(bundle, session.clientId(), session.row(session.expiryS()));
+        }
+    }
+
+    void store(Bundle bundle, Answer<Bundle> answer) {
         if (bundle.isEmpty()) {
             answer.done(bundle);
         } else {
@@ -280,7 +351,7 @@ public final class Sessions {
         if (session.isKept()) {
             session.expireAfter(Math.min(expiryS, limits.expirySMax()));
             Bundle bundle = access.sending().bundle();
-            rows.putSession(bundle, session.clientId(), session.row());
+            putRow(session, bundle);
             store(bundle, new Later<>("the end of a session"));
         }
     }
@@ -294,105 +365,52 @@ public final class Sessions {
     /** Ends sessions whose time is over, and notes how far clients have come. To be called each second. */
     public void sweep() {
         long nowMs = access.nowMs();
+        long keptBytes = 0;
+        long otherBytes = 0;
+        int endedCount = 0;
         for (Session session : List.copyOf(sessions.values())) {
             Backlog backlog = session.backlog();
-            if (session.isOver(nowMs)) {
+            if (session.isOver(nowMs) && endedCount++ < ENDED_PER_SWEEP_MAX) {
                 endNow(session);
             } else if (backlog != null) {
                 backlog.store();
+                keptBytes += session.trackedBytes();
+            } else {
+                otherBytes += session.trackedBytes();
             }
         }
+        trackedByKept.resize(keptBytes);
+        trackedByOthers.resize(otherBytes);
         followers.noteProgress();
-        feeds.sweep();
+        context.feeds().sweep();
+        context.cache().clear();
     }
 
-    /** Adds filters to a session, or changes them. The answer says for each, in their order, whether it may have it. */
-    public void subscribe(Session session, List<Wanted> all, Answer<List<Boolean>> answer) {
-        subscribe(session, all, answer, WAITS_FOR_SHARDS_MAX);
+    /** The server stops. */
+    public void close() {
+        followers.close();
     }
 
-    private void subscribe(Session session, List<Wanted> all, Answer<List<Boolean>> answer, int waitsLeft) {
-        if (followers.isReady()) {
-            subscribeNow(session, all, answer);
-        } else if (waitsLeft == 0) {
-            answer.refused(new RefusedException(
-                    Refusal.BUSY, "this node has not opened all shards yet; try again in a moment"));
-        } else if (sessions.get(session.clientId()) == session) {
-            access.own().later(WAIT_FOR_SHARDS_MS, () -> subscribe(session, all, answer, waitsLeft - 1));
-        }
+    /** @return what is held for subscribers */
+    public DeliveryMemory memory() {
+        return context.memory();
     }
 
-    private void subscribeNow(Session session, List<Wanted> all, Answer<List<Boolean>> answer) {
-        List<Boolean> granted = new ArrayList<>();
-        List<Delivery> kept = new ArrayList<>();
-        List<CommittedOffset> begun = new ArrayList<>();
-        Map<String, Subscriber> subscribers = session.subscribers();
-        for (Wanted wanted : all) {
-            Subscriber before = subscribers.get(wanted.filter());
-            boolean hasRoom = before != null || subscribers.size() < limits.subscriptionsMax();
-            granted.add(hasRoom);
-            if (!hasRoom) {
-                continue;
-            }
-            Subscriber subscriber = new Subscriber(session, wanted.options());
-            subscribers.put(wanted.filter(), subscriber);
-            if (subscriber.isShared()) {
-                session.share(subscriber);
-                continue; // they get nothing that was kept
-            }
-            begun.addAll(followers.want(subscriber.filter(), session.isKept()));
-            if (before != null) {
-                leave(before);
-            }
-            tree.add(subscriber.filter(), subscriber);
-            if (wanted.kept() == Wanted.Kept.ALWAYS || (wanted.kept() == Wanted.Kept.WHEN_NEW && before == null)) {
-                retained.match(subscriber.filter(), position -> kept.add(Delivery.ofRetained(position, wanted)));
-            }
-        }
-        storeSubscriptions(session, kept, begun, answer.after(stored -> answer.done(granted)));
+    /** @return the bodies of messages being delivered */
+    public PublicationCache cache() {
+        return context.cache();
     }
 
-    private void storeSubscriptions(
-            Session session, List<Delivery> kept, List<CommittedOffset> begun, Answer<Bundle> answer) {
-        Bundle bundle = access.sending().bundle();
-        Map<Delivery, EncodedMessage> notes = new LinkedHashMap<>();
-        Backlog backlog = session.backlog();
-        if (backlog != null) {
-            rows.putSession(bundle, session.clientId(), session.row());
-            followers.noteShards(bundle);
-            if (!begun.isEmpty()) {
-                Bundle unused = bundle.goOnAt(begun);
-            }
-            for (Delivery delivery : kept) {
-                if (delivery.qos() > 0) {
-                    notes.put(delivery, bundle.add(backlog.topic(), delivery.note(), "", Map.of()));
-                }
-            }
-        }
-        store(bundle, answer.after(stored -> {
-            for (Delivery delivery : kept) {
-                EncodedMessage note = notes.get(delivery);
-                if (note == null) {
-                    session.deliver(delivery);
-                } else if (note.queueOffset() >= 0) {
-                    session.stored(delivery.at(note.queueOffset()));
-                }
-            }
-            answer.done(stored);
-        }));
+    SessionContext context() {
+        return context;
     }
 
-    /** Takes filters away. The answer says for each, in their order, whether it was there. */
-    public void unsubscribe(Session session, List<String> filters, Answer<List<Boolean>> answer) {
-        List<Boolean> known = new ArrayList<>();
-        for (String filter : filters) {
-            Subscriber before = session.subscribers().remove(filter);
-            known.add(before != null);
-            if (before != null) {
-                leave(before);
-            }
-        }
-        storeSubscriptions(session, List.of(), List.of(), answer.after(stored -> answer.done(known)));
+    Followers followers() {
+        return followers;
+    }
+
+    Subscriptions subscriptions() {
+        return subscriptions;
     }
 
     /** @return what is kept of messages for those who come later */
@@ -404,16 +422,12 @@ public final class Sessions {
         return rows;
     }
 
-    /** @return why no other topic can have a retained message; null when it can */
+    /** Reserves room for a retained message of the topic. @return why there is none; null when there is */
     @Nullable
-    RefusedException obstacle(String topic) {
-        return retained.has(topic) || !isFull() ? null : full();
-    }
-
-    /** @return whether somebody has that filter; for tests */
-    boolean isSubscribed(String clientId, TopicFilter filter) {
-        Session session = sessions.get(clientId);
-        return session != null && session.subscribers().containsKey(filter.toString());
+    RefusedException reserveRetained(String topic, Charge reserved) {
+        return retained.has(topic)
+                ? null
+                : reserve(reserved, Retained.heapBytes(topic) + SessionRows.heapBytesMax(topic));
     }
 
     /** @return how many sessions there are, of clients that are connected or may come back */

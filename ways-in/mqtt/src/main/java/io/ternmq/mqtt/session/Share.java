@@ -1,7 +1,6 @@
 package io.ternmq.mqtt.session;
 
-import io.ternmq.broker.account.Principal;
-import io.ternmq.broker.catalog.Topic;
+import io.ternmq.broker.catalog.GroupConfig;
 import io.ternmq.broker.command.Refusal;
 import io.ternmq.broker.command.RefusedException;
 import io.ternmq.broker.lease.ChangedLease;
@@ -9,18 +8,17 @@ import io.ternmq.broker.lease.LaneMember;
 import io.ternmq.broker.lease.LeaseHandle;
 import io.ternmq.broker.lease.QueueRef;
 import io.ternmq.broker.lease.TakenSink;
+import io.ternmq.broker.member.Pollers;
 import io.ternmq.broker.member.Subscription;
-import io.ternmq.broker.receive.Offsets;
 import io.ternmq.broker.receive.Settlement;
 import io.ternmq.broker.receive.Take;
 import io.ternmq.broker.receive.TakeEnd;
 import io.ternmq.broker.receive.TakeGathering;
-import io.ternmq.broker.record.CommittedOffset;
 import io.ternmq.broker.request.Answer;
 import io.ternmq.mqtt.access.Access;
 import io.ternmq.mqtt.follow.SharedFeed;
-import io.ternmq.mqtt.follow.SharedFeeds;
 import io.ternmq.mqtt.message.Publication;
+import io.ternmq.mqtt.message.PublicationBatch;
 import io.ternmq.mqtt.topic.SharedFilter;
 import io.ternmq.mqtt.topic.TopicFilter;
 import io.ternmq.protocol.filter.RecordFilter;
@@ -42,6 +40,7 @@ final class Share implements TakeGathering {
     private static final long WAIT_MS = TimeUnit.MINUTES.toMillis(1);
     private static final long TRY_AGAIN_MS = 1_000;
 
+    private final SessionContext context;
     private final Access access;
     private final Session session;
     private final Peer peer;
@@ -49,6 +48,7 @@ final class Share implements TakeGathering {
     private final SharedFilter shared;
     private final String topic;
     private final SharedFeed feed;
+    private final PublicationBatch batch;
     private List<Delivery> gathered = new ArrayList<>();
     private long popTimeMs;
     private long bytes;
@@ -56,60 +56,32 @@ final class Share implements TakeGathering {
     private boolean isTaking;
     private volatile boolean isOver;
 
-    Share(Access access, Session session, Peer peer, SessionRows.Options options, SharedFeeds feeds) {
-        this.access = access;
+    Share(SessionContext context, Session session, Peer peer, SessionRows.Options options) {
+        this.context = context;
+        this.access = context.access();
+        this.batch = new PublicationBatch(context.account(), BYTES_MAX, false);
         this.session = session;
         this.peer = peer;
         this.options = options;
         this.shared = SharedFilter.of(options.filter());
         this.topic = String.valueOf(shared.filter().queueTopic());
-        this.feed = feeds.of(shared);
+        this.feed = context.feeds().of(shared);
         feed.join();
     }
 
-    /** A group that is new gets what comes from now on; then it takes. */
+    /** The group's start was stored with its first subscription; partitions created since then are read from their beginning. */
     void begin() {
-        Topic known = access.broker().catalog().topic(topic);
-        int queues = known == null ? 0 : known.queueCount();
-        if (queues == 0) {
-            take();
-        } else {
-            begin(queues - 1);
-        }
+        renewMembership();
+        take();
     }
 
-    private void begin(int queueId) {
-        Offsets offsets = access.receiving().offsets();
-        Runnable next = queueId == 0 ? this::take : () -> begin(queueId - 1);
-        offsets.committed(access.own(), shared.group(), topic, queueId, new Step<>() {
-            @Override
-            public void done(Long offset) {
-                if (offset != Offsets.NONE) {
-                    next.run();
-                    return;
-                }
-                long end = offsets.range(access.own(), topic, queueId).end();
-                CommittedOffset begin = new CommittedOffset(shared.group(), topic, queueId, end);
-                offsets.commit(access.own(), begin, new Step<>() {
-                    @Override
-                    public void done(CommittedOffset noted) {
-                        next.run();
-                    }
-                });
-            }
-        });
-    }
-
-    /** A step before the first message; should it fail, all begins again a moment later. */
-    private abstract class Step<T> implements Answer<T> {
-        @Override
-        public void refused(RefusedException why) {
-            access.own().later(TRY_AGAIN_MS, Share.this::begin);
-        }
-
-        @Override
-        public void unknown(String detail) {
-            refused(RefusedException.busy());
+    /** Counts the client as a member of the group for the next minute, so that alerts and views see it. */
+    void renewMembership() {
+        if (access.broker().authorizer().mayDeliver(peer.principal(), topic, shared.group())) {
+            access.broker()
+                    .membership()
+                    .pollers()
+                    .seen(new Pollers.Poller(shared.group(), session.clientId(), peer.remoteAddress(), "mqtt"), 0);
         }
     }
 
@@ -117,12 +89,13 @@ final class Share implements TakeGathering {
         if (isOver || isTaking || heldCount > HELD_MAX / 2) {
             return;
         }
-        Principal who = peer.principal();
-        if (!who.mayReceiveAlone(topic) || !who.mayReceive(shared.group())) {
-            access.own().later(TRY_AGAIN_MS, this::take); // it may have the right again
+        isTaking = true;
+        if (context.memory().isTight()
+                || !access.broker().authorizer().mayDeliver(peer.principal(), topic, shared.group())) {
+            takeLater();
             return;
         }
-        isTaking = true;
+        GroupConfig group = access.broker().catalog().group(shared.group());
         access.receiving()
                 .take(
                         access.own(),
@@ -132,7 +105,7 @@ final class Share implements TakeGathering {
                                 Take.ANY_QUEUE,
                                 Subscription.by(topic, "MQTT", options.filter(), this::matcher),
                                 true,
-                                false,
+                                group != null && group.ordered(),
                                 true,
                                 false,
                                 HELD_MAX - heldCount,
@@ -143,6 +116,13 @@ final class Share implements TakeGathering {
                                 () -> !isOver,
                                 null),
                         this);
+    }
+
+    private void takeLater() {
+        access.own().later(TRY_AGAIN_MS, () -> {
+            isTaking = false;
+            take();
+        });
     }
 
     private RecordFilter matcher() {
@@ -165,7 +145,9 @@ final class Share implements TakeGathering {
                             shared.group(), lease.from().topic(), lease.from().queueId()),
                     new long[] {lease.offset()},
                     popTimeMs);
-            gathered.add(Delivery.ofShared(Publication.of(record), options, isDone -> settle(handle, isDone)));
+            Publication message = Publication.of(record);
+            boolean unused = batch.add(message); // otherwise it is read again when its turn comes
+            gathered.add(Delivery.ofShared(message, options, new Held(handle)));
             bytes += lease.length();
             return TakenSink.Answer.TAKEN;
         };
@@ -185,6 +167,7 @@ final class Share implements TakeGathering {
     public void drop() {
         gathered = new ArrayList<>();
         bytes = 0;
+        batch.release();
     }
 
     @Override
@@ -193,9 +176,30 @@ final class Share implements TakeGathering {
         List<Delivery> taken = gathered;
         gathered = new ArrayList<>();
         heldCount += taken.size();
-        taken.forEach(session::deliver);
+        batch.messages().forEach(context.cache()::put);
+        batch.release();
+        long nowMs = access.nowMs();
+        taken.forEach(delivery -> session.deliver(delivery, nowMs));
         session.pump();
         take();
+    }
+
+    private final class Held implements Delivery.Lease {
+        private final LeaseHandle handle;
+
+        Held(LeaseHandle handle) {
+            this.handle = handle;
+        }
+
+        @Override
+        public String group() {
+            return shared.group();
+        }
+
+        @Override
+        public void settle(boolean isDone) {
+            Share.this.settle(handle, isDone);
+        }
     }
 
     private void settle(LeaseHandle lease, boolean isDone) {
@@ -224,9 +228,9 @@ final class Share implements TakeGathering {
     /** The topic may come yet. */
     @Override
     public void refused(RefusedException why) {
-        isTaking = false;
+        drop();
         if (why.refusal() != Refusal.STOPPED) {
-            access.own().later(TRY_AGAIN_MS, this::take);
+            takeLater();
         }
     }
 
@@ -239,6 +243,7 @@ final class Share implements TakeGathering {
     void end() {
         if (!isOver) {
             isOver = true;
+            access.broker().membership().pollers().remove(shared.group(), session.clientId());
             feed.leave();
         }
     }

@@ -8,12 +8,11 @@ import io.ternmq.mqtt.topic.TopicFilter;
  */
 final class Subscriber {
     private final Session session;
-    private final TopicFilter filter;
+
     private final SessionRows.Options options;
 
     Subscriber(Session session, SessionRows.Options options) {
         this.session = session;
-        this.filter = isShared(options) ? SharedFilter.of(options.filter()).filter() : TopicFilter.of(options.filter());
         this.options = options;
     }
 
@@ -30,8 +29,9 @@ final class Subscriber {
         return session;
     }
 
+    /** Parsed on demand: keeping it would double the size of a subscription. */
     TopicFilter filter() {
-        return filter;
+        return isShared() ? SharedFilter.of(options.filter()).filter() : TopicFilter.of(options.filter());
     }
 
     SessionRows.Options options() {

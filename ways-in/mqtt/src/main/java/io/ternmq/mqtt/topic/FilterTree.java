@@ -9,57 +9,103 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who has a filter that matches a topic: a tree of levels, so that it takes time by the levels of the topic and not by the number of filters. One
- * thread.
+ * Finds the subscriptions whose filters match a topic. It is a tree of levels, so matching takes time by the levels of
+ * the topic and not by the number of filters. One thread.
  *
- * @param <T> who has filters
+ * @param <T> the subscriptions
  */
 public final class FilterTree<T> {
-    private final Node<T> root = new Node<>();
+    private static final int NODE_BYTES = 180;
 
+    private final Node<T> root = new Node<>();
+    private long heapBytes;
+
+    /** Most nodes have no children or one value at most, so the collections are created on demand. */
     private static final class Node<T> {
-        private final Map<String, Node<T>> next = new HashMap<>(2);
-        private final Set<T> values = new LinkedHashSet<>(2);
+        private Map<String, Node<T>> children = Map.of();
+        private Set<T> values = Set.of();
+
+        void add(T value) {
+            if (values.isEmpty()) {
+                values = Set.of(value);
+            } else if (!values.contains(value)) {
+                values = values.size() == 1 ? new LinkedHashSet<>(values) : values;
+                values.add(value);
+            }
+        }
+
+        void remove(T value) {
+            if (values.size() > 1) {
+                values.remove(value);
+            } else if (values.contains(value)) {
+                values = Set.of();
+            }
+        }
     }
 
-    /** Adds a filter of somebody's; nothing happens when it is there. */
+    /** @return an upper bound of what adding the filter adds to {@link #heapBytes} */
+    public static long heapBytesMax(TopicFilter filter) {
+        return filter.levels().stream().mapToLong(FilterTree::nodeBytes).sum();
+    }
+
+    private static long nodeBytes(String level) {
+        return NODE_BYTES + (long) Character.BYTES * level.length();
+    }
+
+    /** @return the heap estimate of all nodes, in bytes */
+    public long heapBytes() {
+        return heapBytes;
+    }
+
+    /** Adds a subscription; nothing happens when it is there. */
     public void add(TopicFilter filter, T value) {
         Node<T> node = root;
         for (String level : filter.levels()) {
-            node = node.next.computeIfAbsent(level, missing -> new Node<>());
+            Node<T> child = node.children.get(level);
+            if (child == null) {
+                child = new Node<>();
+                node.children = node.children.isEmpty() ? new HashMap<>(2) : node.children;
+                node.children.put(level, child);
+                heapBytes += nodeBytes(level);
+            }
+            node = child;
         }
-        node.values.add(value);
+        node.add(value);
     }
 
-    /** Takes a filter of somebody's away; nothing happens when there is none. */
+    /** Removes a subscription; nothing happens when it is not there. */
     public void remove(TopicFilter filter, T value) {
         remove(root, filter.levels(), value);
     }
 
     /** @return whether nothing is left below the node */
-    private static <T> boolean remove(Node<T> node, List<String> levels, T value) {
+    private boolean remove(Node<T> node, List<String> levels, T value) {
         if (levels.isEmpty()) {
-            node.values.remove(value);
+            node.remove(value);
         } else {
-            Node<T> next = node.next.get(levels.get(0));
-            if (next != null && remove(next, levels.subList(1, levels.size()), value)) {
-                node.next.remove(levels.get(0));
+            Node<T> child = node.children.get(levels.get(0));
+            if (child != null && remove(child, levels.subList(1, levels.size()), value)) {
+                node.children.remove(levels.get(0));
+                heapBytes -= nodeBytes(levels.get(0));
             }
         }
-        return node.values.isEmpty() && node.next.isEmpty();
+        return node.values.isEmpty() && node.children.isEmpty();
     }
 
-    /** @return whether nobody has a filter */
+    /** @return whether there are no subscriptions */
     public boolean isEmpty() {
-        return root.next.isEmpty();
+        return root.children.isEmpty();
     }
 
-    /** Hands over each filter that matches the topic, by who has it. */
+    /** Passes each subscription whose filter matches the topic to the consumer. */
     public void match(String topic, Consumer<T> found) {
+        if (isEmpty()) {
+            return;
+        }
         List<String> levels = TopicFilter.split(topic);
         boolean isOwn = !topic.isEmpty() && topic.charAt(0) == TopicFilter.OWN;
         if (isOwn) {
-            visit(root.next.get(levels.get(0)), levels, 1, found);
+            visit(root.children.get(levels.get(0)), levels, 1, found);
         } else {
             visit(root, levels, 0, found);
         }
@@ -69,7 +115,7 @@ public final class FilterTree<T> {
         if (node == null) {
             return;
         }
-        Node<T> all = node.next.get(TopicFilter.ALL);
+        Node<T> all = node.children.get(TopicFilter.ALL);
         if (all != null) {
             all.values.forEach(found);
         }
@@ -77,7 +123,7 @@ public final class FilterTree<T> {
             node.values.forEach(found);
             return;
         }
-        visit(node.next.get(levels.get(at)), levels, at + 1, found);
-        visit(node.next.get(TopicFilter.ONE), levels, at + 1, found);
+        visit(node.children.get(levels.get(at)), levels, at + 1, found);
+        visit(node.children.get(TopicFilter.ONE), levels, at + 1, found);
     }
 }

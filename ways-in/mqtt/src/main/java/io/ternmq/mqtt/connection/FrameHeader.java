@@ -1,0 +1,83 @@
+package io.ternmq.mqtt.connection;
+
+import io.netty.buffer.ByteBuf;
+
+/**
+ * What the first bytes of a packet say about its size and the memory needed to process it.
+ *
+ * @param packetBytes the size of the whole packet; {@link #INCOMPLETE} or {@link #MALFORMED} when it is not known
+ * @param structuredBytes how many of them decode into objects rather than a payload, as far as is known yet
+ * @param copyCount how often the heap holds its bytes until it is answered; 0 for a packet that is handled at once
+ */
+record FrameHeader(int packetBytes, int structuredBytes, int copyCount) {
+    static final int INCOMPLETE = -1;
+    static final int MALFORMED = -2;
+
+    /** A filter or property of four bytes decodes into more than a hundred. */
+    private static final int HEAP_BYTES_PER_STRUCTURED_BYTE = 32;
+
+    private static final int REQUEST_BYTES = 1_024;
+    private static final int LENGTH_DIGITS_MAX = 4;
+    private static final int DIGIT_BITS = 7;
+    private static final int DIGIT_MASK = 0x7F;
+    private static final int TYPE_SHIFT = 4;
+    private static final int CONNECT = 1;
+    private static final int PUBLISH = 3;
+    private static final int SUBSCRIBE = 8;
+    private static final int UNSUBSCRIBE = 10;
+    private static final int RETAIN_FLAG = 0x01;
+    private static final int QOS_FLAGS = 0x06;
+
+    /** Looks at the packet that begins at the reader index, without consuming anything. */
+    static FrameHeader peek(ByteBuf in, boolean isFive) {
+        int first = in.getUnsignedByte(in.readerIndex());
+        int remainingBytes = variableInteger(in, in.readerIndex() + 1, in.writerIndex());
+        if (remainingBytes < 0) {
+            return new FrameHeader(remainingBytes, 0, 0);
+        }
+        int bodyIndex = in.readerIndex() + 2;
+        while (in.getByte(bodyIndex - 1) < 0) {
+            bodyIndex++;
+        }
+        int packetBytes = bodyIndex - in.readerIndex() + remainingBytes;
+        int type = first >> TYPE_SHIFT;
+        if (type != PUBLISH) {
+            return new FrameHeader(
+                    packetBytes, remainingBytes, type == CONNECT || type == SUBSCRIBE || type == UNSUBSCRIBE ? 1 : 0);
+        }
+        int endIndex = (int) Math.min(in.writerIndex(), (long) bodyIndex + remainingBytes);
+        int propertyBytes = 0;
+        if (isFive && bodyIndex + Short.BYTES <= endIndex) {
+            int index = bodyIndex
+                    + Short.BYTES
+                    + in.getUnsignedShort(bodyIndex)
+                    + ((first & QOS_FLAGS) == 0 ? 0 : Short.BYTES);
+            propertyBytes = Math.max(0, variableInteger(in, index, endIndex));
+        }
+        return new FrameHeader(packetBytes, propertyBytes, (first & RETAIN_FLAG) == 0 ? 2 : 3);
+    }
+
+    private static int variableInteger(ByteBuf in, int index, int endIndex) {
+        int value = 0;
+        for (int digit = 0; digit < LENGTH_DIGITS_MAX; digit++) {
+            if (index + digit >= endIndex) {
+                return INCOMPLETE;
+            }
+            byte next = in.getByte(index + digit);
+            value |= (next & DIGIT_MASK) << (DIGIT_BITS * digit);
+            if (next >= 0) {
+                return value;
+            }
+        }
+        return MALFORMED;
+    }
+
+    /** @return the heap estimate of the request until it is answered; 0 for a packet that is handled at once */
+    long heapBytes() {
+        return copyCount == 0
+                ? 0
+                : REQUEST_BYTES
+                        + (long) copyCount * packetBytes
+                        + (long) HEAP_BYTES_PER_STRUCTURED_BYTE * structuredBytes;
+    }
+}

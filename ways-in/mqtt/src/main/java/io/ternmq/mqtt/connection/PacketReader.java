@@ -1,0 +1,343 @@
+package io.ternmq.mqtt.connection;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.handler.codec.ByteToMessageDecoder;
+import io.netty.handler.codec.DecoderException;
+import io.netty.handler.codec.mqtt.MqttDecoder;
+import io.netty.handler.codec.mqtt.MqttEncoder;
+import io.netty.handler.codec.mqtt.MqttMessage;
+import io.netty.util.ReferenceCountUtil;
+import io.ternmq.broker.memory.Charge;
+import io.ternmq.broker.memory.MemoryAccount;
+import io.ternmq.broker.memory.MemoryUse;
+import io.ternmq.mqtt.memory.DeliveryMemory;
+import java.io.IOException;
+import java.util.Objects;
+import javax.net.ssl.SSLException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Cuts a connection's bytes into packets and has them decoded and handled one at a time, when the connection is ready
+ * and the memory budget has room. Until then packets wait as bytes, and the socket is not read. Packets that arrived
+ * before the client closed the connection are all handled. Event loop only.
+ */
+@SuppressWarnings("FutureReturnValueIgnored") // a close that fails shows as the end of the connection
+public final class PacketReader extends ChannelInboundHandlerAdapter {
+    private static final Logger LOG = LoggerFactory.getLogger(PacketReader.class);
+    private static final int CLIENT_ID_BYTES_MAX = 65_535;
+
+    /** The limit of any packet but PUBLISH, and of a PUBLISH packet's properties. */
+    private static final int STRUCTURED_BYTES_MAX = 256 * 1024;
+
+    /** A packet that needs more is admitted before its bytes are read. */
+    private static final int SMALL_REQUEST_BYTES = 32 * 1024;
+
+    /** What a connection may keep buffered even when the budget is overdrawn. */
+    private static final int FREE_BUFFER_BYTES = 2 * 1024;
+
+    private static final long RETRY_MS = 50;
+
+    /** Netty's decoder learns the protocol version from a CONNECT packet only. */
+    private static final byte[] CONNECT_3 = {0x10, 13, 0, 4, 'M', 'Q', 'T', 'T', 4, 2, 0, 0, 0, 1, 'x'};
+
+    private static final byte[] CONNECT_5 = {0x10, 14, 0, 4, 'M', 'Q', 'T', 'T', 5, 2, 0, 0, 0, 0, 1, 'x'};
+
+    private final Connections connections;
+    private final Channel channel;
+    private final ClientConnection client;
+    private final PacketHandler handler;
+    private final MemoryAccount memory;
+    private final Charge charge;
+    private @Nullable ChannelHandlerContext context;
+
+    /** Decodes what is left after the client has closed the connection, when its pipeline is gone. */
+    private @Nullable EmbeddedChannel lateDecoder;
+
+    private ByteBuf buffer = Unpooled.EMPTY_BUFFER;
+    private @Nullable Object decoded;
+    private long admittedBytes;
+    private long admittedMs;
+    private long readMs;
+    private long waitingSinceMs = Long.MAX_VALUE;
+    private boolean isRetryScheduled;
+    private boolean isReading;
+    private boolean isInputClosed;
+
+    private PacketReader(Connections connections, Channel channel) {
+        this.connections = connections;
+        this.channel = channel;
+        this.client = new ClientConnection(channel, connections, this);
+        this.handler = new PacketHandler(connections, client);
+        this.memory = connections.access().broker().memory();
+        this.charge = memory.newCharge(MemoryUse.REQUESTS);
+    }
+
+    /** Adds MQTT to the end of a new connection's pipeline. */
+    public static void addTo(Channel channel, Connections connections) {
+        PacketReader reader = new PacketReader(connections, channel);
+        channel.pipeline().addLast(reader, reader.newDecoder(), MqttEncoder.INSTANCE, reader.new Tail());
+    }
+
+    private ChannelHandler newDecoder() {
+        return new MqttDecoder(connections.limits().packetBytesMax(), CLIENT_ID_BYTES_MAX);
+    }
+
+    @Override
+    public void channelActive(ChannelHandlerContext ctx) {
+        context = ctx;
+        if (!connections.opened(client)) {
+            client.close();
+        }
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext ctx, Object message) {
+        if (!client.isOpen()) {
+            ReferenceCountUtil.release(message);
+            return;
+        }
+        readMs = connections.access().nowMs();
+        buffer = ByteToMessageDecoder.MERGE_CUMULATOR.cumulate(ctx.alloc(), buffer, (ByteBuf) message);
+        resume();
+    }
+
+    /** Not passed on: the decoder would ask for more bytes while the connection is paused. */
+    @Override
+    public void channelReadComplete(ChannelHandlerContext ctx) {}
+
+    @Override
+    public void channelInactive(ChannelHandlerContext ctx) {
+        isInputClosed = true;
+        resume();
+    }
+
+    @Override
+    public void channelWritabilityChanged(ChannelHandlerContext ctx) {
+        client.writabilityChanged();
+    }
+
+    boolean isInputClosed() {
+        return isInputClosed;
+    }
+
+    /** @return whether the server, not the client, is why no packet is being handled */
+    boolean isPaused() {
+        return !channel.config().isAutoRead();
+    }
+
+    /** Handles buffered packets until one is incomplete or has to wait. */
+    void resume() {
+        if (isReading) {
+            return;
+        }
+        isReading = true;
+        boolean isPaused = true;
+        try {
+            isPaused = handleBuffered();
+        } catch (RuntimeException failure) {
+            LOG.warn("Closed {}", client.remoteAddress(), failure);
+            client.close();
+        } finally {
+            isReading = false;
+        }
+        if (isInputClosed && !isPaused) {
+            client.close();
+        }
+        if (client.isOpen()) {
+            chargeBuffer();
+        }
+        if (!client.isOpen()) {
+            release();
+        } else if (!isInputClosed && isPaused == channel.config().isAutoRead()) {
+            channel.config().setAutoRead(!isPaused);
+        }
+    }
+
+    /** @return whether it stopped because the server is not ready, rather than for lack of bytes */
+    private boolean handleBuffered() {
+        while (client.isOpen() && !client.isPaused()) {
+            if (!buffer.isReadable()) {
+                return false;
+            }
+            FrameHeader header = FrameHeader.peek(buffer, client.isFive());
+            if (header.packetBytes() == FrameHeader.INCOMPLETE || !isWithinLimits(header)) {
+                return false;
+            }
+            boolean isComplete = buffer.readableBytes() >= header.packetBytes();
+            if (!isComplete && isInputClosed) {
+                return false;
+            }
+            if (!admit(header.heapBytes(), isComplete)) {
+                return true;
+            }
+            if (!isComplete) {
+                return false;
+            }
+            admittedBytes = 0;
+            handle(buffer.readRetainedSlice(header.packetBytes()), header.heapBytes());
+        }
+        return true;
+    }
+
+    private boolean isWithinLimits(FrameHeader header) {
+        int packetBytesMax = connections.limits().packetBytesMax();
+        if (header.packetBytes() == FrameHeader.MALFORMED) {
+            handler.reject(ReasonCode.MALFORMED_PACKET, "remaining length: more than 4 bytes");
+        } else if (header.packetBytes() > packetBytesMax) {
+            handler.reject(
+                    ReasonCode.PACKET_TOO_LARGE,
+                    "packet: " + header.packetBytes() + " bytes (expected: at most " + packetBytesMax + ")");
+        } else if (header.structuredBytes() > STRUCTURED_BYTES_MAX) {
+            handler.reject(
+                    ReasonCode.PACKET_TOO_LARGE,
+                    "packet: " + header.structuredBytes() + " bytes besides its payload (expected: at most "
+                            + STRUCTURED_BYTES_MAX + ")");
+        }
+        return client.isOpen();
+    }
+
+    /** @return false when the packet has to wait for memory; it is then tried again shortly */
+    private boolean admit(long bytes, boolean isComplete) {
+        boolean isSmall = bytes <= SMALL_REQUEST_BYTES;
+        if (bytes <= admittedBytes || (isSmall && !isComplete)) {
+            return true;
+        }
+        // Bytes of paused connections count against the budget too, so waiting for room alone could deadlock.
+        boolean fits = isComplete && connections.hasFewRequests(bytes);
+        if (fits || memory.hasRoom(MemoryUse.REQUESTS, bytes - charge.bytes())) {
+            if (!isComplete) {
+                admittedMs = connections.access().nowMs();
+                readMs = admittedMs;
+            }
+            admittedBytes = bytes;
+            waitingSinceMs = Long.MAX_VALUE;
+            return true;
+        }
+        waitingSinceMs = Math.min(waitingSinceMs, connections.access().nowMs());
+        connections.requestWaits();
+        if (!isRetryScheduled) {
+            isRetryScheduled = true;
+            client.later(RETRY_MS, () -> {
+                isRetryScheduled = false;
+                resume();
+            });
+        }
+        return false;
+    }
+
+    private void handle(ByteBuf frame, long heapBytes) {
+        Object packet = decode(frame);
+        try {
+            if (packet instanceof MqttMessage message) {
+                handler.handle(message, heapBytes);
+            } else if (client.isOpen()) {
+                handler.reject(ReasonCode.MALFORMED_PACKET, "packet: shorter than its content");
+            }
+        } finally {
+            ReferenceCountUtil.release(packet);
+        }
+    }
+
+    private @Nullable Object decode(ByteBuf frame) {
+        if (!isInputClosed) {
+            Objects.requireNonNull(context).fireChannelRead(frame);
+            Object packet = decoded;
+            decoded = null;
+            return packet;
+        }
+        if (lateDecoder == null) {
+            lateDecoder = new EmbeddedChannel(newDecoder());
+            lateDecoder.writeInbound(Unpooled.wrappedBuffer(client.isFive() ? CONNECT_5 : CONNECT_3));
+            lateDecoder.releaseInbound();
+        }
+        lateDecoder.writeInbound(frame);
+        return lateDecoder.readInbound();
+    }
+
+    private void chargeBuffer() {
+        if (!buffer.isReadable()) {
+            buffer.release();
+            buffer = Unpooled.EMPTY_BUFFER;
+        } else if (buffer.readerIndex() > buffer.readableBytes()
+                || (admittedBytes == 0 && buffer.writableBytes() > buffer.writerIndex() + FREE_BUFFER_BYTES)) {
+            ByteBuf rest = channel.alloc().ioBuffer(buffer.readableBytes()).writeBytes(buffer);
+            buffer.release();
+            buffer = rest;
+        }
+        long growthBytes = Math.max(admittedBytes, buffer.capacity()) - charge.bytes();
+        if (admittedBytes == 0
+                && buffer.capacity() > FREE_BUFFER_BYTES
+                && !memory.hasHeadroom(MemoryUse.REQUESTS, growthBytes)) {
+            rejectForMemory();
+        } else {
+            charge.add(growthBytes);
+        }
+    }
+
+    /**
+     * Ends a connection that has waited too long for memory, or that holds memory for a packet which it does not finish
+     * sending while others wait. To be called each second.
+     */
+    void sweep(long nowMs, boolean othersWait) {
+        long stalledMs = connections.limits().stalledMs();
+        boolean isHolding = othersWait && charge.bytes() > FREE_BUFFER_BYTES && !isPaused();
+        boolean isStalled =
+                nowMs - readMs > DeliveryMemory.LAG_MS_MAX || (admittedBytes > 0 && nowMs - admittedMs > stalledMs);
+        if (nowMs - waitingSinceMs > stalledMs || (isHolding && isStalled)) {
+            rejectForMemory();
+        }
+    }
+
+    private void rejectForMemory() {
+        client.end(ReasonCode.QUOTA_EXCEEDED, memory.reportRejection(MemoryUse.REQUESTS));
+    }
+
+    /** The connection has ended. While a packet is being handled, {@link #resume} calls this afterwards. */
+    void release() {
+        if (isReading) {
+            return;
+        }
+        buffer.release();
+        buffer = Unpooled.EMPTY_BUFFER;
+        charge.resize(0);
+        if (lateDecoder != null) {
+            lateDecoder.close();
+            lateDecoder = null;
+        }
+    }
+
+    /** The end of the pipeline. */
+    private final class Tail extends ChannelInboundHandlerAdapter {
+        @Override
+        public void channelRead(ChannelHandlerContext ctx, Object message) {
+            if (decoded == null) {
+                decoded = message;
+            } else { // the decoder found a second packet inside the first
+                ReferenceCountUtil.release(message);
+                handler.reject(ReasonCode.MALFORMED_PACKET, "packet: longer than its content");
+            }
+        }
+
+        @Override
+        public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+            if (cause instanceof DecoderException && cause.getCause() instanceof SSLException handshake) {
+                connections
+                        .complaints()
+                        .warn("TLS", "Closed " + client.remoteAddress() + ": " + handshake.getMessage());
+            } else if (cause instanceof IOException) {
+                LOG.debug("{} has gone: {}", client.remoteAddress(), cause.getMessage());
+            } else {
+                LOG.warn("Closed {}", client.remoteAddress(), cause);
+            }
+            ctx.close();
+        }
+    }
+}

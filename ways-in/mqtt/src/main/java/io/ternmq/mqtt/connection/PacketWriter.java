@@ -1,0 +1,162 @@
+package io.ternmq.mqtt.connection;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelOutboundBuffer;
+import io.netty.channel.WriteBufferWaterMark;
+import io.netty.handler.codec.mqtt.MqttMessage;
+import io.ternmq.mqtt.memory.DeliveryMemory;
+import io.ternmq.mqtt.memory.PublicationCache;
+import io.ternmq.mqtt.message.Publication;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes the packets of one connection, and charges what the client has not read. A large payload is copied piece by
+ * piece, as the client reads, from the one body that all subscribers share. Event loop only.
+ */
+@SuppressWarnings("FutureReturnValueIgnored") // a write that fails shows as the end of the connection
+final class PacketWriter {
+    private static final int CHUNK_BYTES_MAX = 64 * 1024;
+    private static final WriteBufferWaterMark TIGHT = new WriteBufferWaterMark(512, 1_024);
+    private static final int CONTROL_PACKET_BYTES = 256;
+
+    /** A full window of acknowledgements in each direction. */
+    private static final int UNREAD_REPLIES_MAX = 2_048;
+
+    private static final int UNREAD_REPLIES_MAX_WHILE_TIGHT = 8;
+
+    private final Channel channel;
+    private final DeliveryMemory memory;
+    private final PublicationCache cache;
+    private final WriteBufferWaterMark usual;
+
+    /** Control packets that must not be written into the middle of {@link #partial}. */
+    private List<MqttMessage> deferred = List.of();
+
+    private @Nullable Publication partial;
+    private int partialOffset;
+    private long partialSinceMs;
+    private int unreadReplies;
+    private boolean isTight;
+    private boolean isClosed;
+    private long chargedBytes;
+
+    PacketWriter(Channel channel, DeliveryMemory memory, PublicationCache cache) {
+        this.channel = channel;
+        this.memory = memory;
+        this.cache = cache;
+        this.usual = channel.config().getWriteBufferWaterMark();
+    }
+
+    /** @return whether another PUBLISH may be written now */
+    boolean isReady() {
+        return partial == null && !isClosed && channel.isActive() && channel.isWritable();
+    }
+
+    /** @return whether the client keeps sending requests without reading their responses, and should not be read */
+    boolean hasTooManyUnreadReplies() {
+        return unreadReplies > (isTight ? UNREAD_REPLIES_MAX_WHILE_TIGHT : UNREAD_REPLIES_MAX);
+    }
+
+    /** Only while {@link #isReady}. */
+    void publish(PublishEncoder packet, Publication message, boolean isRepeated, long nowMs) {
+        adaptWindow();
+        byte[] payload = message.payload();
+        int firstBytes = Math.min(payload.length, chunkBytes());
+        ByteBuf out = channel.alloc().ioBuffer(packet.packetBytes() - payload.length + firstBytes);
+        packet.writeHeader(out, isRepeated);
+        channel.write(out.writeBytes(payload, 0, firstBytes), channel.voidPromise());
+        if (firstBytes < payload.length) {
+            cache.pin(message);
+            partial = message;
+            partialOffset = firstBytes;
+            partialSinceMs = nowMs;
+            resume();
+        }
+    }
+
+    void write(MqttMessage packet) {
+        if (isClosed || !channel.isActive()) {
+            return;
+        }
+        adaptWindow();
+        unreadReplies = isReady() ? 0 : unreadReplies + 1;
+        if (partial == null) {
+            channel.write(packet, channel.voidPromise());
+        } else {
+            deferred = deferred.isEmpty() ? new ArrayList<>() : deferred;
+            deferred.add(packet);
+        }
+    }
+
+    /** Continues a large payload as far as the channel is writable. */
+    void resume() {
+        for (Publication message = partial; message != null && channel.isWritable(); message = partial) {
+            adaptWindow();
+            int length = Math.min(chunkBytes(), message.payload().length - partialOffset);
+            ByteBuf chunk = channel.alloc().ioBuffer(length).writeBytes(message.payload(), partialOffset, length);
+            partialOffset += length;
+            channel.write(chunk, channel.voidPromise());
+            if (partialOffset == message.payload().length) {
+                List<MqttMessage> packets = deferred;
+                endPartial();
+                packets.forEach(packet -> channel.write(packet, channel.voidPromise()));
+            }
+        }
+        if (partial == null && deferred.isEmpty()) {
+            unreadReplies = 0;
+        }
+    }
+
+    void flush() {
+        channel.flush();
+        charge();
+    }
+
+    /** @return the bytes that the client has not read, including a body that only this connection may be holding */
+    long heldBytes() {
+        charge();
+        return chargedBytes + (partial == null ? 0 : partial.heldBytes());
+    }
+
+    /** @return whether a payload whose writing began before that time is still not written */
+    boolean isWritingSince(long timeMs) {
+        return partial != null && partialSinceMs < timeMs;
+    }
+
+    /** Releases everything; nothing more is written. */
+    void close() {
+        isClosed = true;
+        endPartial();
+        charge();
+    }
+
+    private void endPartial() {
+        if (partial != null) {
+            cache.unpin(partial);
+        }
+        partial = null;
+        deferred = List.of();
+    }
+
+    private int chunkBytes() {
+        return isTight ? TIGHT.high() : CHUNK_BYTES_MAX;
+    }
+
+    private void adaptWindow() {
+        if (isTight != memory.isTight()) {
+            isTight = !isTight;
+            channel.config().setWriteBufferWaterMark(isTight ? TIGHT : usual);
+        }
+    }
+
+    private void charge() {
+        ChannelOutboundBuffer unsent = isClosed ? null : channel.unsafe().outboundBuffer();
+        long bytes =
+                unsent == null ? 0 : unsent.totalPendingWriteBytes() + (long) CONTROL_PACKET_BYTES * deferred.size();
+        memory.add(bytes - chargedBytes);
+        chargedBytes = bytes;
+    }
+}

@@ -1,0 +1,231 @@
+package io.ternmq.mqtt.memory;
+
+import io.ternmq.broker.command.RefusedException;
+import io.ternmq.broker.memory.Charge;
+import io.ternmq.broker.memory.MemoryAccount;
+import io.ternmq.broker.memory.MemoryUse;
+import io.ternmq.broker.request.Answer;
+import io.ternmq.broker.tail.FoundRecord;
+import io.ternmq.mqtt.access.Access;
+import io.ternmq.mqtt.message.Publication;
+import io.ternmq.protocol.message.MessageRecord;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.agrona.collections.Long2ObjectHashMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Holds one copy of each message that is being delivered, by its {@linkplain io.ternmq.mqtt.message.Place place}, and
+ * reads from the log what it does not hold. The oldest messages are evicted, except those being written to a
+ * connection. Event loop only.
+ */
+public final class PublicationCache {
+    private static final int LOADS_MAX = 2;
+    private static final long LOAD_BYTES_MAX = 256 * 1024;
+    private static final long RETRY_MS = 500;
+
+    private final Access access;
+    private final DeliveryMemory memory;
+    private final long bytesMax;
+    private final Charge cachedCharge;
+    private final Map<Long, Publication> cached = new LinkedHashMap<>();
+    private final Long2ObjectHashMap<Pinned> pinned = new Long2ObjectHashMap<>();
+    private final Set<Loader> waiting = new LinkedHashSet<>();
+    private int loadCount;
+    private boolean isStarting;
+    private boolean isRetryScheduled;
+
+    /** Needs messages that the cache does not hold. */
+    public interface Loader {
+        /** @return the places to read, the most urgent first; called when it is this loader's turn */
+        long[] missingPlaces();
+
+        /** The message at that place no longer exists. */
+        void gone(long place);
+
+        /** The cache holds the most urgent message, at least until this method returns, unless it is gone. */
+        void loaded();
+    }
+
+    private static final class Pinned {
+        private final Publication message;
+        private int count;
+
+        Pinned(Publication message) {
+            this.message = message;
+        }
+    }
+
+    /** @param bytesMax of the messages that are not pinned; the newest one is held whatever its size */
+    public PublicationCache(Access access, DeliveryMemory memory, long bytesMax) {
+        MemoryAccount account = access.broker().memory();
+        this.access = access;
+        this.memory = memory;
+        this.bytesMax = Math.min(bytesMax, account.budget().reservedBytes(MemoryUse.DELIVERIES) / 4);
+        this.cachedCharge = account.newCharge(MemoryUse.DELIVERIES);
+    }
+
+    /** @return the message, or null when it has to be {@linkplain #load loaded} */
+    public @Nullable Publication get(long place) {
+        Pinned known = pinned.get(place);
+        return known == null ? cached.get(place) : known.message;
+    }
+
+    /** Adds a message as the newest one. */
+    public void put(Publication message) {
+        if (pinned.containsKey(message.place())) {
+            return;
+        }
+        evict(message.place());
+        Iterator<Publication> oldest = cached.values().iterator();
+        while (oldest.hasNext() && cachedCharge.bytes() + message.heldBytes() > bytesMax) {
+            cachedCharge.add(-oldest.next().heldBytes());
+            oldest.remove();
+        }
+        cached.put(message.place(), message);
+        cachedCharge.add(message.heldBytes());
+    }
+
+    private void evict(long place) {
+        Publication evicted = cached.remove(place);
+        if (evicted != null) {
+            cachedCharge.add(-evicted.heldBytes());
+        }
+    }
+
+    /** Keeps a message that {@link #get} has just returned until {@link #unpin} is called as often. */
+    public void pin(Publication message) {
+        Pinned known = pinned.get(message.place());
+        if (known == null) {
+            known = new Pinned(message);
+            pinned.put(message.place(), known);
+            evict(message.place());
+            memory.add(message.heldBytes());
+        }
+        known.count++;
+    }
+
+    /** Ends one {@link #pin}. */
+    public void unpin(Publication message) {
+        Pinned known = Objects.requireNonNull(pinned.get(message.place()));
+        if (--known.count == 0) {
+            pinned.remove(message.place());
+            memory.add(-known.message.heldBytes());
+            put(known.message);
+        }
+    }
+
+    /** Evicts everything that is not pinned, so that an idle server holds no messages. */
+    public void clear() {
+        cached.clear();
+        cachedCharge.resize(0);
+    }
+
+    /** Reads messages for the loader when it is its turn. It must not call again before it was answered. */
+    public void load(Loader loader) {
+        waiting.add(loader);
+        startLoads();
+    }
+
+    /** Forgets a loader that still waits for its turn. */
+    public void cancel(Loader loader) {
+        waiting.remove(loader);
+    }
+
+    private void startLoads() {
+        if (isStarting) {
+            return;
+        }
+        isStarting = true;
+        try {
+            while (loadCount < LOADS_MAX && !waiting.isEmpty() && mayLoad()) {
+                Loader loader = waiting.iterator().next();
+                waiting.remove(loader);
+                start(loader);
+            }
+        } finally {
+            isStarting = false;
+        }
+    }
+
+    /** Pinned messages are released as clients read or are shed, so waiting for them cannot deadlock. */
+    private boolean mayLoad() {
+        boolean mayLoad = pinned.isEmpty() || !memory.isTight();
+        if (!mayLoad && !isRetryScheduled) {
+            isRetryScheduled = true;
+            access.own().later(DeliveryMemory.RETRY_MS, () -> {
+                isRetryScheduled = false;
+                startLoads();
+            });
+        }
+        return mayLoad;
+    }
+
+    private void start(Loader loader) {
+        long[] places = loader.missingPlaces();
+        if (places.length == 0) {
+            loader.loaded();
+        } else {
+            loadCount++;
+            Load load = new Load(loader, places);
+            access.places().read(places, load, load);
+        }
+    }
+
+    /** One read. It is filled on a reader thread and answered in the event loop. */
+    private final class Load implements FoundRecord, Answer<Boolean> {
+        private final Loader loader;
+        private final long[] places;
+        private final @Nullable Publication[] messages;
+        private final boolean[] exists;
+        private long bytes;
+
+        Load(Loader loader, long[] places) {
+            this.loader = loader;
+            this.places = places;
+            this.messages = new @Nullable Publication[places.length];
+            this.exists = new boolean[places.length];
+        }
+
+        @Override
+        public void found(int i, MessageRecord record) {
+            exists[i] = true;
+            if (i == 0 || bytes < LOAD_BYTES_MAX) {
+                Publication message = Publication.at(record, places[i]);
+                messages[i] = message;
+                bytes += message.heldBytes();
+            }
+        }
+
+        @Override
+        public void done(Boolean all) {
+            loadCount--;
+            for (int i = places.length - 1; i >= 0; i--) { // the most urgent one last, so that it is not evicted
+                Publication message = messages[i];
+                if (message != null) {
+                    put(message);
+                } else if (!exists[i]) {
+                    loader.gone(places[i]);
+                }
+            }
+            loader.loaded();
+            startLoads();
+        }
+
+        @Override
+        public void refused(RefusedException why) {
+            loadCount--;
+            access.own().later(RETRY_MS, () -> load(loader));
+            startLoads();
+        }
+
+        @Override
+        public void unknown(String detail) {
+            refused(RefusedException.busy());
+        }
+    }
+}

@@ -1,0 +1,54 @@
+package io.ternmq.mqtt.message;
+
+import io.ternmq.broker.memory.Charge;
+import io.ternmq.broker.memory.MemoryAccount;
+import io.ternmq.broker.memory.MemoryUse;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The messages of one read, charged to the memory budget while they are held. Filled on a reader thread and then
+ * handed to MQTT's event loop; one thread at a time.
+ */
+public final class PublicationBatch {
+    private final Charge charge;
+    private final long bytesMax;
+    private final boolean isFirstGuaranteed;
+    private List<Publication> messages = new ArrayList<>();
+
+    /**
+     * @param bytesMax no message is added once the batch has this size; a compressed body counts decompressed
+     * @param isFirstGuaranteed whether the first message is added even beyond the budget, which ensures progress
+     */
+    public PublicationBatch(MemoryAccount memory, long bytesMax, boolean isFirstGuaranteed) {
+        this.charge = memory.newCharge(MemoryUse.DELIVERIES);
+        this.bytesMax = bytesMax;
+        this.isFirstGuaranteed = isFirstGuaranteed;
+    }
+
+    /** @return whether it has reached its maximum size */
+    public boolean isFull() {
+        return charge.bytes() >= bytesMax;
+    }
+
+    /** @return whether the message fits and was added */
+    public boolean add(Publication message) {
+        if (isFirstGuaranteed && messages.isEmpty()) {
+            charge.add(message.heldBytes());
+        } else if (isFull() || !charge.tryAdd(message.heldBytes())) {
+            return false;
+        }
+        return messages.add(message);
+    }
+
+    /** @return the messages in the order they were added */
+    public List<Publication> messages() {
+        return messages;
+    }
+
+    /** Releases the memory and empties the batch. A list that was returned earlier is left as it is. */
+    public void release() {
+        charge.resize(0);
+        messages = new ArrayList<>();
+    }
+}
