@@ -59,7 +59,7 @@ class DeliveryAuthorizationTest {
     }
 
     static Stream<Arguments> table() {
-        List<Named<Row>> rows = new ArrayList<>();
+        List<Named<Row>> rows = new ArrayList<>(MqttRows.all());
         for (Transport transport : Transport.values()) {
             rows.add(Named.of(transport + " queued", scene -> queued(scene, transport)));
             rows.add(Named.of(transport + " waiting", scene -> waiting(scene, transport)));

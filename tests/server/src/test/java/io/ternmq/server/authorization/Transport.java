@@ -66,7 +66,11 @@ enum Transport {
     }
 
     static boolean isParked(Scene scene, String topic) {
-        return scene.server.adminRemoting.number(RequestCode.POLLING_INFO, topic, scene.group, "pollingNum") > 0;
+        return isParked(scene, topic, scene.group);
+    }
+
+    static boolean isParked(Scene scene, String topic, String group) {
+        return scene.server.adminRemoting.number(RequestCode.POLLING_INFO, topic, group, "pollingNum") > 0;
     }
 
     private Supplier<CompletableFuture<String>> remoting(Scene scene, String topic, long offset) {
