@@ -4,27 +4,48 @@ import io.ternmq.Message;
 import java.util.List;
 
 /**
- * The transaction has committed, but messages that were to follow it could not be sent. To repeat the transaction would do its work twice; the messages can be
- * sent again.
+ * The transaction has committed, but some of its sends or cancellations failed afterwards. Do not repeat the
+ * transaction; repeat {@link #messages} and {@link #cancellations}.
  */
 public final class NotSentAfterCommitException extends RuntimeException {
 
-    private final transient List<Message> messages;
+    private static final int LISTED_COUNT_MAX = 100;
 
-    NotSentAfterCommitException(List<Message> messages, Throwable cause) {
+    private final transient List<Message> messages;
+    private final transient List<String> cancellations;
+
+    NotSentAfterCommitException(List<Message> messages, List<String> cancellations, Throwable cause) {
         super(
                 "the transaction has committed, but " + messages.size() + " of its messages could not be sent: "
-                        + messages,
+                        + listed(messages)
+                        + (cancellations.isEmpty()
+                                ? ""
+                                : ", and " + cancellations.size() + " could not be cancelled: "
+                                        + listed(cancellations)),
                 cause);
         this.messages = List.copyOf(messages);
+        this.cancellations = List.copyOf(cancellations);
+    }
+
+    private static String listed(List<?> all) {
+        return all.size() <= LISTED_COUNT_MAX ? all.toString() : all.subList(0, LISTED_COUNT_MAX) + " and more";
     }
 
     /**
-     * What was not sent, or may not have been.
+     * Returns the messages that were not sent, or whose outcome is unknown.
      *
-     * @return in the order in which they were to be sent
+     * @return in the order of the sends
      */
     public List<Message> messages() {
         return messages;
+    }
+
+    /**
+     * Returns the cancellations that failed.
+     *
+     * @return tokens for {@link TernTemplate#cancel(String)}
+     */
+    public List<String> cancellations() {
+        return cancellations;
     }
 }

@@ -8,7 +8,7 @@ import java.lang.annotation.Target;
 import org.springframework.aot.hint.annotation.Reflective;
 
 /**
- * Has a method handle the dead letters of the {@link TernListener} methods of the same class. It takes the same parameters. Dead letters stay where they are, so
+ * Has a method handle the dead letters of the {@link TernListener} methods of the same class, on their topics. It takes the same parameters. Dead letters stay where they are, so
  * they can still be listed and sent again.
  *
  * <pre>{@code

@@ -27,7 +27,11 @@ import org.springframework.core.annotation.AliasFor;
  *   <li>with {@link #batch}: a list of bodies, of {@link io.ternmq.ReceivedMessage} or of {@link org.springframework.messaging.Message}.
  * </ul>
  *
- * <p>A method that returns something answers requests, which are sent by {@link io.ternmq.TernMQ#request} or {@link TernTemplate#request}.
+ * <p>A body may be wrapped in {@code Optional} and {@code Message}. Without a type ({@code Object}, {@code ?}) it is {@code byte[]}.
+ *
+ * <p>A returned {@code Future}, {@code CompletionStage}, {@code Mono} or {@code Flux}, and a Kotlin suspend function, are awaited before the message is
+ * acknowledged. A returned value is the response to {@link TernTemplate#request}. Work that cannot be awaited, such as a {@code Runnable} or {@code @Async void},
+ * fails at startup.
  *
  * <p>Placeholders and SpEL expressions are resolved in all attributes that are strings.
  */
@@ -61,7 +65,7 @@ public @interface TernListener {
     String[] topics() default {};
 
     /**
-     * The consumer group. Each listener has one of its own, since a group's members share its messages.
+     * The consumer group. Listeners on different topics may share one; two listeners that each need all messages of a topic need two groups.
      *
      * @return by default that of the property {@code ternmq.consumer.group}, or else the application's name
      */

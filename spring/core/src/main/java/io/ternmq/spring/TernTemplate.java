@@ -1,6 +1,5 @@
 package io.ternmq.spring;
 
-import io.ternmq.BodyConversionException;
 import io.ternmq.BodyConverter;
 import io.ternmq.Message;
 import io.ternmq.Producer;
@@ -11,15 +10,11 @@ import io.ternmq.TernMQException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
- * Sends messages, and has them follow the transaction that Spring runs on the calling thread: see {@link TransactionMode}. Without a transaction they are sent at
- * once.
+ * Sends messages as part of the calling thread's Spring transaction; see {@link TransactionMode}. When {@code send}
+ * returns and the transaction commits, the message is delivered; otherwise the caller gets an exception. Outside a
+ * transaction, and in its after-commit, after-rollback and after-completion callbacks, messages are sent at once.
  *
  * <pre>{@code
  * @Transactional
@@ -29,143 +24,172 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  * }
  * }</pre>
  *
- * <p>Thread-safe. What is set makes a new template.
+ * <p>Immutable and thread-safe.
  */
 public final class TernTemplate {
 
-    /** How long {@link #request} waits. */
-    private static final Duration ANSWER = Duration.ofSeconds(10);
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
 
-    private static final Logger LOG = LoggerFactory.getLogger(TernTemplate.class);
+    private final TransactionalSender sender;
 
-    private final TernMQ queue;
-    private final Producer producer;
-    private final TransactionMode mode;
-    private final @Nullable Object resource;
-    private final List<BodyConverter> converters;
-    private final AtomicBoolean hasToldOfOther = new AtomicBoolean();
-
-    private TernTemplate(
-            TernMQ queue,
-            Producer producer,
-            TransactionMode mode,
-            @Nullable Object resource,
-            List<BodyConverter> converters) {
-        this.queue = queue;
-        this.producer = producer;
-        this.mode = mode;
-        this.resource = resource;
-        this.converters = List.copyOf(converters);
+    private TernTemplate(TransactionalSender sender) {
+        this.sender = sender;
     }
 
     /**
-     * Sends by a queue, and in transactions after their commit.
+     * Creates a template in {@link TransactionMode#AFTER_COMMIT}.
      *
-     * @param queue stays the caller's
+     * @param queue not closed by the template
      */
     public TernTemplate(TernMQ queue) {
-        this(queue, queue, TransactionMode.AFTER_COMMIT, null, List.of());
+        this(new TransactionalSender(queue, queue, TransactionMode.AFTER_COMMIT, null, List.of()));
     }
 
     /**
-     * Sends with settings of its own.
+     * Uses a producer with its own settings.
      *
-     * @param newProducer of the same queue; messages that join a transaction do not go through it
+     * @param newProducer of the same queue; joined and prepared messages do not use it
      * @return a copy
      */
     public TernTemplate by(Producer newProducer) {
-        return new TernTemplate(queue, newProducer, mode, resource, converters);
+        return new TernTemplate(new TransactionalSender(
+                sender.queue(), newProducer, sender.mode(), sender.dataSource(), sender.converters()));
     }
 
     /**
-     * Has messages be part of transactions on a {@code DataSource}.
+     * Makes messages part of transactions on a {@code DataSource}.
      *
-     * @param dataSource in whose database the queue is
-     * @return a copy with {@link TransactionMode#JOINED}
+     * @param dataSource the database that holds the queue
+     * @return a copy in {@link TransactionMode#JOINED}
      */
     public TernTemplate joining(Object dataSource) {
-        return new TernTemplate(queue, producer, TransactionMode.JOINED, dataSource, converters);
+        return new TernTemplate(new TransactionalSender(
+                sender.queue(), sender.producer(), TransactionMode.JOINED, dataSource, sender.converters()));
     }
 
     /**
-     * Changes what transactions mean.
+     * Selects a transaction mode.
      *
-     * @param newMode any but {@link TransactionMode#JOINED}, which needs to know whose transactions: see {@link #joining}
+     * @param newMode any but {@link TransactionMode#JOINED}, for which there is {@link #joining}
      * @return a copy
      */
     public TernTemplate inTransactions(TransactionMode newMode) {
         if (newMode == TransactionMode.JOINED) {
             throw new IllegalArgumentException("mode: JOINED (expected: joining(dataSource))");
         }
-        return new TernTemplate(queue, producer, newMode, null, converters);
+        return new TernTemplate(
+                new TransactionalSender(sender.queue(), sender.producer(), newMode, null, sender.converters()));
     }
 
     /**
-     * Has bodies that wait for a commit be converted when they are sent, not when the transaction is over: a body that cannot be converted then ends the
-     * transaction, and later changes of the object do not matter.
+     * Converts the bodies of deferred messages in {@code send} instead of after the commit, so that a conversion
+     * failure rolls the transaction back and later changes to the object are not sent.
      *
-     * @param newConverters those that the queue was opened with
+     * @param newConverters the converters that the queue was opened with
      * @return a copy
      */
     public TernTemplate converting(List<BodyConverter> newConverters) {
-        return new TernTemplate(queue, producer, mode, resource, newConverters);
+        return new TernTemplate(new TransactionalSender(
+                sender.queue(), sender.producer(), sender.mode(), sender.dataSource(), newConverters));
     }
 
     /**
      * Sends a message.
      *
-     * @param topic where it goes
-     * @param body  bytes, a string, or an object that becomes JSON
-     * @throws TernMQException when it cannot be sent; in a transaction that waits for its commit, that fails with a {@link NotSentAfterCommitException}
+     * @param topic the destination
+     * @param body  bytes, a string, or an object that is written as JSON
+     * @throws TernMQException as for {@link #send(Message)}
      */
     public void send(String topic, Object body) {
         send(Message.to(topic).body(body));
     }
 
     /**
-     * Sends a message with a key. Messages of one key stay in order.
+     * Sends a message with a key. Messages with the same key go to the same partition, in order.
      *
-     * @param topic where it goes
-     * @param key   names what it is about, such as an order
-     * @param body  bytes, a string, or an object that becomes JSON
-     * @throws TernMQException as for {@link #send(String, Object)}
+     * @param topic the destination
+     * @param key   the business key, such as an order id
+     * @param body  bytes, a string, or an object that is written as JSON
+     * @throws TernMQException as for {@link #send(Message)}
      */
     public void send(String topic, String key, Object body) {
         send(Message.to(topic).key(key).body(body));
     }
 
     /**
-     * Sends a message that is delivered later.
+     * Sends a delayed message. To be able to cancel it, use {@link #sendCancellable(String, Object, Duration)}.
      *
-     * @param topic where it goes
-     * @param body  bytes, a string, or an object that becomes JSON
-     * @param delay from now, up to ten years
-     * @throws TernMQException as for {@link #send(String, Object)}
+     * @param topic the destination
+     * @param body  bytes, a string, or an object that is written as JSON
+     * @param delay positive, up to ten years
+     * @throws TernMQException as for {@link #send(Message)}
      */
     public void sendDelayed(String topic, Object body, Duration delay) {
         send(Message.to(topic).body(body).delay(delay));
     }
 
     /**
-     * Sends a message with all that it can have.
+     * Sends a message.
      *
-     * @param message what to send
-     * @throws TernMQException as for {@link #send(String, Object)}
+     * @param message the message
+     * @throws TernMQException if it cannot be sent. A send that is deferred until the commit fails there, with a
+     *     {@link NotSentAfterCommitException}
      */
     public void send(Message message) {
-        if (mode == TransactionMode.IMMEDIATE || !TransactionSynchronizationManager.isActualTransactionActive()) {
-            SendReceipt unused = producer.send(message);
-        } else {
-            CompletableFuture<SendReceipt> unused = sendInTransaction(message);
+        sender.send(message);
+    }
+
+    /**
+     * Sends a delayed message that can be cancelled.
+     *
+     * @param topic the destination
+     * @param body  bytes, a string, or an object that is written as JSON
+     * @param delay positive, up to ten years, counted from this call
+     * @return as for {@link #sendCancellable(Message)}
+     */
+    public String sendCancellable(String topic, Object body, Duration delay) {
+        return sendCancellable(Message.to(topic).body(body).delay(delay));
+    }
+
+    /**
+     * Sends a delayed message that can be cancelled. The token is available before the commit, so it can be stored in
+     * the same transaction.
+     *
+     * @param message with a delay or a delivery time
+     * @return the token for {@link #cancel(String)}, valid in every process that uses the same queue. With a generated
+     *     message id it has at most 500 characters
+     * @throws IllegalArgumentException if the message is not delayed
+     * @throws TernMQException          as for {@link #send(Message)}
+     */
+    public String sendCancellable(Message message) {
+        if (!message.isDelayed()) {
+            throw new IllegalArgumentException("message: not delayed (expected: a delay or a delivery time)");
+        }
+        return CancellationToken.of(sender.sendForReceipt(message)).toString();
+    }
+
+    /**
+     * Cancels a delayed message. In a transaction, the cancellation takes effect only if that commits. A message that
+     * is already due or cancelled is left as it is, so its listener must still check whether it applies.
+     *
+     * @param token from {@link #sendCancellable(Message)}
+     * @throws IllegalArgumentException if it is not such a token
+     * @throws TernMQException          if the queue fails. A cancellation that is deferred until the commit fails
+     *     there, with a {@link NotSentAfterCommitException}
+     */
+    public void cancel(String token) {
+        CancellationToken parsed = CancellationToken.parse(token);
+        if (!parsed.handle().isEmpty()) {
+            sender.cancel(parsed);
         }
     }
 
     /**
      * Sends a message without waiting.
      *
-     * @param topic where it goes
-     * @param body  bytes, a string, or an object that becomes JSON
-     * @return as of {@link #sendAsync(Message)}
+     * @param topic the destination
+     * @param body  bytes, a string, or an object that is written as JSON
+     * @return as for {@link #sendAsync(Message)}
      */
     public CompletableFuture<SendReceipt> sendAsync(String topic, Object body) {
         return sendAsync(Message.to(topic).body(body));
@@ -174,91 +198,51 @@ public final class TernTemplate {
     /**
      * Sends a message without waiting.
      *
-     * @param message what to send
-     * @return completes when the message is stored; in a transaction after its commit, and it is cancelled when that is rolled back
+     * <p>In a transaction, the future completes after the commit and is cancelled by a rollback. If the transaction's
+     * own thread waits for it, it completes at once with a provisional receipt, of which only the id, the topic and the
+     * recall handle are reliable. If the send fails and the future is ignored, the commit throws.
+     *
+     * @param message the message
+     * @return completes when the message is stored
      */
     public CompletableFuture<SendReceipt> sendAsync(Message message) {
-        if (mode == TransactionMode.IMMEDIATE || !TransactionSynchronizationManager.isActualTransactionActive()) {
-            return producer.sendAsync(message);
-        }
-        try {
-            return sendInTransaction(message);
-        } catch (TernMQException e) {
-            return CompletableFuture.failedFuture(e);
-        }
-    }
-
-    private CompletableFuture<SendReceipt> sendInTransaction(Message message) {
-        if (mode == TransactionMode.PREPARED) {
-            PreparedMessage prepared = new PreparedMessage(queue.prepare(message));
-            TransactionSynchronizationManager.registerSynchronization(prepared);
-            return prepared.sent();
-        }
-        if (resource != null) {
-            if (TransactionSynchronizationManager.hasResource(resource)) {
-                return CompletableFuture.completedFuture(queue.joining(resource).send(message));
-            }
-            if (!hasToldOfOther.getAndSet(true)) {
-                LOG.warn(
-                        "A transaction is not on the database of the queue, so its messages are sent after its commit; the first one goes to '{}'",
-                        message.topic());
-            }
-        }
-        return FollowingMessages.current(this, producer).add(converted(message));
-    }
-
-    private Message converted(Message message) {
-        Object body = message.body();
-        if (body instanceof byte[] || body instanceof String) {
-            return message;
-        }
-        return converters.stream()
-                .filter(converter -> converter.converts(body.getClass()))
-                .findFirst()
-                .map(converter -> message.body(written(body, converter)))
-                .orElse(message);
-    }
-
-    private static byte[] written(Object body, BodyConverter converter) {
-        try {
-            return converter.write(body);
-        } catch (Exception e) {
-            throw new BodyConversionException("a body of " + body.getClass().getName() + " could not be written", e);
-        }
+        return sender.sendAsync(message);
     }
 
     /**
-     * Sends a request at once, whatever transaction runs, and waits up to 10 s for the answer of a {@link TernListener} that returns one.
+     * Sends a request at once, outside any transaction, and waits up to 10 s for a {@link TernListener}'s return value.
      *
-     * @param topic  where it goes
-     * @param body   bytes, a string, or an object that becomes JSON
-     * @param answer what the answer is
-     * @param <T>    what the answer is
-     * @return the answer
-     * @throws io.ternmq.OutcomeUnknownException when there is none in time
+     * @param topic  the destination
+     * @param body   bytes, a string, or an object that is written as JSON
+     * @param answer the type of the response
+     * @param <T>    the type of the response
+     * @return the response
+     * @throws io.ternmq.RequestFailedException  if the listener throws
+     * @throws io.ternmq.OutcomeUnknownException if there is no response in time
      */
     public <T> T request(String topic, Object body, Class<T> answer) {
-        return request(Message.to(topic).body(body), ANSWER).as(answer);
+        return request(Message.to(topic).body(body), REQUEST_TIMEOUT).as(answer);
     }
 
     /**
-     * Sends a request at once, whatever transaction runs, and waits for the answer of a {@link TernListener} that returns one.
+     * Sends a request at once, outside any transaction, and waits for a {@link TernListener}'s return value.
      *
      * @param request not delayed
-     * @param timeout how long to wait for the answer
-     * @return the answer
-     * @throws io.ternmq.OutcomeUnknownException when there is none in time
+     * @param timeout how long to wait for the response
+     * @return the response
+     * @throws io.ternmq.RequestFailedException  if the listener throws
+     * @throws io.ternmq.OutcomeUnknownException if there is no response in time
      */
     public ReceivedMessage request(Message request, Duration timeout) {
-        return queue.request(request, timeout);
+        return sender.queue().request(request, timeout);
     }
 
     /**
-     * The queue, for all that has nothing to do with transactions.
+     * Returns the queue. Its own operations ignore Spring's transactions.
      *
-     * @return by which this template sends
+     * @return the queue that this template sends to
      */
     public TernMQ queue() {
-        return queue;
+        return sender.queue();
     }
 }

@@ -1,5 +1,6 @@
 package io.ternmq.spring.config;
 
+import io.ternmq.spring.TransactionTracker;
 import io.ternmq.spring.listener.ListenerDefaults;
 import io.ternmq.spring.listener.TernListenerProcessor;
 import io.ternmq.spring.listener.TernListenerRegistry;
@@ -8,7 +9,7 @@ import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
-/** Finds listener methods and runs them, with Spring Boot or without. */
+/** Runs listener methods and tracks transactions, with Spring Boot or without. */
 @Configuration(proxyBeanMethods = false)
 public final class ListenerConfiguration {
 
@@ -18,6 +19,11 @@ public final class ListenerConfiguration {
     @Bean
     static TernListenerProcessor ternListenerProcessor() {
         return new TernListenerProcessor();
+    }
+
+    @Bean
+    static TransactionTracker ternTransactionTracker() {
+        return new TransactionTracker();
     }
 
     @Bean

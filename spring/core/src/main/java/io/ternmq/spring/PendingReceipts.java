@@ -1,0 +1,119 @@
+package io.ternmq.spring;
+
+import io.ternmq.SendReceipt;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
+
+/**
+ * The futures of one transaction's asynchronous sends. They complete at the commit, so the transaction's own thread
+ * would deadlock if it waited for one; it gets the provisional receipt instead. Thread-safe.
+ */
+final class PendingReceipts {
+
+    private static final Executor DEADLOCK_CHECK =
+            CompletableFuture.delayedExecutor(10, TimeUnit.MILLISECONDS, Runnable::run);
+
+    private final Thread owner;
+    private final Queue<Receipt<?>> futures = new ConcurrentLinkedQueue<>();
+    private volatile boolean isClosed;
+
+    PendingReceipts(Thread owner) {
+        this.owner = owner;
+        DEADLOCK_CHECK.execute(this::checkDeadlock);
+    }
+
+    Receipt<SendReceipt> add(SendReceipt provisional) {
+        Receipt<SendReceipt> receipt = new Receipt<>();
+        receipt.release = () -> receipt.complete(provisional);
+        futures.add(receipt);
+        return receipt;
+    }
+
+    Receipt<SendReceipt> failed(RuntimeException failure) {
+        Receipt<SendReceipt> receipt = new Receipt<>();
+        receipt.completeExceptionally(failure);
+        return receipt;
+    }
+
+    void close() {
+        isClosed = true;
+        futures.clear();
+    }
+
+    /** {@code allOf} and {@code anyOf} return plain futures, whose {@code join} cannot be intercepted. */
+    private void checkDeadlock() {
+        if (LockSupport.getBlocker(owner) instanceof CompletableFuture.AsynchronousCompletionTask) {
+            List<Receipt<?>> combined =
+                    futures.stream().filter(Receipt::isCombined).toList();
+            if (!combined.isEmpty()) { // completion runs the application's callbacks: not on the JDK's timer thread
+                var unused = CompletableFuture.runAsync(() -> combined.forEach(future -> future.release.run()));
+            }
+        }
+        if (!isClosed) {
+            DEADLOCK_CHECK.execute(this::checkDeadlock);
+        }
+    }
+
+    /** The future of a send, or a stage derived from it. */
+    final class Receipt<T> extends CompletableFuture<T> {
+
+        private final AtomicInteger derivedCount = new AtomicInteger();
+
+        /** Completes the send's future with the provisional receipt. */
+        private volatile Runnable release = () -> {};
+
+        private volatile boolean isAwaited;
+
+        boolean isObserved() {
+            return isAwaited || derivedCount.get() > 0;
+        }
+
+        private boolean isCombined() {
+            return getNumberOfDependents() > derivedCount.get();
+        }
+
+        @Override
+        public <U> CompletableFuture<U> newIncompleteFuture() {
+            derivedCount.incrementAndGet();
+            Receipt<U> derived = new Receipt<>();
+            if (!isClosed) {
+                derived.release = release;
+                futures.add(derived);
+            }
+            return derived;
+        }
+
+        @Override
+        public T get() throws InterruptedException, ExecutionException {
+            beforeWait();
+            return super.get();
+        }
+
+        @Override
+        public T get(long timeout, TimeUnit unit) throws InterruptedException, ExecutionException, TimeoutException {
+            beforeWait();
+            return super.get(timeout, unit);
+        }
+
+        @Override
+        public T join() {
+            beforeWait();
+            return super.join();
+        }
+
+        private void beforeWait() {
+            isAwaited = true;
+            if (Thread.currentThread().equals(owner)) {
+                release.run();
+            }
+        }
+    }
+}

@@ -1,0 +1,190 @@
+package io.ternmq.spring;
+
+import static org.springframework.transaction.support.TransactionSynchronizationManager.bindResource;
+import static org.springframework.transaction.support.TransactionSynchronizationManager.getResource;
+import static org.springframework.transaction.support.TransactionSynchronizationManager.getResourceMap;
+import static org.springframework.transaction.support.TransactionSynchronizationManager.isActualTransactionActive;
+import static org.springframework.transaction.support.TransactionSynchronizationManager.isSynchronizationActive;
+import static org.springframework.transaction.support.TransactionSynchronizationManager.registerSynchronization;
+import static org.springframework.transaction.support.TransactionSynchronizationManager.unbindResourceIfPossible;
+
+import java.util.ArrayList;
+import java.util.IdentityHashMap;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.springframework.core.Ordered;
+import org.springframework.transaction.support.TransactionSynchronization;
+
+/**
+ * The queue operations that wait for the outcome of one Spring transaction, for all templates. Owned by the
+ * transaction's thread.
+ *
+ * <p>It is the first synchronization of its transaction, so it knows about the commit before any callback of the
+ * application runs, and no exception of such a callback can skip it.
+ */
+final class TransactionScope implements TransactionSynchronization {
+
+    /** Bounds the memory of deferred messages, and the time for which they hold the connection after the commit. */
+    static final int DEFERRED_COUNT_MAX = 10_000;
+
+    private static final Object KEY = TransactionScope.class;
+
+    /** The resources that the transaction manager has bound; null if they are not known. */
+    private final @Nullable List<Object> resources;
+
+    /** True if this may be a transaction that has finished already: see {@link CompletionCallbacks}. */
+    private final boolean mayBeFinished;
+
+    private final List<PendingOperation> operations = new ArrayList<>();
+
+    /** The number of operations at each savepoint; none for a savepoint that is not listed. */
+    private final IdentityHashMap<Object, Integer> savepoints = new IdentityHashMap<>(1);
+
+    private @Nullable PendingReceipts receipts;
+    private @Nullable AfterCommitFailures failures;
+    private int deferredCount;
+    private boolean isCommitted;
+
+    /** Volatile because JTA may complete a transaction on another thread. */
+    private volatile boolean isCompleted;
+
+    private TransactionScope(@Nullable List<Object> resources, boolean mayBeFinished) {
+        this.resources = resources;
+        this.mayBeFinished = mayBeFinished;
+    }
+
+    static void begin(boolean areResourcesBound) {
+        if (isSynchronizationActive()) {
+            new TransactionScope(
+                            areResourcesBound ? List.copyOf(getResourceMap().values()) : null, false)
+                    .register();
+        }
+    }
+
+    /** Returns the scope of the thread's transaction, or null if there is none or it has committed or rolled back. */
+    static @Nullable TransactionScope current() {
+        if (!isActualTransactionActive() || !isSynchronizationActive()) {
+            return null;
+        }
+        if (getResource(KEY) instanceof TransactionScope scope && !scope.isCompleted) {
+            return scope.isCommitted ? null : scope;
+        }
+        CompletionCallbacks.Position position = CompletionCallbacks.position();
+        if (position == CompletionCallbacks.Position.INSIDE) {
+            return null;
+        }
+        TransactionScope scope = new TransactionScope(null, position != CompletionCallbacks.Position.OUTSIDE);
+        scope.register();
+        return scope;
+    }
+
+    /** Registers before it binds: a scope that is bound without being registered would never be unbound. */
+    private void register() {
+        registerSynchronization(this);
+        resume();
+    }
+
+    boolean mayBeFinished() {
+        return mayBeFinished;
+    }
+
+    /** A connection that was merely borrowed during the transaction is bound too, but is not committed with it. */
+    boolean commits(Object dataSource) {
+        Object holder = getResource(dataSource);
+        return holder != null && (resources == null || resources.contains(holder));
+    }
+
+    PendingReceipts receipts() {
+        if (receipts == null) {
+            receipts = new PendingReceipts(Thread.currentThread());
+        }
+        return receipts;
+    }
+
+    void add(PendingOperation operation) {
+        if (operation.isDeferred()) {
+            if (deferredCount == DEFERRED_COUNT_MAX) {
+                throw new IllegalStateException("messages: more than " + DEFERRED_COUNT_MAX
+                        + " in one transaction (expected: fewer, or ternmq.transactions=prepared)");
+            }
+            deferredCount++;
+        }
+        if (failures == null) {
+            failures = new AfterCommitFailures();
+            registerSynchronization(failures);
+        }
+        operations.add(operation);
+    }
+
+    @Override
+    public int getOrder() {
+        return Ordered.HIGHEST_PRECEDENCE;
+    }
+
+    @Override
+    public void suspend() {
+        if (getResource(KEY) == this) {
+            Object unused = unbindResourceIfPossible(KEY);
+        }
+    }
+
+    @Override
+    public void resume() {
+        Object unused = unbindResourceIfPossible(KEY);
+        bindResource(KEY, this);
+    }
+
+    @Override
+    public void savepoint(Object savepoint) {
+        if (!operations.isEmpty()) {
+            savepoints.put(savepoint, operations.size());
+        }
+    }
+
+    @Override
+    public void savepointRollback(Object savepoint) {
+        int keptCount = Math.min(savepoints.getOrDefault(savepoint, 0), operations.size());
+        removeFrom(keptCount).forEach(PendingOperation::rollback);
+    }
+
+    private List<PendingOperation> removeFrom(int index) {
+        List<PendingOperation> tail = operations.subList(index, operations.size());
+        List<PendingOperation> removed = List.copyOf(tail);
+        tail.clear();
+        removed.forEach(operation -> deferredCount -= operation.isDeferred() ? 1 : 0);
+        return removed;
+    }
+
+    @Override
+    public void beforeCommit(boolean readOnly) {
+        operations.forEach(PendingOperation::beforeCommit);
+    }
+
+    @Override
+    public void afterCommit() {
+        isCommitted = true;
+        AfterCommitFailures collected = failures;
+        if (collected != null) {
+            removeFrom(0).forEach(operation -> operation.commit(collected));
+        }
+    }
+
+    @Override
+    public void afterCompletion(int status) {
+        isCompleted = true;
+        suspend();
+        try {
+            // Spring reports STATUS_UNKNOWN to a method that has participated in a finished transaction.
+            if (status == STATUS_COMMITTED || (status == STATUS_UNKNOWN && mayBeFinished)) {
+                afterCommit();
+            } else {
+                removeFrom(0)
+                        .forEach(status == STATUS_ROLLED_BACK ? PendingOperation::rollback : PendingOperation::abandon);
+            }
+        } finally {
+            if (receipts != null) {
+                receipts.close();
+            }
+        }
+    }
+}

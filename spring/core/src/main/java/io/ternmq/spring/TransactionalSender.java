@@ -1,0 +1,155 @@
+package io.ternmq.spring;
+
+import io.ternmq.BodyConversionException;
+import io.ternmq.BodyConverter;
+import io.ternmq.Message;
+import io.ternmq.Producer;
+import io.ternmq.ReservedSend;
+import io.ternmq.SendReceipt;
+import io.ternmq.TernMQ;
+import io.ternmq.Transaction;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+
+/**
+ * Applies a {@link TransactionMode} to sends and cancellations. Thread-safe.
+ *
+ * @param dataSource the database of the queue, in {@link TransactionMode#JOINED}
+ * @param converters write the bodies of deferred messages before the commit
+ */
+record TransactionalSender(
+        TernMQ queue,
+        Producer producer,
+        TransactionMode mode,
+        @Nullable Object dataSource,
+        List<BodyConverter> converters,
+        AtomicBoolean hasWarned) {
+
+    private static final Logger LOG = LoggerFactory.getLogger(TernTemplate.class);
+
+    TransactionalSender(
+            TernMQ queue,
+            Producer producer,
+            TransactionMode mode,
+            @Nullable Object dataSource,
+            List<BodyConverter> converters) {
+        this(queue, producer, mode, dataSource, List.copyOf(converters), new AtomicBoolean());
+    }
+
+    void send(Message message) {
+        TransactionScope scope = scope();
+        Producer joined = scope == null ? null : joined(scope);
+        if (scope == null || joined != null) {
+            SendReceipt unused = (joined != null ? joined : producer).send(message);
+        } else if (mode == TransactionMode.PREPARED) {
+            scope.add(new PendingOperation.PreparedSend(queue.prepare(message), new CompletableFuture<>()));
+        } else {
+            Message written = withWrittenBody(message);
+            scope.add(new PendingOperation.DeferredSend(
+                    queue, written, () -> producer.send(written), new CompletableFuture<>()));
+        }
+    }
+
+    CompletableFuture<SendReceipt> sendAsync(Message message) {
+        TransactionScope scope = scope();
+        if (scope == null) {
+            return producer.sendAsync(message);
+        }
+        try {
+            return sendWithReceipt(scope, message);
+        } catch (RuntimeException e) { // also an interceptor's or a converter's
+            PendingReceipts.Receipt<SendReceipt> failed = scope.receipts().failed(e);
+            scope.add(new PendingOperation.FailedSend(e, failed));
+            return failed;
+        }
+    }
+
+    /** Returns the receipt, which is provisional within a transaction. */
+    SendReceipt sendForReceipt(Message message) {
+        TransactionScope scope = scope();
+        return scope == null
+                ? producer.send(message)
+                : sendWithReceipt(scope, message).join();
+    }
+
+    private CompletableFuture<SendReceipt> sendWithReceipt(TransactionScope scope, Message message) {
+        CompletableFuture<SendReceipt> receipt;
+        Producer joined = joined(scope);
+        if (joined != null) {
+            SendReceipt stored = joined.send(message);
+            receipt = scope.receipts().add(stored);
+            scope.add(new PendingOperation.JoinedSend(stored, receipt));
+        } else if (mode == TransactionMode.PREPARED) {
+            Transaction half = queue.prepare(message);
+            receipt = scope.receipts().add(half.receipt());
+            scope.add(new PendingOperation.PreparedSend(half, receipt));
+        } else {
+            Message written = withWrittenBody(message);
+            ReservedSend reserved = producer.reserve(written);
+            receipt = scope.receipts().add(reserved.receipt());
+            scope.add(new PendingOperation.DeferredSend(queue, written, reserved::send, receipt));
+        }
+        return receipt;
+    }
+
+    void cancel(CancellationToken token) {
+        TransactionScope scope = scope();
+        Producer joined = scope == null ? null : joined(scope);
+        Runnable recall = () -> (joined != null ? joined : queue).recall(token.topic(), token.handle());
+        if (scope == null || joined != null) {
+            recall.run();
+        } else {
+            scope.add(new PendingOperation.DeferredCancellation(queue, token.toString(), recall));
+        }
+    }
+
+    private @Nullable TransactionScope scope() {
+        return mode == TransactionMode.IMMEDIATE ? null : TransactionScope.current();
+    }
+
+    /** Returns a producer that writes within the transaction, or null if the operation has to follow the commit. */
+    private @Nullable Producer joined(TransactionScope scope) {
+        if (dataSource == null
+                || scope.mayBeFinished()
+                || TransactionSynchronizationManager.isCurrentTransactionReadOnly()) {
+            return null;
+        }
+        if (scope.commits(dataSource)) {
+            return queue.joining(dataSource);
+        }
+        if (!hasWarned.getAndSet(true)) {
+            LOG.warn(
+                    "Transaction '{}' does not run on the queue's DataSource, so its messages are sent after the commit",
+                    TransactionSynchronizationManager.getCurrentTransactionName());
+        }
+        return null;
+    }
+
+    private Message withWrittenBody(Message message) {
+        Object body = message.body();
+        if (body instanceof byte[] bytes) {
+            return message.body(bytes.clone()); // the caller may reuse its buffer before the commit
+        }
+        if (body instanceof String) {
+            return message;
+        }
+        return converters.stream()
+                .filter(converter -> converter.converts(body.getClass()))
+                .findFirst()
+                .map(converter -> message.body(write(body, converter)))
+                .orElse(message);
+    }
+
+    private static byte[] write(Object body, BodyConverter converter) {
+        try {
+            return converter.write(body);
+        } catch (Exception e) {
+            throw new BodyConversionException("a body of " + body.getClass().getName() + " could not be written", e);
+        }
+    }
+}
