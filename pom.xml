@@ -84,6 +84,8 @@
     <spring-boot-4.version>4.2.0</spring-boot-4.version>
     <spring-modulith.version>1.4.13</spring-modulith.version>
     <spring-cloud-stream.version>4.3.1</spring-cloud-stream.version>
+    <reactive-streams.version>1.0.4</reactive-streams.version>
+    <kotlinx-coroutines.version>1.8.1</kotlinx-coroutines.version>
     <jackson-3.version>3.1.8</jackson-3.version>
 
     <!-- What tests and benches use -->

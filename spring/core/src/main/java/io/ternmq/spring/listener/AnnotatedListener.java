@@ -5,14 +5,18 @@ import io.ternmq.Filter;
 import io.ternmq.Retry;
 import io.ternmq.StartAt;
 import io.ternmq.spring.TernListener;
+import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.util.ClassUtils;
 
 /** What a {@link TernListener} says, read and checked once: which listener it is, and how it consumes. */
 final class AnnotatedListener {
@@ -26,7 +30,7 @@ final class AnnotatedListener {
     private static final Pattern OTHER_SEPARATOR = Pattern.compile(",|(?<!\\|)\\|(?!\\|)");
 
     private final TernListener annotation;
-    private final ListenerMethod method;
+    private final Method declared;
     private final Expressions said;
     private final ListenerTerms terms;
     private final List<String> topics;
@@ -35,17 +39,19 @@ final class AnnotatedListener {
     /**
      * Reads an annotation.
      *
+     * @param methods   creates the method, for batches or for single messages
      * @param defaultId names the listener when the annotation does not
-     * @throws InvalidListenerException when something is missing, wrong or does not go together; it names the method
+     * @throws IllegalArgumentException if an attribute or the signature is missing, invalid or contradictory
      */
     AnnotatedListener(
             TernListener annotation,
-            ListenerMethod method,
+            Method declared,
+            Function<Boolean, ListenerMethod> methods,
             String defaultId,
             Expressions said,
             ListenerDefaults defaults) {
         this.annotation = annotation;
-        this.method = method;
+        this.declared = declared;
         this.said = said;
         this.topics = said.texts(annotation.topics());
         require(!topics.isEmpty(), "no topic (expected: @TernListener(topics = …))");
@@ -54,12 +60,14 @@ final class AnnotatedListener {
                 said.text(annotation.id(), defaultId),
                 said.text(annotation.connection()),
                 said.text(annotation.group(), defaults.group()),
+                Set.copyOf(topics),
                 topics.stream().sorted().toList() + " with the filter '" + filter.expression() + "'",
+                annotation.broadcast(),
                 said.flag("autoStartup", annotation.autoStartup()).orElse(defaults.autoStartup()));
         require(
                 !terms.group().isEmpty(),
                 "no group (expected: @TernListener(group = …), or ternmq.consumer.group, or spring.application.name)");
-        readCalls(filter);
+        readCalls(filter, methods);
         readSettings(defaults);
     }
 
@@ -81,25 +89,25 @@ final class AnnotatedListener {
         if (OTHER_SEPARATOR.matcher(tags).find()) {
             LOG.warn(
                     "{}: the tags '{}' count as one tag where no || separates them; messages with other tags are skipped",
-                    method,
+                    ClassUtils.getQualifiedMethodName(declared),
                     tags);
         }
         return tags.isEmpty() ? Filter.all() : new Filter(Filter.Kind.TAG, tags);
     }
 
-    private void readCalls(Filter filter) {
+    private void readCalls(Filter filter, Function<Boolean, ListenerMethod> methods) {
+        int batch = said.number("batch", annotation.batch()).orElse(0);
+        ListenerMethod method = methods.apply(batch != 0);
         ListenerCalls calls = new ListenerCalls(
                 method,
                 said.duration("acknowledgeWithin", annotation.acknowledgeWithin())
                         .orElse(ListenerCalls.ACKNOWLEDGE_WITHIN),
                 List.of(annotation.retry().only()));
-        int batch = said.number("batch", annotation.batch()).orElse(0);
-        if (method.answers()) {
+        if (method.responds()) {
             require(batch == 0, "an answer for a batch (expected: void, or no batch)");
-            require(!method.acknowledges(), "an answer and an Acknowledgement (expected: one of them)");
+            require(!method.arguments().acknowledges(), "an answer and an Acknowledgement (expected: one of them)");
             topics.forEach(topic -> settings.add(consumer -> consumer.answer(topic, filter, calls::answer)));
         } else if (batch != 0) {
-            require(method.takesBatches(), "batch without a List (expected: a parameter of type List)");
             require(batch >= 1 && batch <= BATCH_MAX, "batch: " + batch + " (expected: 1 to " + BATCH_MAX + ")");
             topics.forEach(topic -> settings.add(consumer -> consumer.onBatch(topic, filter, batch, calls::handle)));
         } else {
@@ -137,7 +145,7 @@ final class AnnotatedListener {
 
     private void require(boolean condition, String otherwise) {
         if (!condition) {
-            throw new InvalidListenerException(method + ": " + otherwise);
+            throw new IllegalArgumentException(otherwise);
         }
     }
 }

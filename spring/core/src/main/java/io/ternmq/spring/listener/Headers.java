@@ -15,8 +15,12 @@ final class Headers extends MessageHeaders {
         super(headers, ID_VALUE_NONE, -1L);
     }
 
-    /** @return the message as Spring's resolvers of parameters want it, who make of its payload what a parameter asks for */
+    /** Wraps a message for Spring's header resolvers. */
     static Message<ReceivedMessage> with(ReceivedMessage message) {
+        return new GenericMessage<>(message, of(message));
+    }
+
+    static MessageHeaders of(ReceivedMessage message) {
         Map<String, Object> headers = new HashMap<>(message.properties());
         headers.put(TernHeaders.TOPIC, message.topic());
         headers.put(TernHeaders.MESSAGE_ID, message.id());
@@ -28,7 +32,7 @@ final class Headers extends MessageHeaders {
         message.key().ifPresent(key -> headers.put(TernHeaders.KEY, key));
         message.tag().ifPresent(tag -> headers.put(TernHeaders.TAG, tag));
         message.orderingGroup().ifPresent(group -> headers.put(TernHeaders.ORDERING_GROUP, group));
-        return new GenericMessage<>(message, new Headers(headers));
+        return new Headers(headers);
     }
 
     /** @return a message without headers */

@@ -4,61 +4,86 @@ import io.ternmq.PartlyHandledException;
 import io.ternmq.ReceivedMessage;
 import io.ternmq.RetryLaterException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
-/** Calls a listener's method, and has what it says and throws mean what its annotation says. Thread-safe. */
+/** Invokes a listener and maps its result or exception to acknowledge, retry or dead-letter. Thread-safe. */
 final class ListenerCalls {
 
-    /** How long a method may take to acknowledge after it has returned, unless its annotation says otherwise. */
+    /** The default time that a method has to use its {@code Acknowledgement} after returning. */
     static final Duration ACKNOWLEDGE_WITHIN = Duration.ofMinutes(5);
+
+    private static final byte[] NO_BODY = {};
 
     private final ListenerMethod method;
     private final Duration acknowledgeWithin;
     private final List<Class<? extends Throwable>> retriedOnly;
 
-    /**
-     * @param acknowledgeWithin how long to wait for the word of a method that gives it by itself
-     * @param retriedOnly       all other exceptions make a dead letter; empty for none
-     */
+    /** @param retriedOnly other exceptions dead-letter the message; empty to retry all */
     ListenerCalls(ListenerMethod method, Duration acknowledgeWithin, List<Class<? extends Throwable>> retriedOnly) {
         this.method = method;
         this.acknowledgeWithin = acknowledgeWithin;
         this.retriedOnly = retriedOnly;
     }
 
-    /** @param <T> what it yields */
-    @FunctionalInterface
-    private interface Call<T> {
-
-        T with(AwaitedWord word) throws Exception;
-    }
-
     void handle(ReceivedMessage message) throws Exception {
-        boolean unused = call(word -> {
-            method.handle(message, word);
-            return true;
-        });
-    }
-
-    void handle(List<ReceivedMessage> messages) throws Exception {
-        boolean unused = call(word -> {
-            method.handle(messages, word);
-            return true;
-        });
+        Object unused = call(message);
     }
 
     Object answer(ReceivedMessage request) throws Exception {
-        return call(word -> method.answer(request));
+        Object response = call(request);
+        return response == null ? NO_BODY : response;
     }
 
-    private <T> T call(Call<T> call) throws Exception {
-        try {
-            AwaitedWord word = new AwaitedWord();
-            T yielded = call.with(word);
-            if (method.acknowledges()) {
-                word.await(acknowledgeWithin);
+    /** A message whose body is unreadable or invalid fails alone; the method gets the others. */
+    void handle(List<ReceivedMessage> messages) throws Exception {
+        List<ReceivedMessage> readable = new ArrayList<>(messages.size());
+        List<Object> elements = new ArrayList<>(messages.size());
+        Map<String, Throwable> failures = new HashMap<>();
+        for (ReceivedMessage message : messages) {
+            try {
+                elements.add(method.arguments().batchElement(message));
+                readable.add(message);
+            } catch (RuntimeException e) { // a converter's or a validator's
+                failures.put(message.id(), e);
             }
-            return yielded;
+        }
+        if (failures.isEmpty()) {
+            Object unused = call(elements);
+            return;
+        }
+        if (!readable.isEmpty()) {
+            callCollectingFailures(readable, elements, failures);
+        }
+        throw new PartlyHandledException(failures);
+    }
+
+    private void callCollectingFailures(
+            List<ReceivedMessage> messages, List<Object> elements, Map<String, Throwable> failures)
+            throws InterruptedException {
+        try {
+            Object unused = call(elements);
+        } catch (InterruptedException e) {
+            throw e;
+        } catch (PartlyHandledException e) {
+            messages.forEach(
+                    message -> e.failureOf(message.id()).ifPresent(failure -> failures.put(message.id(), failure)));
+        } catch (Exception e) { // the listener's
+            messages.forEach(message -> failures.put(message.id(), e));
+        }
+    }
+
+    private @Nullable Object call(Object input) throws Exception {
+        try {
+            AwaitedWord acknowledgement = new AwaitedWord();
+            Object result = method.call(method.arguments().of(input, acknowledgement));
+            if (method.arguments().acknowledges()) {
+                acknowledgement.await(acknowledgeWithin);
+            }
+            return result;
         } catch (RetryLaterException | PartlyHandledException | InterruptedException e) {
             throw e;
         } catch (Exception e) { // the listener's

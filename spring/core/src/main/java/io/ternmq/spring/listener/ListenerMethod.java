@@ -1,135 +1,62 @@
 package io.ternmq.spring.listener;
 
-import io.ternmq.PartlyHandledException;
-import io.ternmq.ReceivedMessage;
-import io.ternmq.spring.Acknowledgement;
 import java.lang.reflect.Method;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
-import org.springframework.core.MethodParameter;
-import org.springframework.core.ResolvableType;
-import org.springframework.messaging.Message;
-import org.springframework.messaging.handler.invocation.HandlerMethodArgumentResolverComposite;
+import org.springframework.aop.framework.Advised;
+import org.springframework.aop.framework.AopProxyUtils;
+import org.springframework.aop.support.AopUtils;
+import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.messaging.handler.invocation.InvocableHandlerMethod;
+import org.springframework.scheduling.annotation.Async;
+import org.springframework.scheduling.annotation.AsyncAnnotationAdvisor;
+import org.springframework.util.ClassUtils;
 
-/** A listener's method, called with what its parameters ask for. Thread-safe. */
-final class ListenerMethod {
+/** A bean's listener method, invoked through the bean's proxy and awaited. Thread-safe. */
+final class ListenerMethod extends InvocableHandlerMethod {
 
-    private static final byte[] NO_BODY = {};
+    private final ListenerArguments arguments;
+    private final boolean isSuspendFunction;
+    private final boolean responds;
 
-    private final InvocableHandlerMethod method;
-    private final Optional<BatchBodies> batchBodies;
-
-    ListenerMethod(
-            Object bean, Method method, HandlerMethodArgumentResolverComposite parameters, PayloadConverter converter) {
-        this.method = new InvocableHandlerMethod(bean, method);
-        this.method.setMessageMethodArgumentResolvers(parameters);
-        this.batchBodies = Arrays.stream(this.method.getMethodParameters())
-                .filter(parameter -> parameter.getParameterType() == List.class)
-                .findFirst()
-                .map(list -> new BatchBodies(converter, list));
-    }
-
-    /** Whether it says itself when a message is done. */
-    boolean acknowledges() {
-        return Arrays.stream(method.getMethodParameters())
-                .map(MethodParameter::getParameterType)
-                .anyMatch(Acknowledgement.class::equals);
-    }
-
-    /** Whether it has a list, as batches need. */
-    boolean takesBatches() {
-        return batchBodies.isPresent();
-    }
-
-    /** Whether what it returns is an answer. */
-    boolean answers() {
-        Class<?> type = returned().toClass();
-        return type != void.class && type != Void.class;
-    }
-
-    /** @return of a future what it completes with */
-    private ResolvableType returned() {
-        ResolvableType type = ResolvableType.forMethodReturnType(method.getMethod(), method.getBeanType());
-        return CompletionStage.class.isAssignableFrom(type.toClass())
-                ? type.as(CompletionStage.class).getGeneric(0)
-                : type;
-    }
-
-    void handle(ReceivedMessage message, Acknowledgement acknowledgement) throws Exception {
-        Object unused = call(Headers.with(message), message, acknowledgement);
-    }
-
-    /** @return the body of the answer */
-    Object answer(ReceivedMessage request) throws Exception {
-        Object answer = call(Headers.with(request), request);
-        return answer == null ? NO_BODY : answer;
-    }
-
-    /** What a method returns too early would be acknowledged too early, so a future is waited for. */
-    private @Nullable Object call(Message<?> message, Object... provided) throws Exception {
-        Object returned = method.invoke(message, provided);
-        if (!(returned instanceof CompletionStage<?> stage)) {
-            return returned;
+    /** @throws IllegalArgumentException if the method's work cannot be awaited */
+    ListenerMethod(Object bean, Method method, ListenerTypes types, ListenerArguments arguments) {
+        super(bean, AopUtils.selectInvocableMethod(method, bean.getClass()));
+        this.arguments = arguments;
+        this.isSuspendFunction = ListenerResults.isSuspendFunction(method);
+        this.responds = ListenerResults.yieldsValue(method, types);
+        if (isSuspendFunction
+                && !ClassUtils.isPresent(
+                        "kotlinx.coroutines.BuildersKt", getClass().getClassLoader())) {
+            throw new IllegalArgumentException(
+                    "a suspend function without coroutines (expected: kotlinx-coroutines-core on the class path)");
         }
-        try {
-            return stage.toCompletableFuture().get();
-        } catch (ExecutionException e) {
-            throw e.getCause() instanceof Exception cause ? cause : e;
+        if (method.getReturnType() == void.class && !arguments.acknowledges() && isAsync(bean, method)) {
+            throw new IllegalArgumentException("@Async with void, which would acknowledge before the work is done"
+                    + " (expected: a Future as return type, an Acknowledgement parameter, or no @Async)");
         }
     }
 
-    /** Handles a batch. A message whose body cannot be read fails alone, and the method gets the others. */
-    void handle(List<ReceivedMessage> messages, Acknowledgement acknowledgement) throws Exception {
-        BatchBodies bodies = batchBodies.orElseThrow();
-        List<ReceivedMessage> readable = new ArrayList<>(messages.size());
-        List<Object> elements = new ArrayList<>(messages.size());
-        Map<String, Throwable> unreadable = new HashMap<>();
-        for (ReceivedMessage message : messages) {
-            try {
-                elements.add(bodies.of(message));
-                readable.add(message);
-            } catch (RuntimeException e) { // a converter's
-                unreadable.put(message.id(), e);
-            }
-        }
-        if (unreadable.isEmpty()) {
-            Object unused = call(Headers.none(messages), elements, acknowledgement);
-            return;
-        }
-        if (!readable.isEmpty()) {
-            handleReadable(readable, elements, acknowledgement, unreadable);
-        }
-        throw new PartlyHandledException(unreadable);
+    private static boolean isAsync(Object bean, Method method) {
+        return bean instanceof Advised proxy
+                && Arrays.stream(proxy.getAdvisors()).anyMatch(AsyncAnnotationAdvisor.class::isInstance)
+                && (AnnotatedElementUtils.hasAnnotation(method, Async.class)
+                        || AnnotatedElementUtils.hasAnnotation(AopProxyUtils.ultimateTargetClass(bean), Async.class));
     }
 
-    private void handleReadable(
-            List<ReceivedMessage> messages,
-            List<Object> elements,
-            Acknowledgement acknowledgement,
-            Map<String, Throwable> failures)
-            throws InterruptedException {
-        try {
-            Object unused = call(Headers.none(messages), elements, acknowledgement);
-        } catch (InterruptedException e) {
-            throw e;
-        } catch (PartlyHandledException e) {
-            messages.forEach(
-                    message -> e.failureOf(message.id()).ifPresent(failure -> failures.put(message.id(), failure)));
-        } catch (Exception e) { // the listener's
-            messages.forEach(message -> failures.put(message.id(), e));
-        }
+    ListenerArguments arguments() {
+        return arguments;
     }
 
-    @Override
-    public String toString() {
-        return method.getShortLogMessage();
+    /** Whether its result is the response to a request. */
+    boolean responds() {
+        return responds;
+    }
+
+    /** Invokes the method and returns its result once all of its work has finished. */
+    @Nullable
+    Object call(Object[] values) throws Exception {
+        return ListenerResults.await(
+                isSuspendFunction ? SuspendFunctions.call(values, () -> doInvoke(values)) : doInvoke(values));
     }
 }

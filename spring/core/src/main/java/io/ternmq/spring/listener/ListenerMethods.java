@@ -1,54 +1,57 @@
 package io.ternmq.spring.listener;
 
 import java.lang.reflect.Method;
-import java.util.List;
-import java.util.Optional;
-import org.jspecify.annotations.Nullable;
-import org.springframework.beans.factory.BeanFactory;
+import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.beans.factory.config.ConfigurableBeanFactory;
+import org.springframework.beans.factory.support.BeanDefinitionRegistry;
+import org.springframework.core.ResolvableType;
 import org.springframework.core.convert.ConversionService;
 import org.springframework.format.support.DefaultFormattingConversionService;
 import org.springframework.messaging.converter.MessageConverter;
 import org.springframework.messaging.handler.annotation.support.HeaderMethodArgumentResolver;
 import org.springframework.messaging.handler.annotation.support.HeadersMethodArgumentResolver;
-import org.springframework.messaging.handler.annotation.support.MessageMethodArgumentResolver;
 import org.springframework.messaging.handler.invocation.HandlerMethodArgumentResolverComposite;
+import org.springframework.util.ClassUtils;
 import org.springframework.validation.Validator;
 
-/** Makes {@link ListenerMethod}s, with the converters and the validator of the application. */
+/** Creates {@link ListenerMethod}s with the application's converters and validator. */
 final class ListenerMethods {
 
-    /** An application that has its own way to read bodies has a bean of this name. */
+    /** The name of an optional bean that is tried first to read bodies. */
     private static final String CONVERTER = "ternMessageConverter";
 
-    private final HandlerMethodArgumentResolverComposite parameters = new HandlerMethodArgumentResolverComposite();
-    private final PayloadConverter converter;
+    private final ConfigurableBeanFactory beans;
+    private final HandlerMethodArgumentResolverComposite headers = new HandlerMethodArgumentResolverComposite();
+    private final BodyReaders bodies;
 
     ListenerMethods(ConfigurableBeanFactory beans) {
         ConversionService known = beans.getConversionService();
         ConversionService conversion = known != null ? known : new DefaultFormattingConversionService();
-        this.converter = new PayloadConverter(own(beans), conversion);
-        parameters.addResolver(new HeaderMethodArgumentResolver(conversion, beans));
-        parameters.addResolver(new HeadersMethodArgumentResolver());
-        parameters.addResolver(new MessageMethodArgumentResolver(converter));
-        parameters.addResolver(new BodyArgument(converter, validator(beans)));
+        this.beans = beans;
+        this.bodies = new BodyReaders(
+                beans.containsBean(CONVERTER) ? beans.getBean(CONVERTER, MessageConverter.class) : null,
+                conversion,
+                beans.getBeanProvider(Validator.class).getIfUnique());
+        headers.addResolver(new HeaderMethodArgumentResolver(conversion, beans));
+        headers.addResolver(new HeadersMethodArgumentResolver());
     }
 
-    private static Optional<MessageConverter> own(BeanFactory beans) {
-        return beans.containsBean(CONVERTER)
-                ? Optional.of(beans.getBean(CONVERTER, MessageConverter.class))
-                : Optional.empty();
+    /** @throws IllegalArgumentException if the method's signature is not supported */
+    ListenerMethod of(Object bean, String beanName, Method method, boolean isBatch) {
+        ListenerTypes types = new ListenerTypes(beanType(bean, beanName, method), method);
+        return new ListenerMethod(bean, method, types, new ListenerArguments(method, types, isBatch, headers, bodies));
     }
 
-    private static @Nullable Validator validator(BeanFactory beans) {
-        return beans.getBeanProvider(Validator.class).getIfUnique();
-    }
-
-    ListenerMethod of(Object bean, Method method) {
-        return new ListenerMethod(bean, method, parameters, converter);
-    }
-
-    ListenerCalls deadLetters(Object bean, Method method) {
-        return new ListenerCalls(of(bean, method), ListenerCalls.ACKNOWLEDGE_WITHIN, List.of());
+    /** A generic class that is instantiated directly has its type arguments only in its bean definition. */
+    private ResolvableType beanType(Object bean, String beanName, Method method) {
+        Class<?> declaring = method.getDeclaringClass();
+        ResolvableType type = ResolvableType.forClass(ClassUtils.getUserClass(AopProxyUtils.ultimateTargetClass(bean)));
+        if (type.as(declaring).hasUnresolvableGenerics()
+                && beans instanceof BeanDefinitionRegistry registry
+                && registry.containsBeanDefinition(beanName)) {
+            ResolvableType declared = beans.getMergedBeanDefinition(beanName).getResolvableType();
+            return declaring.isAssignableFrom(declared.toClass()) ? declared : type;
+        }
+        return type;
     }
 }

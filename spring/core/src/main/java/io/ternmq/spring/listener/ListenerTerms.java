@@ -1,26 +1,44 @@
 package io.ternmq.spring.listener;
 
-/**
- * What distinguishes a listener from others.
- *
- * @param id          names it
- * @param connection  which queue; empty for the primary one
- * @param group       whose messages
- * @param subject     topics and filter, as text; all members of a group must have the same
- * @param autoStartup whether it begins with the application
- */
-record ListenerTerms(String id, String connection, String group, String subject, boolean autoStartup) {
+import java.util.Collections;
+import java.util.Set;
 
-    /** @throws InvalidListenerException when both cannot run in one application */
+/**
+ * Identifies a listener and what it consumes.
+ *
+ * @param connection the queue's name; empty for the primary one
+ * @param topics     empty if they are known only once it has started
+ * @param subject    the topics and the filter, for comparison and for error messages
+ */
+record ListenerTerms(
+        String id,
+        String connection,
+        String group,
+        Set<String> topics,
+        String subject,
+        boolean isBroadcast,
+        boolean autoStartup) {
+
+    /**
+     * Listeners of one group share the messages of a topic, so two that differ must not have a topic in common.
+     *
+     * @throws InvalidListenerException if both cannot run in one application
+     */
     void requireFits(ListenerTerms other) {
         if (id.equals(other.id)) {
-            throw new InvalidListenerException(
-                    "listener '" + id + "': there are two of this id (expected: an id of its own for each)");
+            throw new InvalidListenerException("listener '" + id + "': duplicate id (expected: a unique id)");
         }
-        if (connection.equals(other.connection) && group.equals(other.group) && !subject.equals(other.subject)) {
+        if (!connection.equals(other.connection) || !group.equals(other.group) || subject.equals(other.subject)) {
+            return;
+        }
+        boolean areIndependent = !topics.isEmpty()
+                && !other.topics.isEmpty()
+                && Collections.disjoint(topics, other.topics)
+                && isBroadcast == other.isBroadcast;
+        if (!areIndependent) {
             throw new InvalidListenerException("group '" + group + "': listener '" + id + "' wants " + subject
                     + ", listener '" + other.id + "' wants " + other.subject
-                    + " (expected: a group of its own for each, because a group's members share its messages)");
+                    + " (expected: a group of its own for each, or different topics and the same broadcast setting)");
         }
     }
 }

@@ -1,9 +1,11 @@
 package io.ternmq.spring.listener;
 
+import io.ternmq.Admin;
 import io.ternmq.InvalidRequestException;
 import io.ternmq.Lag;
 import io.ternmq.Subscription;
 import io.ternmq.UnsupportedException;
+import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -12,12 +14,16 @@ public final class TernListenerContainer {
 
     private final ListenerTerms terms;
     private final Supplier<Subscription> starts;
+    private final Supplier<Admin> admin;
     private @Nullable Subscription subscription;
+    private Set<String> topics;
     private boolean running;
     private boolean paused;
 
     /** @param starts begins to consume */
-    TernListenerContainer(ListenerTerms terms, Supplier<Subscription> starts) {
+    TernListenerContainer(ListenerTerms terms, Supplier<Subscription> starts, Supplier<Admin> admin) {
+        this.admin = admin;
+        this.topics = terms.topics();
         this.terms = terms;
         this.starts = starts;
     }
@@ -94,7 +100,9 @@ public final class TernListenerContainer {
 
     private Subscription begun() {
         try {
-            return starts.get();
+            Subscription started = starts.get();
+            topics = started.topics();
+            return started;
         } catch (IllegalArgumentException | InvalidRequestException | UnsupportedException e) {
             throw new InvalidListenerException(this, e);
         }
@@ -119,17 +127,22 @@ public final class TernListenerContainer {
     }
 
     /**
-     * How far its group is behind.
+     * Returns the lag of its group on its topics, also while it is stopped. A stopped broadcast listener has none.
      *
-     * @return over all its topics; nothing while it is stopped
-     * @throws io.ternmq.TernMQException when the queue cannot say
+     * @return the sum over its topics
+     * @throws io.ternmq.TernMQException if the queue cannot be reached
      */
     public Lag lag() {
-        Subscription asked;
+        Subscription current;
+        Set<String> consumed;
         synchronized (this) {
-            asked = subscription;
+            current = subscription;
+            consumed = terms.isBroadcast() ? Set.of() : topics;
         }
-        return asked == null ? Lag.NONE : asked.lag();
+        if (current != null) {
+            return current.lag();
+        }
+        return consumed.stream().map(topic -> admin.get().lag(group(), topic)).reduce(Lag.NONE, Lag::plus);
     }
 
     @Override

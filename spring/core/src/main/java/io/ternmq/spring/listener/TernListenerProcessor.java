@@ -11,9 +11,12 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.AopProxyUtils;
-import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.BeanFactoryAware;
 import org.springframework.beans.factory.SmartInitializingSingleton;
@@ -33,8 +36,7 @@ public final class TernListenerProcessor implements BeanPostProcessor, BeanFacto
     /** Beans with listeners that were made before all singletons were there. */
     private final List<Found> found = new ArrayList<>();
 
-    /** Which method gets the dead letters of a connection's group: they would be shared out between two. */
-    private final Map<String, Method> deadLetterMethods = new HashMap<>();
+    private final Map<List<String>, DeadLetterRouter> deadLettersByConnectionAndGroup = new HashMap<>();
 
     private record Found(
             Object bean,
@@ -98,32 +100,27 @@ public final class TernListenerProcessor implements BeanPostProcessor, BeanFacto
         TernListenerRegistry registry = factory().getBean(TernListenerRegistry.class);
         List<ListenerTerms> registered = new ArrayList<>();
         one.listeners().forEach((method, annotation) -> {
-            AnnotatedListener listener = read(
-                    annotation,
-                    makes.of(
-                            one.bean(),
-                            AopUtils.selectInvocableMethod(method, one.bean().getClass())),
-                    one.beanName() + '.' + method.getName(),
-                    new Expressions(factory(), method),
-                    registry.defaults());
+            AnnotatedListener listener = naming(
+                    method,
+                    () -> new AnnotatedListener(
+                            annotation,
+                            method,
+                            isBatch -> makes.of(one.bean(), one.beanName(), method, isBatch),
+                            one.beanName() + '.' + method.getName(),
+                            new Expressions(factory(), method),
+                            registry.defaults()));
             registry.register(listener.terms(), () -> start(registry, listener));
             registered.add(listener.terms());
         });
         one.deadLetterHandlers()
-                .forEach((method, annotation) -> registerDeadLetters(
-                        one, makes, method, deadLetterGroups(method, annotation, registered), registered));
+                .forEach((method, annotation) -> registerDeadLetters(one, makes, method, annotation, registered));
     }
 
-    private static AnnotatedListener read(
-            TernListener annotation,
-            ListenerMethod method,
-            String defaultId,
-            Expressions said,
-            ListenerDefaults defaults) {
+    private static <T> T naming(Method method, Supplier<T> reader) {
         try {
-            return new AnnotatedListener(annotation, method, defaultId, said, defaults);
+            return reader.get();
         } catch (IllegalArgumentException e) {
-            throw new InvalidListenerException(method, e);
+            throw new InvalidListenerException(ClassUtils.getQualifiedMethodName(method), e);
         }
     }
 
@@ -134,46 +131,65 @@ public final class TernListenerProcessor implements BeanPostProcessor, BeanFacto
         return consumer.start();
     }
 
-    private Set<String> deadLetterGroups(
-            Method method, TernDeadLetterHandler annotation, List<ListenerTerms> listeners) {
-        Set<String> groups = new LinkedHashSet<>(new Expressions(factory(), method).texts(annotation.groups()));
-        if (groups.isEmpty()) {
-            listeners.forEach(listener -> groups.add(listener.group()));
-        }
+    private void registerDeadLetters(
+            Found one,
+            ListenerMethods makes,
+            Method method,
+            TernDeadLetterHandler annotation,
+            List<ListenerTerms> listeners) {
+        List<String> named = new Expressions(factory(), method).texts(annotation.groups());
+        Set<String> groups = new LinkedHashSet<>(
+                named.isEmpty() ? listeners.stream().map(ListenerTerms::group).toList() : named);
         if (groups.isEmpty()) {
             throw new InvalidListenerException(
                     method
                             + ": no group whose dead letters it could handle (expected: a @TernListener in the same class, or groups)");
         }
-        return groups;
+        ListenerCalls calls = new ListenerCalls(
+                naming(method, () -> makes.of(one.bean(), one.beanName(), method, false)),
+                ListenerCalls.ACKNOWLEDGE_WITHIN,
+                List.of());
+        for (String group : groups) {
+            List<ListenerTerms> own = listeners.stream()
+                    .filter(each -> each.group().equals(group))
+                    .toList();
+            Set<String> topics = named.isEmpty()
+                    ? own.stream().flatMap(each -> each.topics().stream()).collect(Collectors.toSet())
+                    : Set.of();
+            String connection = Stream.concat(own.stream(), listeners.stream())
+                    .map(ListenerTerms::connection)
+                    .findFirst()
+                    .orElse("");
+            String id = one.beanName() + '.' + method.getName() + (groups.size() == 1 ? "" : "." + group);
+            routeDeadLetters(id, connection, group, router -> router.add(method, topics, calls));
+        }
     }
 
-    private void registerDeadLetters(
-            Found one, ListenerMethods makes, Method method, Set<String> groups, List<ListenerTerms> listeners) {
-        TernListenerRegistry registry = factory().getBean(TernListenerRegistry.class);
-        String connection = listeners.isEmpty() ? "" : listeners.get(0).connection();
-        ListenerCalls calls = makes.deadLetters(
-                one.bean(), AopUtils.selectInvocableMethod(method, one.bean().getClass()));
-        for (String group : groups) {
-            Method other = deadLetterMethods.putIfAbsent(connection + '/' + group, method);
-            if (other != null && !other.equals(method)) {
-                throw new InvalidListenerException(method + ": the dead letters of '" + group + "' already go to "
-                        + ClassUtils.getQualifiedMethodName(other)
-                        + " (expected: one method for them, or groups that tell both apart)");
-            }
-            ListenerTerms terms = new ListenerTerms(
-                    one.beanName() + '.' + method.getName() + (groups.size() == 1 ? "" : "." + group),
-                    connection,
-                    group + "-dead-letters",
-                    "the dead letters of '" + group + "'",
-                    registry.defaults().autoStartup());
-            registry.register(terms, () -> {
-                TernMQ queue = registry.queue(connection);
-                return registry.defaults()
-                        .applyTo(queue.consumer(terms.group()))
-                        .on(queue.admin().deadLetterTopic(group), calls::handle)
-                        .start();
-            });
+    /** One consumer reads a group's dead letters; it takes the id of the first handler. */
+    private void routeDeadLetters(String id, String connection, String group, Consumer<DeadLetterRouter> addRoute) {
+        DeadLetterRouter known = deadLettersByConnectionAndGroup.get(List.of(connection, group));
+        if (known != null) {
+            addRoute.accept(known);
+            return;
         }
+        TernListenerRegistry registry = factory().getBean(TernListenerRegistry.class);
+        DeadLetterRouter router = new DeadLetterRouter(group, topic -> registry.consumes(connection, group, topic));
+        addRoute.accept(router);
+        deadLettersByConnectionAndGroup.put(List.of(connection, group), router);
+        ListenerTerms terms = new ListenerTerms(
+                id,
+                connection,
+                group + "-dead-letters",
+                Set.of(),
+                "the dead letters of '" + group + "'",
+                false,
+                registry.defaults().autoStartup());
+        registry.register(terms, () -> {
+            TernMQ queue = registry.queue(connection);
+            return registry.defaults()
+                    .applyTo(queue.consumer(terms.group()))
+                    .on(queue.admin().deadLetterTopic(group), router::handle)
+                    .start();
+        });
     }
 }

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -88,7 +89,8 @@ public final class TernListenerRegistry implements SmartLifecycle, DisposableBea
      */
     public TernListenerContainer register(
             String connection, String id, String group, Consumer<ConsumerBuilder> consumer) {
-        ListenerTerms terms = new ListenerTerms(id, connection, group, "what was registered as '" + id + "'", true);
+        ListenerTerms terms =
+                new ListenerTerms(id, connection, group, Set.of(), "what was registered as '" + id + "'", false, true);
         return register(terms, () -> {
             ConsumerBuilder builder = defaults.applyTo(queue(connection).consumer(group));
             consumer.accept(builder);
@@ -98,7 +100,8 @@ public final class TernListenerRegistry implements SmartLifecycle, DisposableBea
 
     /** @param starts begins to consume; called each time the listener is started */
     TernListenerContainer register(ListenerTerms terms, Supplier<Subscription> starts) {
-        TernListenerContainer container = new TernListenerContainer(terms, starts);
+        TernListenerContainer container = new TernListenerContainer(
+                terms, starts, () -> queue(terms.connection()).admin());
         synchronized (containers) {
             containers.values().forEach(known -> known.terms().requireFits(terms));
             containers.put(terms.id(), container);
@@ -107,6 +110,14 @@ public final class TernListenerRegistry implements SmartLifecycle, DisposableBea
             start(container);
         }
         return container;
+    }
+
+    boolean consumes(String connection, String group, String topic) {
+        return listeners().stream()
+                .map(TernListenerContainer::terms)
+                .anyMatch(terms -> terms.connection().equals(connection)
+                        && terms.group().equals(group)
+                        && terms.topics().contains(topic));
     }
 
     /**
