@@ -16,6 +16,8 @@ import org.springframework.core.type.AnnotationMetadata;
 /** Registers a queue and a template for each name under {@code ternmq.connections}. They are injected only where their name is asked for. */
 final class NamedConnections implements ImportBeanDefinitionRegistrar {
 
+    static final String QUEUE_SUFFIX = "TernMQ";
+
     private final Environment environment;
 
     NamedConnections(Environment environment) {
@@ -29,7 +31,7 @@ final class NamedConnections implements ImportBeanDefinitionRegistrar {
                 .orElse(Map.of())
                 .keySet()
                 .forEach(name -> {
-                    register(registry, name, name + "TernMQ", TernMQ.class, "namedQueue");
+                    register(registry, name, name + QUEUE_SUFFIX, TernMQ.class, "namedQueue");
                     register(registry, name, name + "TernTemplate", TernTemplate.class, "namedTemplate");
                 });
     }

@@ -1,5 +1,6 @@
 package io.ternmq.spring.boot;
 
+import io.ternmq.TernMQ;
 import io.ternmq.TernMQBuilder;
 import java.util.Optional;
 
@@ -23,4 +24,15 @@ public interface QueueLocation {
      * @return opens it once converters, interceptors and the rest of the application's beans are added
      */
     Located find(String connection, ConnectionProperties properties);
+
+    /**
+     * Called once a queue is open.
+     *
+     * @param connection its name; empty for the default one
+     * @param queue      the open queue
+     * @return the queue that becomes the bean: this one, or a decorator
+     */
+    default TernMQ opened(String connection, TernMQ queue) {
+        return queue;
+    }
 }

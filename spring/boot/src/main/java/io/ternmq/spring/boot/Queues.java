@@ -87,7 +87,7 @@ final class Queues {
         beans.getBeanProvider(TernMQCustomizer.class)
                 .orderedStream()
                 .forEach(customizer -> customizer.customize(connection, builder));
-        return builder.open();
+        return location.opened(connection, builder.open());
     }
 
     private Optional<TransactionChecker> checker(ConnectionProperties properties) {

@@ -15,7 +15,7 @@ final class RefusedQueueAnalyzer extends AbstractFailureAnalyzer<RefusedQueueExc
         return new FailureAnalysis(
                 "The queue of the properties '" + cause.prefix() + ".*' could not be opened:\n\n    "
                         + cause.getMessage(),
-                action,
+                action + " In a test, @TernTest replaces the queue with one in memory.",
                 cause);
     }
 }

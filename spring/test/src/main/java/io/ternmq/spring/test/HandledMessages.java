@@ -8,7 +8,9 @@ import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /** Knows what listeners have handled since the test began, and waits for what they will. Thread-safe. */
 public final class HandledMessages implements ConsumeInterceptor {
@@ -20,6 +22,12 @@ public final class HandledMessages implements ConsumeInterceptor {
 
     private final Map<String, BlockingQueue<ReceivedMessage>> handled = new ConcurrentHashMap<>();
     private final Map<String, BlockingQueue<Throwable>> failures = new ConcurrentHashMap<>();
+
+    /** Each running listener holds one permit. */
+    private final Semaphore idle = new Semaphore(Integer.MAX_VALUE);
+
+    /** Numbers the tests, so that a call that outlasts its test is not reported to the next. */
+    private final AtomicInteger test = new AtomicInteger();
 
     HandledMessages() {}
 
@@ -76,20 +84,39 @@ public final class HandledMessages implements ConsumeInterceptor {
     }
 
     void clear() {
+        test.incrementAndGet();
         handled.clear();
         failures.clear();
     }
 
+    /** Returns false if a listener is still running after the timeout. */
+    boolean awaitIdle(Duration timeout) {
+        try {
+            if (!idle.tryAcquire(Integer.MAX_VALUE, timeout.toMillis(), TimeUnit.MILLISECONDS)) {
+                return false;
+            }
+            idle.release(Integer.MAX_VALUE);
+            return true;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
+    }
+
     @Override
     public void around(String group, List<ReceivedMessage> messages, Next next) throws Exception {
+        int startedIn = test.get();
+        idle.acquire();
         try {
             next.proceed();
+            if (startedIn == test.get()) {
+                messages.forEach(of(handled, group)::offer);
+            }
         } catch (Exception | Error e) { // also an assertion's
-            boolean unused = of(failures, group).offer(e);
+            boolean unused = startedIn == test.get() && of(failures, group).offer(e);
             throw e;
+        } finally {
+            idle.release();
         }
-        messages.forEach(message -> {
-            boolean unused = of(handled, group).offer(message);
-        });
     }
 }

@@ -7,6 +7,7 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.context.annotation.Import;
 
 /**
@@ -34,12 +35,14 @@ import org.springframework.context.annotation.Import;
  * }
  * }</pre>
  *
- * <p>Tests that share an application share its queues. What was handled is forgotten before each test.
+ * <p>After each test, its delayed messages, retries and backlog are discarded. If the address is a database, {@code joining} and {@code once} work within
+ * Spring transactions, and what a database rejects is rejected. Test slices such as {@code @DataJpaTest} get the queue and the template too.
  */
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)
 @Documented
 @Inherited
 @Import(TernTestConfiguration.class)
-@ExtendWith(ForgetHandled.class)
+@ImportAutoConfiguration
+@ExtendWith(TestIsolation.class)
 public @interface TernTest {}

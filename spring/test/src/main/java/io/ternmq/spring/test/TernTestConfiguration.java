@@ -1,9 +1,6 @@
 package io.ternmq.spring.test;
 
-import io.ternmq.TernMQ;
-import io.ternmq.junit.TestClock;
-import io.ternmq.spring.boot.QueueLocation;
-import java.util.Optional;
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.Ordered;
@@ -18,14 +15,9 @@ final class TernTestConfiguration {
         return new ClockOfAll();
     }
 
-    /** A queue for each connection, each with a clock that is turned with the others. */
     @Bean
-    QueueLocation ternTestQueues(ClockOfAll clock) {
-        return (connection, properties) -> {
-            TestClock own = TestClock.standing();
-            clock.add(own);
-            return new QueueLocation.Located(TernMQ.at("mem:").using(own), Optional.empty());
-        };
+    TestQueues ternTestQueues(BeanFactory beans, ClockOfAll clock) {
+        return new TestQueues(beans, clock);
     }
 
     /** Around all other interceptors: when it hears of a message, they are through with it. */

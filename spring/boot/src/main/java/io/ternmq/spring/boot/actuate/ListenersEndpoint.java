@@ -118,7 +118,7 @@ public final class ListenersEndpoint {
 
     private static @Nullable Lag lag(TernListenerContainer listener) {
         try {
-            return listener.isRunning() ? listener.lag() : null;
+            return listener.lag();
         } catch (TernMQException e) {
             return null; // the health says why
         }

@@ -87,7 +87,7 @@ final class QueueMeters implements MeterBinder, AutoCloseable {
 
     /** Asks nothing of a queue that is down: each listener would wait for an answer. */
     private Gauges.Listener measured(TernListenerContainer listener, Set<TernMQ> up) {
-        if (!listener.isRunning() || !up.contains(listeners.queue(listener))) {
+        if (!up.contains(listeners.queue(listener))) {
             return unknown(listener);
         }
         Admin admin = listeners.queue(listener).admin();

@@ -1,20 +1,17 @@
 package io.ternmq.spring.boot.modulith;
 
-import io.ternmq.Message;
 import io.ternmq.spring.TernTemplate;
 import io.ternmq.spring.boot.TernMQAutoConfiguration;
-import java.util.Map;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.AutoConfigurationPackages;
 import org.springframework.boot.autoconfigure.AutoConfigureAfter;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.context.annotation.Bean;
-import org.springframework.context.expression.BeanFactoryResolver;
-import org.springframework.expression.spel.support.StandardEvaluationContext;
+import org.springframework.core.env.Environment;
 import org.springframework.modulith.events.EventExternalizationConfiguration;
-import org.springframework.modulith.events.support.BrokerRouting;
 import org.springframework.modulith.events.support.DelegatingEventExternalizer;
 
 /**
@@ -35,24 +32,17 @@ public final class ModulithAutoConfiguration {
 
     @Bean
     DelegatingEventExternalizer ternEventExternalizer(
-            EventExternalizationConfiguration configuration, TernTemplate template, BeanFactory beans) {
-        StandardEvaluationContext expressions = new StandardEvaluationContext();
-        expressions.setBeanResolver(new BeanFactoryResolver(beans));
+            EventExternalizationConfiguration configuration,
+            TernTemplate template,
+            Environment environment,
+            BeanFactory beans) {
+        EventRouting routing = new EventRouting(environment, beans);
+        if (AutoConfigurationPackages.has(beans)) {
+            routing.verify(AutoConfigurationPackages.get(beans));
+        }
         return new DelegatingEventExternalizer(
                 configuration,
-                (target, event) -> template.sendAsync(
-                        message(BrokerRouting.of(target, expressions), event, configuration.getHeadersFor(event))));
-    }
-
-    private static Message message(BrokerRouting routing, Object event, Map<String, Object> headers) {
-        Message message = Message.to(routing.getTarget(event)).body(event);
-        String key = routing.getKey(event);
-        if (key != null) {
-            message = message.key(key);
-        }
-        for (Map.Entry<String, Object> header : headers.entrySet()) {
-            message = message.property(header.getKey(), String.valueOf(header.getValue()));
-        }
-        return message;
+                (target, event) ->
+                        template.sendAsync(routing.message(target, event, configuration.getHeadersFor(event))));
     }
 }

@@ -1,0 +1,41 @@
+package io.ternmq.spring.boot;
+
+import io.ternmq.TernMQ;
+import java.util.Arrays;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.boot.sql.init.dependency.DependsOnDatabaseInitializationDetector;
+import org.springframework.core.env.Environment;
+
+/**
+ * Opens queues in a database after Flyway, Liquibase and {@code schema.sql} have run. Other queues are left out, so
+ * that a migration callback can still send to them.
+ */
+final class DatabaseQueueDetector implements DependsOnDatabaseInitializationDetector {
+
+    private final Environment environment;
+
+    DatabaseQueueDetector(Environment environment) {
+        this.environment = environment;
+    }
+
+    @Override
+    public Set<String> detect(ConfigurableListableBeanFactory beans) {
+        return Arrays.stream(beans.getBeanNamesForType(TernMQ.class, true, false))
+                .filter(this::mayBeInDatabase)
+                .collect(Collectors.toSet());
+    }
+
+    /** The address of a queue that the application opens itself is not known. */
+    private boolean mayBeInDatabase(String bean) {
+        String prefix = bean.endsWith(NamedConnections.QUEUE_SUFFIX)
+                ? "ternmq.connections." + bean.substring(0, bean.length() - NamedConnections.QUEUE_SUFFIX.length())
+                : "ternmq";
+        try {
+            return environment.getProperty(prefix + ".address", "jdbc:").strip().startsWith("jdbc:");
+        } catch (IllegalArgumentException unresolvedPlaceholder) { // reported when the queue is opened
+            return true;
+        }
+    }
+}

@@ -1,0 +1,148 @@
+package io.ternmq.spring.test;
+
+import io.ternmq.Admin;
+import io.ternmq.BodyConverter;
+import io.ternmq.ConsumerBuilder;
+import io.ternmq.Message;
+import io.ternmq.ReceivedMessage;
+import io.ternmq.SendInterceptor;
+import io.ternmq.TernMQ;
+import io.ternmq.TernMQBuilder;
+import io.ternmq.UnsupportedException;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.WeakHashMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Makes a queue in memory behave like one in a database: it gains {@code joining} and {@code once}, and rejects what a
+ * database rejects. Thread-safe.
+ */
+final class DatabaseEmulation {
+
+    private final List<BodyConverter> converters;
+    private final Map<ReceivedMessage, String> groups = Collections.synchronizedMap(new WeakHashMap<>());
+
+    /** By group and message id: completes with true if the transaction that claimed the message commits. */
+    private final Map<List<String>, CompletableFuture<Boolean>> claims = new ConcurrentHashMap<>();
+
+    DatabaseEmulation(List<BodyConverter> converters) {
+        this.converters = converters;
+    }
+
+    void install(TernMQBuilder builder) {
+        builder.intercept(new SendInterceptor() {
+            @Override
+            public Message beforeSend(Message message) {
+                return requireSupported(message);
+            }
+        });
+        builder.intercept((group, messages, next) -> {
+            messages.forEach(message -> groups.put(message, group));
+            next.proceed();
+        });
+    }
+
+    static Message requireSupported(Message message) {
+        if (message.id().isPresent()) {
+            throw unsupported("id: '" + message.id().get() + "'");
+        }
+        if (message.priority() > 0) {
+            throw unsupported("priority: " + message.priority());
+        }
+        return message;
+    }
+
+    private static UnsupportedException unsupported(String what) {
+        return new UnsupportedException(what + " (expected: none; ternmq.address is a database, which lacks this)");
+    }
+
+    TernMQ decorate(TernMQ memory) {
+        return proxy(TernMQ.class, memory, (name, arguments) -> switch (name) {
+            case "joining" -> new JoinedProducer(memory, arguments[0], converters);
+            case "once" -> once((ReceivedMessage) arguments[0], arguments[1]);
+            case "admin" -> proxy(Admin.class, memory.admin(), DatabaseEmulation::restrictAdmin);
+            case "consumer" ->
+                proxy(
+                        ConsumerBuilder.class,
+                        memory.consumer((String) arguments[0]),
+                        DatabaseEmulation::restrictConsumer);
+            default -> null;
+        });
+    }
+
+    private static @Nullable Object restrictAdmin(String name, Object[] arguments) {
+        if (name.equals("schedules")) {
+            throw unsupported("schedules");
+        }
+        if (name.equals("putTopic")
+                && arguments[arguments.length - 1] instanceof Map<?, ?> attributes
+                && !attributes.isEmpty()) {
+            throw unsupported("topic attributes: " + attributes);
+        }
+        return null;
+    }
+
+    private static @Nullable Object restrictConsumer(String name, Object[] arguments) {
+        if (name.equals("lane")) {
+            throw unsupported("lane: '" + arguments[0] + "'");
+        }
+        return null;
+    }
+
+    /** Like the insert of a unique key: waits for another thread's transaction that has claimed the message. */
+    private boolean once(ReceivedMessage message, Object resource) {
+        TransactionOutcome.requireTransaction(resource);
+        List<String> key = List.of(groups.getOrDefault(message, ""), message.id());
+        if (TransactionOutcome.isPending(key)) {
+            return false;
+        }
+        CompletableFuture<Boolean> claim = new CompletableFuture<>();
+        for (var other = claims.putIfAbsent(key, claim); other != null; other = claims.putIfAbsent(key, claim)) {
+            if (other.join()) {
+                return false;
+            }
+        }
+        TransactionOutcome.register(key, isCommitted -> {
+            if (!isCommitted) {
+                claims.remove(key);
+            }
+            claim.complete(isCommitted);
+        });
+        return true;
+    }
+
+    @FunctionalInterface
+    private interface Interception {
+
+        /** Returns the result of a call, or null to pass the call on. */
+        @Nullable
+        Object call(String name, Object[] arguments);
+    }
+
+    private static <T> T proxy(Class<T> type, T target, Interception override) {
+        return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (self, method, given) -> {
+            Object[] arguments = given == null ? new Object[0] : given;
+            if (method.getName().equals("equals")) {
+                return self == arguments[0];
+            }
+            Object result = override.call(method.getName(), arguments);
+            result = result != null ? result : invoke(target, method, arguments);
+            return result == target ? self : result;
+        }));
+    }
+
+    private static Object invoke(Object target, Method method, Object[] arguments) throws Throwable {
+        try {
+            return method.invoke(target, arguments);
+        } catch (InvocationTargetException e) {
+            throw e.getTargetException();
+        }
+    }
+}

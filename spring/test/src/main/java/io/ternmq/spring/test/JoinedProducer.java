@@ -1,0 +1,83 @@
+package io.ternmq.spring.test;
+
+import io.ternmq.BodyConversionException;
+import io.ternmq.BodyConverter;
+import io.ternmq.Message;
+import io.ternmq.Producer;
+import io.ternmq.RecallResult;
+import io.ternmq.ReservedSend;
+import io.ternmq.SendReceipt;
+import io.ternmq.TernMQ;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/** Emulates {@link TernMQ#joining}: checks and converts a message at once, and sends it when the transaction commits. */
+record JoinedProducer(TernMQ memory, Object resource, List<BodyConverter> converters) implements Producer {
+
+    private static final int DATABASE_PARTITIONS = 8;
+
+    @Override
+    public SendReceipt send(Message message) {
+        TransactionOutcome.requireTransaction(resource);
+        if (memory.admin().topic(message.topic()).isEmpty()) {
+            memory.admin().putTopic(message.topic(), DATABASE_PARTITIONS); // rejects an invalid name
+        }
+        ReservedSend reserved = memory.reserve(withWrittenBody(DatabaseEmulation.requireSupported(message)));
+        afterCommit(reserved::send);
+        return reserved.receipt();
+    }
+
+    private Message withWrittenBody(Message message) {
+        Object body = message.body();
+        if (body instanceof byte[] || body instanceof String) {
+            return message;
+        }
+        for (BodyConverter converter : converters) {
+            if (converter.converts(body.getClass())) {
+                try {
+                    return message.body(converter.write(body));
+                } catch (Exception e) {
+                    throw new BodyConversionException(
+                            "a body of " + body.getClass().getName() + " could not be written", e);
+                }
+            }
+        }
+        return message;
+    }
+
+    /** The result is not known before the commit; a message that is still pending is the usual case. */
+    @Override
+    public RecallResult recall(String topic, String handle) {
+        TransactionOutcome.requireTransaction(resource);
+        afterCommit(() -> memory.recall(topic, handle));
+        return RecallResult.CANCELLED;
+    }
+
+    private static void afterCommit(Runnable action) {
+        TransactionOutcome.register(action, isCommitted -> {
+            if (isCommitted) {
+                action.run();
+            }
+        });
+    }
+
+    @Override
+    public CompletableFuture<SendReceipt> sendAsync(Message message) {
+        return CompletableFuture.supplyAsync(() -> send(message), Runnable::run);
+    }
+
+    @Override
+    public void sendOneWay(Message message) {
+        SendReceipt unused = send(message);
+    }
+
+    @Override
+    public List<SendReceipt> send(List<Message> messages) {
+        throw new IllegalArgumentException("messages: a batch (expected: one by one when a resource is joined)");
+    }
+
+    @Override
+    public CompletableFuture<List<SendReceipt>> sendAsync(List<Message> messages) {
+        return CompletableFuture.supplyAsync(() -> send(messages), Runnable::run);
+    }
+}

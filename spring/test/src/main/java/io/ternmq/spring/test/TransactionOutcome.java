@@ -1,0 +1,85 @@
+package io.ternmq.spring.test;
+
+import io.ternmq.InvalidRequestException;
+import io.ternmq.UnsupportedException;
+import java.sql.Connection;
+import java.util.Collections;
+import java.util.IdentityHashMap;
+import java.util.Set;
+import java.util.function.Consumer;
+import javax.sql.DataSource;
+import org.springframework.core.Ordered;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+
+/** Stands in for a row in the current Spring transaction: reports once whether it would have been committed. */
+final class TransactionOutcome implements TransactionSynchronization {
+
+    private final Object key;
+    private final Consumer<Boolean> listener;
+    private final Set<Object> laterSavepoints = Collections.newSetFromMap(new IdentityHashMap<>(1));
+    private boolean isReported;
+
+    private TransactionOutcome(Object key, Consumer<Boolean> listener) {
+        this.key = key;
+        this.listener = listener;
+    }
+
+    /** Rejects what the database engine rejects, and connections whose commit Spring would not report. */
+    static void requireTransaction(Object resource) {
+        if (!(resource instanceof DataSource) && !(resource instanceof Connection)) {
+            throw new UnsupportedException("joining a " + resource.getClass().getName()
+                    + " (expected: a java.sql.Connection or a javax.sql.DataSource)");
+        }
+        if (!TransactionSynchronizationManager.isActualTransactionActive()
+                || !TransactionSynchronizationManager.isSynchronizationActive()
+                || (resource instanceof DataSource && !TransactionSynchronizationManager.hasResource(resource))) {
+            throw new InvalidRequestException(
+                    "joining a " + (resource instanceof DataSource ? "DataSource" : "Connection")
+                            + ": no Spring transaction runs on it (expected: a call within @Transactional or a TransactionTemplate)");
+        }
+    }
+
+    static void register(Object key, Consumer<Boolean> listener) {
+        TransactionSynchronizationManager.registerSynchronization(new TransactionOutcome(key, listener));
+    }
+
+    static boolean isPending(Object key) {
+        return TransactionSynchronizationManager.getSynchronizations().stream()
+                .anyMatch(each -> each instanceof TransactionOutcome row && !row.isReported && row.key.equals(key));
+    }
+
+    @Override
+    public int getOrder() {
+        return Ordered.HIGHEST_PRECEDENCE;
+    }
+
+    @Override
+    public void savepoint(Object savepoint) {
+        laterSavepoints.add(savepoint);
+    }
+
+    @Override
+    public void savepointRollback(Object savepoint) {
+        if (!laterSavepoints.contains(savepoint)) {
+            report(false);
+        }
+    }
+
+    @Override
+    public void afterCommit() {
+        report(true);
+    }
+
+    @Override
+    public void afterCompletion(int status) {
+        report(status == STATUS_COMMITTED);
+    }
+
+    private void report(boolean isCommitted) {
+        if (!isReported) {
+            isReported = true;
+            listener.accept(isCommitted);
+        }
+    }
+}
