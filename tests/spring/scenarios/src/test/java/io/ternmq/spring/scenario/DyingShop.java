@@ -17,11 +17,10 @@ import org.springframework.boot.SpringBootConfiguration;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
-import org.springframework.core.Ordered;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.transaction.PlatformTransactionManager;
-import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.DefaultTransactionStatus;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
@@ -63,7 +62,15 @@ class DyingShop {
 
     @Bean
     PlatformTransactionManager transactions(DataSource dataSource) {
-        return new DataSourceTransactionManager(dataSource);
+        return new DataSourceTransactionManager(dataSource) {
+            @Override
+            protected void doCommit(DefaultTransactionStatus status) {
+                super.doCommit(status);
+                if (TransactionSynchronizationManager.getResource(STUCK) instanceof CountDownLatch stuck) {
+                    stop(stuck); // before the queue learns of the commit
+                }
+            }
+        };
     }
 
     @Bean
@@ -107,7 +114,7 @@ class DyingShop {
         void sell(String how, boolean commits, CountDownLatch stuck) {
             transaction.executeWithoutResult(status -> {
                 if (commits) {
-                    TransactionSynchronizationManager.registerSynchronization(new StuckAfterCommit(stuck));
+                    TransactionSynchronizationManager.bindResource(STUCK, stuck);
                 }
                 String id = how + (commits ? " with commit" : " without commit");
                 database.update("INSERT INTO dying_sale VALUES (?)", id);
@@ -116,20 +123,6 @@ class DyingShop {
                     stop(stuck);
                 }
             });
-        }
-    }
-
-    /** Comes before whatever the queue does then. */
-    private record StuckAfterCommit(CountDownLatch stuck) implements TransactionSynchronization {
-
-        @Override
-        public int getOrder() {
-            return Ordered.HIGHEST_PRECEDENCE;
-        }
-
-        @Override
-        public void afterCommit() {
-            stop(stuck);
         }
     }
 
