@@ -1,6 +1,7 @@
 package io.ternmq.server;
 
 import io.ternmq.cluster.ClusterLayout;
+import io.ternmq.cluster.ClusterNode;
 import io.ternmq.cluster.ShardPlace;
 import io.ternmq.registry.Registration;
 import java.io.IOException;
@@ -9,6 +10,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -28,6 +31,7 @@ public final class ClusteredServer implements AutoCloseable {
     private final ClusterPlace place;
     private final BooleanSupplier stopped;
     private final List<NodeShard> shards = new CopyOnWriteArrayList<>();
+    private final CompletableFuture<String> failure = new CompletableFuture<>();
     private volatile @Nullable Registration registration;
 
     private ClusteredServer(ClusterPlace place, BooleanSupplier stopped) {
@@ -57,6 +61,10 @@ public final class ClusteredServer implements AutoCloseable {
         var wantedLayout = new ClusterLayout(wanted, settings.get(ServerSetting.CLUSTER_REPLICAS));
         ClusterPlace place = ClusterPlace.of(settings, shard(settings, 0, wantedLayout));
         SettingsByShard.check(settings, wanted);
+        if (ClusterNode.isNew(place.cluster()) && Files.exists(place.cluster().shardFolder())) {
+            SettingsByShard.checkFolder(
+                    place.settings(), wanted); // before a restored directory stores the wrong number
+        }
         Optional<ServiceRegistration> registry = ServiceRegistration.of(place.settings());
         Rehearsal.run(place.settings());
         var server = new ClusteredServer(place, stopped);
@@ -93,7 +101,13 @@ public final class ClusteredServer implements AutoCloseable {
     }
 
     private NodeShard add(ClusterPlace shardPlace) throws IOException {
-        var shard = new NodeShard(shardPlace, shards, stopped, SystemEpochClock.INSTANCE, SystemNanoClock.INSTANCE);
+        var shard = new NodeShard(
+                shardPlace,
+                shards,
+                () -> failure.isDone() || stopped.getAsBoolean(),
+                failure::complete,
+                SystemEpochClock.INSTANCE,
+                SystemNanoClock.INSTANCE);
         shards.add(shard);
         shard.start();
         return shard;
@@ -118,6 +132,15 @@ public final class ClusteredServer implements AutoCloseable {
             folders.add(next);
         }
         return folders;
+    }
+
+    /**
+     * Tells when this node has stopped replicating and cannot recover. The process should then exit, so that its supervisor notices.
+     *
+     * @return completes with the reason, on a thread that must not be blocked
+     */
+    public CompletionStage<String> failure() {
+        return failure;
     }
 
     /** @return the shard of that number */

@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.agrona.concurrent.EpochClock;
 import org.agrona.concurrent.NanoClock;
 import org.jspecify.annotations.Nullable;
@@ -49,6 +50,7 @@ final class NodeShard implements ShardHost, FirstShard, AutoCloseable {
     private final ClusterPlace place;
     private final List<NodeShard> all;
     private final BooleanSupplier stopped;
+    private final Consumer<String> failure;
     private final EpochClock clock;
     private final NanoClock nanoClock;
     private final MemoryBudget memory;
@@ -67,13 +69,21 @@ final class NodeShard implements ShardHost, FirstShard, AutoCloseable {
      *
      * @param all the shards that this node has, by number; grows while they are started
      * @param stopped whether the start shall wait for other nodes no longer
+     * @param failure gets the reason when the shard cannot recover on this node
      */
-    NodeShard(ClusterPlace place, List<NodeShard> all, BooleanSupplier stopped, EpochClock clock, NanoClock nanoClock) {
+    NodeShard(
+            ClusterPlace place,
+            List<NodeShard> all,
+            BooleanSupplier stopped,
+            Consumer<String> failure,
+            EpochClock clock,
+            NanoClock nanoClock) {
         this.settings = place.settings();
         this.place = place;
         this.all = all;
         this.memory = all.isEmpty() ? EngineSettings.memory(settings) : all.get(0).memory;
         this.stopped = stopped;
+        this.failure = failure;
         this.clock = clock;
         this.nanoClock = nanoClock;
         this.operations = new LedCluster(place.cluster());
@@ -351,13 +361,16 @@ final class NodeShard implements ShardHost, FirstShard, AutoCloseable {
                 started.close();
             }
         } catch (IOException | RuntimeException e) {
-            LOG.error("Clients of shard {} are not handed on before this node is started again", number(), e);
+            if (!isStopped()) {
+                failed("it could not restart after the shard moved to other nodes", e);
+            }
         }
     }
 
     @Override
     public void failed(String reason, Throwable cause) {
-        LOG.error("This node stopped following: {}. The others go on; restart it when that is mended.", reason, cause);
+        LOG.error("This node has stopped replicating shard {}: {}", number(), reason, cause);
+        failure.accept(reason);
     }
 
     @Override

@@ -1,39 +1,42 @@
 package io.ternmq.cluster;
 
+import io.ternmq.log.CommitLog;
+import io.ternmq.log.LogEnd;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.UUID;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.BooleanSupplier;
-import org.apache.ratis.client.RaftClient;
+import java.util.function.Consumer;
 import org.apache.ratis.proto.RaftProtos.LogInfoProto;
 import org.apache.ratis.protocol.GroupInfoReply;
-import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
-import org.apache.ratis.protocol.SetConfigurationRequest;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Finds out whether a node without a cluster begins one or joins one. A cluster begins only when none of its nodes knows one: a node whose
- * disk was replaced must neither begin a second one nor vote as if it remembered.
+ * disk was replaced must neither begin a second one nor vote as if it remembered. A node that brings data bootstraps alone and the
+ * others join it: Raft does not know of that data, and could elect an empty node.
  */
 final class Admission {
     private static final Logger LOG = LoggerFactory.getLogger(Admission.class);
     private static final long ANSWER_MS_MAX = 5_000;
     private static final long PAUSE_MS = 100;
     private static final int TELL_AGAIN_ROUNDS = 100;
-    private static final int JOIN_TRIES_MAX = 100;
+    private static final long JOIN_PAUSE_MS = 500;
+    private static final int JOIN_TELL_AGAIN_TRIES = 20;
     private static final int DIFFERENT_ROUNDS = 20;
-    private static final int ID_BITS = 0xFFFFFF;
 
     private final ClusterSettings settings;
     private final BooleanSupplier stopped;
@@ -55,24 +58,36 @@ final class Admission {
                         .toList());
     }
 
-    /** @return the id of a node that joins: one that nobody had */
-    String newId() {
-        return Membership.firstId(settings.own()) + "_"
-                + Integer.toHexString(ThreadLocalRandom.current().nextInt() & ID_BITS);
+    /** @return the same group with this node as its only member */
+    RaftGroup foundedAlone() {
+        return RaftGroup.valueOf(
+                founded().getGroupId(), Membership.peer(Membership.firstId(settings.own()), settings.own()));
+    }
+
+    /** @return equal for equal logs; empty for an empty log */
+    static String summary(CommitLog log) {
+        LogEnd end = log.end();
+        return end.position() == 0
+                ? ""
+                : "log " + Long.toHexString(log.logId()) + " up to position " + end.position() + ", checksum "
+                        + Integer.toHexString(end.checksum());
     }
 
     /**
      * Waits until it is clear.
      *
-     * @return the running cluster that one of the nodes belongs to, or null when all of them begin one
-     * @throws DifferentSettingsException when another node was told to begin another one
+     * @param ownData the {@link #summary} of this node's log
+     * @return the running cluster that one of the nodes belongs to, or null when this node is to bootstrap
+     * @throws DifferentSettingsException when another node was told to begin another one, or brings different data
      */
     @Nullable
-    RaftGroup findRunning() throws IOException {
+    RaftGroup findRunning(String ownData) throws IOException {
         List<Address> others = new ArrayList<>(settings.first());
         others.addAll(settings.join());
         others.remove(settings.own());
         Set<Address> ready = new HashSet<>(); // have answered, and are not asked again before all have
+        NavigableMap<Address, String> data = new TreeMap<>(Address.ORDER);
+        data.compute(settings.own(), (node, none) -> ownData.isEmpty() ? null : ownData);
         String difference = null;
         int differsFor = 0;
         for (int round = 0; !stopped.getAsBoolean(); round++) {
@@ -81,32 +96,61 @@ final class Admission {
             for (Address node :
                     others.stream().filter(node -> !ready.contains(node)).toList()) {
                 try {
-                    RaftGroup running = running(node, settings.identity());
+                    // Data first: a node stops reporting it once it has a group, and then the next request finds that.
+                    String there = NodeQuestion.DATA.ask(node, settings.identity());
+                    RaftGroup running = joinable(node);
                     if (running != null) {
                         return running;
                     }
+                    data.compute(node, (same, before) -> there);
                     difference = difference == null ? difference(node) : difference;
                     ready.add(node);
                 } catch (IOException e) {
                     silent.add(node);
                 }
             }
-            if (difference != null || !settings.join().isEmpty() || (silent.isEmpty() && !asksAll)) {
+            boolean isUnanimous = silent.isEmpty() && asksAll && settings.join().isEmpty();
+            if (difference == null && isUnanimous) {
+                difference = conflict(data);
+            }
+            if (difference != null || !settings.join().isEmpty() || silent.isEmpty()) {
                 ready.clear();
             }
             if (difference != null) {
                 if (++differsFor == DIFFERENT_ROUNDS) { // the other one asks as well, and shall learn of it
                     throw new DifferentSettingsException(difference);
                 }
-            } else if (silent.isEmpty() && asksAll && settings.join().isEmpty()) {
+            } else if (isUnanimous && (data.isEmpty() || data.firstKey().equals(settings.own()))) {
                 return null;
             }
-            if (round % TELL_AGAIN_ROUNDS == 0) {
+            if (round % TELL_AGAIN_ROUNDS == 0 && !isUnanimous) {
                 tell(silent);
             }
-            pause();
+            pause(PAUSE_MS);
         }
         throw new IOException("stopped while waiting for other nodes");
+    }
+
+    private static @Nullable String conflict(Map<Address, String> data) {
+        return Set.copyOf(data.values()).size() <= 1
+                ? null
+                : "cluster.nodes: several nodes have different data: " + data
+                        + " (expected: data on one node; start the others with empty data directories)";
+    }
+
+    /** @return the node's group, unless it has none or is in a bootstrap that includes this node */
+    private @Nullable RaftGroup joinable(Address node) throws IOException {
+        GroupInfoReply info = ShardNodes.ask(node, settings.identity(), ANSWER_MS_MAX);
+        if (info == null) {
+            return null;
+        }
+        if (info.getGroup().getPeers().isEmpty()) {
+            throw new IOException(node + " is joining, and does not know the members yet");
+        }
+        boolean isWithoutThisNode = !settings.first().isEmpty()
+                && !Membership.addresses(info.getGroup().getPeers())
+                        .equals(Membership.addresses(founded().getPeers()));
+        return hasEntries(info) || isWithoutThisNode ? info.getGroup() : null;
     }
 
     /** Waits for a node that says how the running cluster keeps its messages: while it is new, none does before a first one leads. */
@@ -120,7 +164,7 @@ final class Admission {
                         throw e;
                     }
                 }
-                pause();
+                pause(PAUSE_MS);
             }
         }
     }
@@ -145,71 +189,46 @@ final class Admission {
     /** @return the nodes that have the shard for which this one answers; null where there are none yet */
     static @Nullable RaftGroup running(Address node, @Nullable NodeIdentity identity) throws IOException {
         GroupInfoReply info = ShardNodes.ask(node, identity, ANSWER_MS_MAX);
-        if (info == null) {
-            return null;
-        }
+        return info != null && hasEntries(info) ? info.getGroup() : null;
+    }
+
+    private static boolean hasEntries(GroupInfoReply info) {
         LogInfoProto log = info.getLogInfoProto();
-        return log.hasLastEntry() || log.hasLastSnapshot() ? info.getGroup() : null;
+        return log.hasLastEntry() || log.hasLastSnapshot();
     }
 
     /**
-     * Asks the cluster to take this node in, in the place of one with its address. It cannot while its leader changes, so it is asked again.
+     * Has the cluster add this node, in place of one with its address. Retries while there is no leader or another change is in progress.
      *
-     * @throws IOException when it refuses again and again, or this node was told to stop
+     * @param needsVote gets the configuration when a group without a leader already counts this node
+     * @return the committed configuration
+     * @throws IOException when this node was told to stop
      */
-    void join(RaftGroup running, RaftPeer own) throws IOException {
-        List<RaftPeer> known = List.copyOf(running.getPeers());
-        for (int tries = 1; ; tries++) {
+    RaftGroup join(Membership joining, Consumer<RaftGroup> needsVote) throws IOException {
+        var reconfiguration = new Reconfiguration(settings.identity());
+        RaftPeer own = Membership.peer(joining.id().toString(), settings.own());
+        for (int tries = 0; !stopped.getAsBoolean(); tries++) {
             try {
-                RaftGroup now = now(running, known.get(tries % known.size()));
-                List<RaftPeer> all = new ArrayList<>(without(now.getPeers(), own.getAddress()));
-                all.add(own);
-                change(now, all, settings.identity());
-                return;
-            } catch (IOException refused) {
-                if (tries == JOIN_TRIES_MAX || stopped.getAsBoolean()) {
-                    throw refused;
+                return reconfiguration.add(joining.group(), own);
+            } catch (IOException rejected) {
+                if (rejected instanceof Reconfiguration.NoLeaderException) {
+                    Optional.ofNullable(reconfiguration.groupWith(joining.group(), joining.id()))
+                            .ifPresent(needsVote);
                 }
-                LOG.info("The cluster cannot take this node in yet, asked again: {}", refused.getMessage());
-                pause();
+                if (tries % JOIN_TELL_AGAIN_TRIES == 0) {
+                    LOG.info("The cluster cannot add this node yet, retrying: {}", rejected.getMessage());
+                }
+                pause(JOIN_PAUSE_MS);
             }
         }
+        throw new IOException("stopped while joining the cluster");
     }
 
-    /** Others may have joined or left while this node copied the log. */
-    private RaftGroup now(RaftGroup running, RaftPeer node) throws IOException {
-        try (var peers = new Peers(running, settings.identity())) {
-            return peers.group(node.getId());
-        }
-    }
+    private static void pause(long ms) throws IOException {
 
-    static List<RaftPeer> without(Collection<RaftPeer> peers, String address) {
-        return peers.stream().filter(peer -> !peer.getAddress().equals(address)).toList();
-    }
-
-    /**
-     * Makes these the shard's nodes.
-     *
-     * @param running the nodes until now; refused where that has changed meanwhile
-     */
-    static void change(RaftGroup running, List<RaftPeer> nodes, @Nullable NodeIdentity identity) throws IOException {
-        try (RaftClient client = Peers.newClient(running, identity).build()) {
-            RaftClientReply reply = client.admin()
-                    .setConfiguration(SetConfigurationRequest.Arguments.newBuilder()
-                            .setMode(SetConfigurationRequest.Mode.COMPARE_AND_SET)
-                            .setServersInCurrentConf(List.copyOf(running.getPeers()))
-                            .setServersInNewConf(nodes)
-                            .build());
-            if (!reply.isSuccess()) {
-                throw new IOException("the cluster refused the change of its nodes: " + reply.getException());
-            }
-        }
-    }
-
-    private static void pause() throws IOException {
         try {
             // Other machines tell nobody when they are up: they have to be asked again.
-            Thread.sleep(PAUSE_MS);
+            Thread.sleep(ms);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IOException("interrupted while waiting for other nodes", e);

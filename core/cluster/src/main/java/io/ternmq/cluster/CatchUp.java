@@ -6,9 +6,9 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import org.agrona.concurrent.EpochClock;
+import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
-import org.apache.ratis.server.RaftServer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,6 +23,7 @@ final class CatchUp {
 
     private final ClusterSettings settings;
     private final RatisNode ratis;
+    private final LocalMembership membership;
     private final Replica replica;
     private final Marks marks;
     private final Filling filling;
@@ -40,6 +41,7 @@ final class CatchUp {
     CatchUp(
             ClusterSettings settings,
             RatisNode ratis,
+            LocalMembership membership,
             Replica replica,
             Marks marks,
             Filling filling,
@@ -47,6 +49,7 @@ final class CatchUp {
             EpochClock clock) {
         this.settings = settings;
         this.ratis = ratis;
+        this.membership = membership;
         this.replica = replica;
         this.marks = marks;
         this.filling = filling;
@@ -91,11 +94,12 @@ final class CatchUp {
      * @return up to where the log goes now
      */
     Mark copy(@Nullable RaftPeerId first) throws IOException {
-        RaftServer.Division division = ratis.division();
-        List<RaftPeer> nodes = new ArrayList<>(Peers.others(division.getGroup(), division.getId()));
+        RaftGroup configured = ratis.division().getGroup(); // empty while this node joins
+        RaftGroup group = configured.getPeers().isEmpty() ? membership.get().group() : configured;
+        List<RaftPeer> nodes = new ArrayList<>(Peers.without(group, settings.own()));
         nodes.sort(Comparator.comparing(node -> !node.getId().equals(first)));
         replica.closeLog();
-        try (var peers = new Peers(division.getGroup(), settings.identity())) {
+        try (var peers = new Peers(group, settings.identity())) {
             return filling.run(nodes, peers);
         }
     }

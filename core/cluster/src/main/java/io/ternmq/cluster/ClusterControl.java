@@ -18,6 +18,11 @@ public final class ClusterControl implements AutoCloseable {
     private static final long ROUND_MS = 100;
     private static final int TRANSFER_ROUNDS_MAX = 150;
 
+    /** Covers an election at the default timeout. */
+    private static final int ELECTION_ROUNDS_MAX = 8;
+
+    private static final long ELECTION_ROUND_MS = 400;
+
     private final RaftGroup group;
     private final Peers peers;
 
@@ -37,7 +42,7 @@ public final class ClusterControl implements AutoCloseable {
      */
     public static ClusterControl connect(Address node, @Nullable NodeIdentity identity) throws IOException {
         GroupInfoReply info = ShardNodes.ask(node, identity, ANSWER_MS_MAX);
-        if (info == null) {
+        if (info == null || info.getGroup().getPeers().isEmpty()) {
             throw new IOException(node + " belongs to no cluster yet");
         }
         return new ClusterControl(info.getGroup(), identity);
@@ -134,7 +139,7 @@ public final class ClusterControl implements AutoCloseable {
     public void transfer(Address to) throws IOException {
         RaftPeer target = member(to);
         RaftPeer leader = leader();
-        if (leader.equals(target)) {
+        if (Membership.address(leader).equals(to)) {
             return;
         }
         if (!peers.handOver(leader.getId(), target.getId())) {
@@ -144,7 +149,7 @@ public final class ClusterControl implements AutoCloseable {
             if (isServing(target)) {
                 return;
             }
-            pause();
+            pause(ROUND_MS);
         }
         throw new IOException(to + " did not take the lead; 'tern cluster status' says who did");
     }
@@ -160,7 +165,23 @@ public final class ClusterControl implements AutoCloseable {
             throw new IOException(
                     node + " leads (expected: one that follows; 'tern cluster transfer' lets another lead)");
         }
-        Admission.change(group, Admission.without(group.getPeers(), gone.getAddress()), identity);
+        var reconfiguration = new Reconfiguration(identity);
+        for (int round = 1; ; round++) {
+            try {
+                reconfiguration.remove(group, node);
+                return;
+            } catch (Reconfiguration.NoLeaderException e) {
+                if (round == ELECTION_ROUNDS_MAX || !hasQuorum()) {
+                    throw e;
+                }
+                pause(ELECTION_ROUND_MS);
+            }
+        }
+    }
+
+    private boolean hasQuorum() {
+        return 2 * nodes().stream().filter(node -> !node.role().equals(SILENT)).count()
+                > group.getPeers().size();
     }
 
     private RaftPeer member(Address address) throws IOException {
@@ -172,10 +193,7 @@ public final class ClusterControl implements AutoCloseable {
     }
 
     private RaftPeer leader() throws IOException {
-        return group.getPeers().stream()
-                .filter(this::isServing)
-                .findFirst()
-                .orElseThrow(() -> new IOException("no node leads now"));
+        return new Reconfiguration(identity).leader(group).peer();
     }
 
     private boolean isServing(RaftPeer node) {
@@ -186,9 +204,9 @@ public final class ClusterControl implements AutoCloseable {
         }
     }
 
-    private static void pause() throws IOException {
+    private static void pause(long ms) throws IOException {
         try {
-            TimeUnit.MILLISECONDS.sleep(ROUND_MS);
+            TimeUnit.MILLISECONDS.sleep(ms);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IOException("interrupted", e);

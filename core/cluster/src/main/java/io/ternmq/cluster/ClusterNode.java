@@ -1,5 +1,6 @@
 package io.ternmq.cluster;
 
+import io.ternmq.broker.ShardLog;
 import io.ternmq.broker.catalog.Catalog;
 import io.ternmq.broker.tail.FoundRecord;
 import io.ternmq.broker.tail.LogTail;
@@ -16,13 +17,15 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.EnumMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.agrona.concurrent.EpochClock;
 import org.agrona.concurrent.NanoClock;
 import org.apache.ratis.conf.Parameters;
@@ -30,6 +33,7 @@ import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,10 +48,14 @@ public final class ClusterNode implements AutoCloseable {
     public static final long NOT_OPEN = -1;
 
     private static final long ROUND_MS = 100;
+    private static final long ANNOUNCE_MS_MAX = 500;
     /** So many election timeouts a leader may store nothing, and a follower get nothing, before something is done about it. */
     static final long STALLED_TIMEOUTS_MAX = 5;
 
     private final ClusterSettings settings;
+    private final ShardHost host;
+    private final LocalMembership membership;
+    private final RatisSupervisor supervisor;
     private final BooleanSupplier stopped;
     private final EpochClock clock;
     private final RatisNode ratis;
@@ -78,6 +86,9 @@ public final class ClusterNode implements AutoCloseable {
     private volatile boolean orderFailed;
 
     private volatile ClusterLayout layout;
+
+    /** What this node's log brings to a bootstrap: see {@link Admission#summary}. */
+    private volatile String bootstrapData = "";
     /** What this node knows of the shard when it does not have it. */
     private volatile @Nullable RemoteShard remote;
 
@@ -85,6 +96,13 @@ public final class ClusterNode implements AutoCloseable {
             ClusterSettings settings, ShardHost host, BooleanSupplier stopped, EpochClock clock, NanoClock nanoClock)
             throws IOException {
         this.settings = settings;
+        this.host = host;
+        this.membership = new LocalMembership(settings.folder(), settings.own());
+        Membership known = membership.find();
+        if (known == null || !known.hasReplica()) {
+            dropReplica(settings, known != null);
+        }
+        this.supervisor = new RatisSupervisor(nanoClock, new SupervisedRatis());
         this.stopped = stopped;
         this.clock = clock;
         this.layout = settings.shard().layout();
@@ -94,7 +112,7 @@ public final class ClusterNode implements AutoCloseable {
         this.marks = new Marks(new MarkFile(DiskDirectory.open(settings.folder())));
         this.damagedPlaces = new DamagedPlaces(clock);
         this.diskStall = new Stall(clock, STALLED_TIMEOUTS_MAX * settings.electionTimeoutMs());
-        this.diskWatch = new DiskWatch(settings.folder(), clock, new DiskActions());
+        this.diskWatch = new DiskWatch(settings.folder(), clock, this::transferToNodeWithSpace);
         this.replica = new Replica(
                 host,
                 clock,
@@ -115,12 +133,12 @@ public final class ClusterNode implements AutoCloseable {
                 settings, this::nodesIfFollowing, () -> marks.written().index(), host::replaced);
         this.moves = new ReplicaMoves(settings, host::placement, this::layout, clock);
         this.copy = new ReplicaCopy(settings, new CopyActions());
-        this.leaderLog = new LeaderLog(clock, settings.electionTimeoutMs(), settings.shard());
-        this.otherLeader = new OtherLeader(ratis, leaderLog, clock, settings.identity());
+        this.leaderLog = new LeaderLog(clock, settings.shard());
+        this.otherLeader = new OtherLeader(ratis, clock, settings.identity());
         this.leaderWatch = new LeaderWatch(this::watchLeader, host::servedBy, this::heard, clock, settings.identity());
         this.clockWatch = new ClockWatch(this::nodesToAsk, clock, settings.identity());
         this.filling = new Filling(host, settings.shardFolder(), marks, this::isStopped);
-        this.catchUp = new CatchUp(settings, ratis, replica, marks, filling, this::beginAgain, clock);
+        this.catchUp = new CatchUp(settings, ratis, membership, replica, marks, filling, this::beginAgain, clock);
     }
 
     /**
@@ -135,10 +153,6 @@ public final class ClusterNode implements AutoCloseable {
             ClusterSettings settings, ShardHost host, BooleanSupplier stopped, EpochClock clock, NanoClock nanoClock)
             throws IOException {
         OwnerOnly.createDirectories(settings.folder());
-        Membership known = Membership.read(settings.folder());
-        if (known != null && !known.hasReplica()) {
-            ShardFiles.delete(settings); // what is left of a shard that has moved to other nodes
-        }
         var node = new ClusterNode(settings, host, stopped, clock, nanoClock);
         try {
             node.begin();
@@ -150,8 +164,18 @@ public final class ClusterNode implements AutoCloseable {
     }
 
     /** @return whether this node is to begin a cluster with others, as far as its folder knows */
-    public static boolean isNew(ClusterSettings settings) throws IOException {
-        return !settings.first().isEmpty() && Membership.read(settings.folder()) == null;
+    public static boolean isNew(ClusterSettings settings) {
+        return !settings.first().isEmpty() && LocalMembership.isAbsent(settings.folder());
+    }
+
+    /** Removes what is left of a shard that has moved to other nodes, or of a join that never got an id. */
+    private static void dropReplica(ClusterSettings settings, boolean hasMoved) throws IOException {
+        if (hasMoved) {
+            ShardFiles.delete(settings);
+        } else {
+            new OrderFiles(settings.folder()).setAside();
+            Files.deleteIfExists(settings.folder().resolve("applied"));
+        }
     }
 
     private boolean isStopped() {
@@ -159,35 +183,45 @@ public final class ClusterNode implements AutoCloseable {
     }
 
     private void begin() throws IOException {
-        Membership known = Membership.read(settings.folder());
+        Membership known = membership.find();
         if (known == null) {
             enter();
         } else {
             layout = known.layout();
             if (known.hasReplica()) {
+                membership.checkRaftState(marks.noted().index());
                 openWhole(known);
-                serve(known);
+                serve();
             } else {
                 watch(known);
             }
         }
+        leaderWatch.start();
         if (remote == null) {
             takePart();
         }
-        leaderWatch.start();
     }
 
-    private void serve(Membership known) throws IOException {
+    private void serve() throws IOException {
+        Membership known = membership.get();
         new OrderFiles(settings.folder()).deleteOutdated(marks.noted().index());
-        ratis.serve(known.id(), known.group(), false);
+        ratis.serve(known.id(), known.group());
     }
 
-    /** A shard may have been copied to this node while it was still starting. */
-    private synchronized void takePart() {
+    /** Starts replicating, and completes a join. A shard may have been copied to this node while it was still starting. */
+    private synchronized void takePart() throws IOException {
         if (thread.getState() != Thread.State.NEW) {
             return;
         }
-        thread.start();
+        thread.start(); // before the join: the leader may ask this node to catch up, or Ratis may need a restart
+        if (membership.isJoining()) {
+            RaftGroup members = new Admission(settings, () -> isStopped() || replica.isFailed())
+                    .join(membership.get(), this::voteIn);
+            if (isStopped()) {
+                throw new IOException("stopped while joining the cluster");
+            }
+            membership.store(membership.get().with(members));
+        }
         clockWatch.start();
         if (layout.isSpread()) {
             membershipWatch.start();
@@ -197,29 +231,49 @@ public final class ClusterNode implements AutoCloseable {
         }
     }
 
+    /** An interrupted join can leave the others waiting for the vote of a node that never received the new configuration. */
+    private void voteIn(RaftGroup group) {
+        if (membership.adopt(group)) {
+            ratis.leave(); // the supervisor restarts it with that group
+        }
+    }
+
     private void enter() throws IOException {
         var admission = new Admission(settings, this::isStopped);
-        RaftGroup founded = settings.first().isEmpty() ? null : admission.founded();
-        if (founded != null) {
-            ratis.listen(RaftPeerId.valueOf(
-                    Membership.firstId(settings.own()))); // so that the others see that it is new, too
+        RaftPeerId firstId = RaftPeerId.valueOf(Membership.firstId(settings.own()));
+        if (!settings.first().isEmpty()) {
+            bootstrapData = settings.first().size() == 1 ? "" : summarizeLog(admission.founded());
+            ratis.listen(firstId); // so that the others see that it is new, too
         }
-        RaftGroup running = admission.findRunning();
-        if (running != null) {
+        RaftGroup running = admission.findRunning(bootstrapData);
+        RaftGroup nodes;
+        if (running == null) {
+            nodes = bootstrapData.isEmpty() ? admission.founded() : admission.foundedAlone();
+        } else {
+            nodes = running;
             layout = admission.layout(running);
         }
-        RaftGroup nodes = running == null ? founded : running;
-        if (nodes != null && layout.isSpread() && Peers.find(nodes, settings.own()) == null) {
+        if (layout.isSpread() && Peers.find(nodes, settings.own()) == null) {
             requireNoMessages(nodes);
-            watch(new Membership(RaftPeerId.valueOf(Membership.firstId(settings.own())), nodes, layout, false));
-        } else if (running == null && founded != null) {
-            open(founded);
-            new Membership(RaftPeerId.valueOf(Membership.firstId(settings.own())), founded, layout, true)
-                    .write(settings.folder());
-            ratis.found(founded);
-        } else if (running != null) {
+            watch(new Membership(firstId, nodes, layout, false));
+        } else if (running == null) {
+            open(nodes);
+            membership.store(new Membership(firstId, nodes, layout, true));
+            ratis.found(nodes);
+        } else {
             ratis.close();
-            join(admission, running);
+            beginJoin(running);
+        }
+    }
+
+    private String summarizeLog(RaftGroup cluster) throws IOException {
+        if (!Files.exists(settings.shardFolder().resolve("log"))) {
+            return "";
+        }
+        try (ShardLog log = host.open(logId(cluster))) {
+            return Admission.summary(log.log());
+        } catch (LogRefusedException e) {
+            return "a log that cannot be opened, in " + settings.shardFolder(); // such as an interrupted copy
         }
     }
 
@@ -237,7 +291,7 @@ public final class ClusterNode implements AutoCloseable {
         if (!ratis.isStarted()) {
             ratis.listen(elsewhere.id());
         }
-        elsewhere.write(settings.folder());
+        membership.store(elsewhere);
         var shard = new RemoteShard(elsewhere, settings, clock, copy::copiedBytes, this::take);
         remote = shard;
         shard.start();
@@ -261,41 +315,37 @@ public final class ClusterNode implements AutoCloseable {
         public void join() throws IOException {
             RemoteShard elsewhere = remote;
             if (elsewhere != null) {
-                ClusterNode.this.join(
-                        new Admission(settings, ClusterNode.this::isStopped),
-                        elsewhere.membership().group());
-                remote = null;
+                beginJoin(elsewhere.membership().group());
+                elsewhere.stopStoringMembers();
                 takePart();
+                remote = null;
                 elsewhere.close();
             }
         }
 
         @Override
-        public void giveUp() throws IOException {
-            if (!isStopped()) {
-                replica.closeLog();
-                ratis.close();
-                ratis.listen(RaftPeerId.valueOf(Membership.firstId(settings.own())));
+        public void giveUp(Exception cause) {
+            // Once the node has an id, the group may depend on it: only a restart, which resumes the join, is safe.
+            if (!isStopped() && (membership.isJoining() || !ratis.isStarted())) {
+                host.failed("it could not join shard " + settings.shard().number(), cause);
             }
         }
     }
 
-    /** Filled first, so that the cluster does not wait for it. */
-    private void join(Admission admission, RaftGroup running) throws IOException {
-        RaftPeer own = Membership.peer(admission.newId(), settings.own());
+    /** Copies the log first, so that the cluster does not wait for this node; {@link #takePart} completes the join. */
+    private void beginJoin(RaftGroup running) throws IOException {
         try (var peers = new Peers(running, settings.identity())) {
-            Mark unused = filling.run(List.copyOf(running.getPeers()), peers);
+            Mark unused = filling.run(Peers.without(running, settings.own()), peers);
         }
         ratis.close();
+        membership.beginJoin(running, layout);
         open(running);
-        ratis.serve(own.getId(), RaftGroup.valueOf(running.getGroupId()), true);
-        admission.join(running, own);
-        new Membership(own.getId(), ratis.division().getGroup(), layout, true).write(settings.folder());
+        serve();
     }
 
     /** What is damaged here is whole on the others. */
     private void openWhole(Membership known) throws IOException {
-        List<RaftPeer> others = Peers.others(known.group(), known.id());
+        List<RaftPeer> others = Peers.without(known.group(), settings.own());
         String problem;
         try {
             open(known.group());
@@ -319,7 +369,11 @@ public final class ClusterNode implements AutoCloseable {
     }
 
     private void open(RaftGroup cluster) throws IOException {
-        replica.open(new RatisOrderer(), cluster.getGroupId().getUuid().getLeastSignificantBits());
+        replica.open(new RatisOrderer(), logId(cluster));
+    }
+
+    private static long logId(RaftGroup cluster) {
+        return cluster.getGroupId().getUuid().getLeastSignificantBits();
     }
 
     private RaftServer.Builder builder(RaftPeerId id) {
@@ -327,19 +381,33 @@ public final class ClusterNode implements AutoCloseable {
         RaftServer.Builder server = RaftServer.newBuilder();
         NodeIdentity identity = settings.identity();
         Parameters parameters = identity == null ? new Parameters() : identity.parameters();
-        Map<NodeQuestion, Supplier<String>> answers = new EnumMap<>(NodeQuestion.class);
-        answers.put(NodeQuestion.MEMBERS, this::membersElsewhere);
-        answers.put(NodeQuestion.TAKE, this::take);
+        Map<NodeQuestion, UnaryOperator<String>> answers = new EnumMap<>(NodeQuestion.class);
+        answers.put(NodeQuestion.MEMBERS, none -> membersElsewhere());
+        answers.put(NodeQuestion.TAKE, none -> take());
+        answers.put(NodeQuestion.DATA, none -> bootstrapData);
+        answers.put(NodeQuestion.TRANSFER, leader -> {
+            leaderLog.transferAnnounced(RaftPeerId.valueOf(leader));
+            return "";
+        });
         if (!settings.first().isEmpty()) {
-            answers.put(NodeQuestion.TERMS, FoundingTerms.of(settings)::text);
+            answers.put(NodeQuestion.TERMS, none -> FoundingTerms.of(settings).text());
         }
-        NodeQuestion.answer(answers, parameters);
+        NodeQuestion.answer(answers, new VoteFsync(this::fsyncVote), parameters);
+
         server.setParameters(parameters);
         return server.setServerId(id)
                 .setProperties(
                         RatisSettings.server(storage, settings.own().betweenNodes(), settings.electionTimeoutMs()))
                 .setStateMachineRegistry(
                         group -> new LogStateMachine(replica, marks, peerService, ratis.clientId(), new RatisEvents()));
+    }
+
+    private void fsyncVote() {
+        try {
+            new OrderFiles(settings.folder()).fsyncMetadata();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private String membersElsewhere() {
@@ -357,19 +425,31 @@ public final class ClusterNode implements AutoCloseable {
                 balanceLeaders();
                 diskWatch.look(replica.isLeading());
                 mendLog();
+                if (!replica.isFailed()) {
+                    supervisor.check();
+                    storeMembers();
+                }
             }
-            replica.handOver(() -> transfer(null));
+            handOverTo(null);
             replica.close();
         } catch (IOException | RuntimeException | Error e) {
             if (closing) {
                 LOG.error("The log could not be closed cleanly; the next start recovers it", e);
             } else {
-                LOG.error("This node takes no part any more; the others go on. Restart it", e);
+                host.failed("its replica thread ended", e);
                 orderFailed = true;
                 ratis.leave(); // else it might lead on without a shard
             }
         } finally {
             ended.countDown();
+        }
+    }
+
+    private void storeMembers() {
+        try {
+            membership.update(ratis.nodes());
+        } catch (IOException | IllegalStateException e) {
+            LOG.debug("The members are stored later", e); // Ratis restarts, or the disk is full
         }
     }
 
@@ -392,7 +472,7 @@ public final class ClusterNode implements AutoCloseable {
     /** A clock may have been set while this node leads. */
     private void leaveLeadWithWrongClock() throws IOException {
         if (clockWatch.isOff() && replica.isLeading()) {
-            replica.handOver(() -> transfer(null));
+            handOverTo(null);
         }
     }
 
@@ -407,7 +487,7 @@ public final class ClusterNode implements AutoCloseable {
                     successor,
                     settings.shard().number());
             RaftPeerId id = Peers.find(ratis.nodes(), successor);
-            replica.handOver(() -> transfer(id));
+            handOverTo(id);
         }
     }
 
@@ -421,9 +501,32 @@ public final class ClusterNode implements AutoCloseable {
     }
 
     /** @param to null for the node that has most of the log */
-    private void transfer(@Nullable RaftPeerId to) {
-        leaderLog.handsOver();
-        handedOver = ratis.transfer(to);
+    private void handOverTo(@Nullable RaftPeerId to) throws IOException {
+        Set<Address> down = replica.isLeading() ? announceTransfer() : Set.of(); // while clients are still served
+        replica.handOver(() -> handedOver = ratis.transfer(to, down));
+    }
+
+    /**
+     * Tells the followers, for their logs: Ratis does not say why the leader changed.
+     *
+     * @return those that reject the connection
+     */
+    private Set<Address> announceTransfer() {
+        RaftPeerId own = membership.get().id();
+        leaderLog.transferAnnounced(own);
+        Set<Address> down = new HashSet<>();
+        for (FollowerView follower : followers()) {
+            try {
+                String unused = NodeQuestion.TRANSFER.ask(
+                        follower.address(), settings.identity(), own.toString(), ANNOUNCE_MS_MAX);
+            } catch (IOException e) {
+                LOG.debug("{} was not told of the transfer", follower.address(), e);
+                if (Status.fromThrowable(e).getCode() == Status.Code.UNAVAILABLE) {
+                    down.add(follower.address());
+                }
+            }
+        }
+        return down;
     }
 
     /** Gives batches to Ratis. */
@@ -446,9 +549,10 @@ public final class ClusterNode implements AutoCloseable {
 
         @Override
         public boolean leavesLeadToOthers() {
+            fsyncVote(); // its vote for itself, before it writes anything in this term
             boolean isOff = clockWatch.isOff();
             if (isOff) {
-                transfer(null);
+                handedOver = ratis.transfer(null, announceTransfer());
             }
             return isOff;
         }
@@ -472,7 +576,7 @@ public final class ClusterNode implements AutoCloseable {
                 orderFailed = true;
                 LOG.error("Batches cannot be written: this node takes no part until that goes again", cause);
                 ratis.leave(); // after a failed write Ratis writes nothing more, but holds more and more in memory
-                diskWatch.writeFailed();
+
                 replica.lost();
             }
         }
@@ -498,41 +602,65 @@ public final class ClusterNode implements AutoCloseable {
     }
 
     private void beginAgain() throws IOException {
-        Membership known = Membership.read(settings.folder());
-        if (known != null && !replica.isFailed()) {
+        if (!replica.isFailed()) {
             ratis.close();
             orderFailed = false; // it may fail again at once
-            serve(known);
+            serve();
         }
     }
 
-    /** What helps on a full disk; the replica's thread. */
-    private final class DiskActions implements DiskWatch.Actions {
+    /** Replica thread. */
+    private final class SupervisedRatis implements RatisSupervisor.Actions {
         @Override
-        public boolean hasEnded() {
+        public boolean isRunning() {
+            return !orderFailed && ratis.isRunning();
+        }
+
+        /** Where shards move, removal is routine, and {@link MembershipWatch} handles it. */
+        @Override
+        public boolean isWaiting() {
+            return !diskWatch.hasRoom() || (layout.isSpread() && lacksThisNode());
+        }
+
+        @Override
+        public boolean isRemoved() {
+            return !layout.isSpread() && lacksThisNode();
+        }
+
+        private boolean lacksThisNode() {
+            Membership known = membership.get();
             try {
-                return orderFailed
-                        || ratis.division().getInfo().getLifeCycleState().isClosingOrClosed();
-            } catch (IOException | IllegalStateException e) {
-                return true;
+                return !membership.isJoining()
+                        && new Reconfiguration(settings.identity())
+                                        .leader(known.group())
+                                        .group()
+                                        .getPeer(known.id())
+                                == null;
+            } catch (Reconfiguration.NoLeaderException e) {
+                return false;
             }
         }
 
         @Override
-        public void beginAgain() throws IOException {
-            ClusterNode.this.beginAgain();
+        public void restart() throws IOException {
+            replica.lost();
+            beginAgain();
         }
 
         @Override
-        public void letLeadWhoHasMore(long roomBytes) throws IOException {
-            RaftServer.Division division = ratis.division();
-            try (var peers = new Peers(division.getGroup(), settings.identity())) {
-                for (RaftPeer other : Peers.others(division.getGroup(), division.getId())) {
-                    if (peers.hasMore(other.getId(), roomBytes)) {
-                        LOG.warn("The disk is full, and {} has room: it shall lead", other.getId());
-                        boolean unused = beginHandOver(other.getId().toString());
-                        return;
-                    }
+        public void fail(String reason) {
+            replica.fail(reason, new IllegalStateException("Ratis is not running"));
+        }
+    }
+
+    private void transferToNodeWithSpace(long roomBytes) throws IOException {
+        RaftServer.Division division = ratis.division();
+        try (var peers = new Peers(division.getGroup(), settings.identity())) {
+            for (RaftPeer other : Peers.others(division.getGroup(), division.getId())) {
+                if (peers.hasMore(other.getId(), roomBytes)) {
+                    LOG.warn("The disk is full, and {} has room: it shall lead", other.getId());
+                    boolean unused = beginHandOver(other.getId().toString());
+                    return;
                 }
             }
         }
@@ -562,7 +690,7 @@ public final class ClusterNode implements AutoCloseable {
         }
         replica.execute(() -> {
             try {
-                replica.handOver(() -> transfer(RaftPeerId.valueOf(to)));
+                handOverTo(RaftPeerId.valueOf(to));
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
@@ -708,7 +836,7 @@ public final class ClusterNode implements AutoCloseable {
             ratis.stepDown();
             replica.lost();
         }
-        return otherLeader.find(!orderFailed);
+        return membership.isJoining() ? otherLeader.search(membership.get()) : otherLeader.find(!orderFailed);
     }
 
     /**

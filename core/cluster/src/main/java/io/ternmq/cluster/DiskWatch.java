@@ -7,15 +7,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Looks each second whether the disk is full. Who leads on a full disk refuses sends, so that another node shall lead that has room. Ratis
- * ends its part of a node that cannot write, and is started anew once there is room. One thread, but for {@link #refuses}, {@link
- * #writeFailed} and {@link #roomBytes}.
+ * Checks each second whether the disk is full. A leader with a full disk rejects sends, so it transfers leadership to a node with free
+ * space. One thread, except for {@link #refuses}, {@link #hasRoom} and {@link #roomBytes}.
  */
 final class DiskWatch {
     private static final Logger LOG = LoggerFactory.getLogger(DiskWatch.class);
     private static final long LOOK_MS = 1_000;
-    /** Until the next look after it has begun again. */
-    private static final long AGAIN_MS = 5_000;
 
     private static final long MIB = 1024 * 1024;
     /** A few batches of the largest size. */
@@ -27,16 +24,11 @@ final class DiskWatch {
     private final EpochClock clock;
     private final Actions actions;
     private volatile boolean refuses;
-    private volatile boolean cannotWrite;
+
     private long nextMs;
 
     /** What can be done about it. */
     interface Actions {
-        /** @return whether Ratis has ended its part of this node */
-        boolean hasEnded();
-
-        void beginAgain() throws IOException;
-
         /** Lets a node lead whose disk takes more than that, if there is one. */
         void letLeadWhoHasMore(long roomBytes) throws IOException;
     }
@@ -52,11 +44,6 @@ final class DiskWatch {
         refuses = isFull;
     }
 
-    /** Ratis could not write, and does not try again by itself. Any thread */
-    void writeFailed() {
-        cannotWrite = true;
-    }
-
     long roomBytes() {
         return folder.toFile().getUsableSpace();
     }
@@ -68,37 +55,16 @@ final class DiskWatch {
 
     void look(boolean isLeading) {
         long nowMs = clock.time();
-        if (nowMs < nextMs && nowMs >= nextMs - AGAIN_MS) {
+        if (nowMs < nextMs && nowMs >= nextMs - LOOK_MS) {
             return;
         }
         nextMs = nowMs + LOOK_MS;
-        long roomBytes = roomBytes();
         try {
-            if (roomBytes < ROOM_BYTES_MIN) {
-                cannotWrite = true;
-            } else if (cannotWrite) {
-                goOn(nowMs);
-            }
             if (isLeading && refuses) {
-                actions.letLeadWhoHasMore(roomBytes + MORE_BYTES);
+                actions.letLeadWhoHasMore(roomBytes() + MORE_BYTES);
             }
         } catch (IOException | IllegalStateException e) {
-            LOG.warn("This node cannot go on yet; it tries again", e);
-        }
-    }
-
-    private void goOn(long nowMs) throws IOException {
-        cannotWrite = false;
-        if (!actions.hasEnded()) {
-            return;
-        }
-        LOG.info("The disk has room: this node takes part again");
-        nextMs = nowMs + AGAIN_MS; // should it fail once more, it was not for want of room
-        try {
-            actions.beginAgain();
-        } catch (IOException | RuntimeException e) {
-            cannotWrite = true;
-            throw e;
+            LOG.warn("No node with free disk space was found; retrying", e);
         }
     }
 }

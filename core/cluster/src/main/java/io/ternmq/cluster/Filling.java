@@ -84,7 +84,7 @@ final class Filling {
         } catch (IOException e) {
             throw new GoneException(String.valueOf(e.getMessage()));
         }
-        if (there.noted().index() < 0) {
+        if (there.noted().index() < 0 || there.logId() == 0) { // 0 while it reopens its log
             return null;
         }
         boolean isCopy = !goesOn(there);
@@ -106,7 +106,9 @@ final class Filling {
                 clear(); // the other log has gone on meanwhile, and what is here does not fit to the rest of it
             }
         }
-        marks.note(there.noted());
+        if (isCopy || there.noted().index() > marks.noted().index()) {
+            marks.note(there.noted());
+        }
         LOG.info(
                 "The log is filled from {} up to batch {}",
                 node.getId(),

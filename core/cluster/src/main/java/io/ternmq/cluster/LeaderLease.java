@@ -7,6 +7,9 @@ import org.agrona.concurrent.NanoClock;
  * How long a node that leads may be sure that no other one does. Who has just heard of it elects nobody for the shortest election time-out, so
  * a majority's word counts for a little less than that, from the moment at which it was asked for. The thread of the node's shard, but for
  * who begins to lead.
+ *
+ * <p>Ratis applies that rule to pre-votes only, so a heartbeat between a pre-vote and its vote can let two leases overlap. The lease
+ * therefore covers only responses that write no record; see docs/decisions.md.
  */
 final class LeaderLease {
     private final NanoClock clock;

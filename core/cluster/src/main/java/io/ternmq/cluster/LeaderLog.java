@@ -6,66 +6,53 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Writes into the log who leads, and why it is not the one before. Thread-safe. */
+/** Logs each leader change with its reason. A change counts as a transfer only when the previous leader announced one. Thread-safe. */
 final class LeaderLog {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderLog.class);
 
+    /** Longer than a transfer takes: an older announcement belongs to one that failed. */
+    static final long ANNOUNCEMENT_MS = 15_000;
+
     private final EpochClock clock;
-    private final long silentMsMin;
     private final String what;
     private @Nullable RaftPeerId leader;
-    private long heardMs;
-    private boolean handedOver;
+    private @Nullable RaftPeerId transferring;
+    private long announcedMs;
 
-    /**
-     * @param electionTimeoutMs others take over from a leader that was silent for half of it or longer
-     * @param shard that somebody leads
-     */
-    LeaderLog(EpochClock clock, long electionTimeoutMs, ShardPlace shard) {
+    LeaderLog(EpochClock clock, ShardPlace shard) {
         this.what = shard.count() == 1 ? "" : " shard " + shard.number();
         this.clock = clock;
-        this.silentMsMin = electionTimeoutMs / 2;
     }
 
-    /** The node that leads was heard of so long ago. */
-    synchronized void heard(RaftPeerId from, long elapsedMs) {
-        if (from.equals(leader)) {
-            heardMs = clock.time() - elapsedMs;
-        }
-    }
-
-    /** This node lets another one lead, and is about to. */
-    synchronized void handsOver() {
-        handedOver = true;
+    /** The leader, which may be this node, is about to transfer leadership. */
+    synchronized void transferAnnounced(RaftPeerId from) {
+        transferring = from;
+        announcedMs = clock.time();
     }
 
     synchronized void changed(RaftPeerId newLeader, RaftPeerId own, long term) {
-        RaftPeerId before = leader;
-        if (newLeader.equals(before)) {
-            return;
+        if (!newLeader.equals(leader)) {
+            LOG.info(
+                    "{} leads{}, in term {}{}",
+                    newLeader.equals(own) ? "This node" : newLeader,
+                    what,
+                    term,
+                    reason(own));
         }
         leader = newLeader;
-        LOG.info(
-                "{} leads{}, in term {}{}",
-                name(newLeader, own),
-                what,
-                term,
-                before == null ? "" : reason(before, own));
-        heardMs = clock.time();
-        handedOver = false;
+        transferring = null;
     }
 
-    private static String name(RaftPeerId node, RaftPeerId own) {
-        return node.equals(own) ? "This node" : node.toString();
-    }
-
-    private String reason(RaftPeerId before, RaftPeerId own) {
-        if (before.equals(own)) {
-            return handedOver ? ": this one handed over" : ": this one had lost most of the others";
+    /** @return why the current leader is being replaced, as the end of a log line */
+    synchronized String reason(RaftPeerId own) {
+        RaftPeerId before = leader;
+        if (before == null) {
+            return "";
         }
-        long silentMs = clock.time() - heardMs;
-        return silentMs < silentMsMin
-                ? ": " + before + " handed over"
-                : ": " + before + " was silent for " + silentMs + " ms";
+        boolean isTransfer = before.equals(transferring) && clock.time() - announcedMs < ANNOUNCEMENT_MS;
+        if (before.equals(own)) {
+            return isTransfer ? ": this node handed over" : ": this node lost its quorum or stepped down";
+        }
+        return ": " + before + (isTransfer ? " handed over" : " was silent or stepped down");
     }
 }

@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * @param hasReplica whether this node has the shard; else it only knows who has
  */
 record Membership(RaftPeerId id, RaftGroup group, ClusterLayout layout, boolean hasReplica) {
-    private static final String FILE = "node";
+    static final String FILE = "node";
     private static final String SHARDS = "shards";
     private static final String REPLICAS = "replicas";
     private static final String REPLICA = "replica";
@@ -42,7 +42,12 @@ record Membership(RaftPeerId id, RaftGroup group, ClusterLayout layout, boolean 
 
     /** @return null when the folder knows no cluster */
     static @Nullable Membership read(Path folder) throws IOException {
-        Path file = folder.resolve(FILE);
+        return read(folder, FILE);
+    }
+
+    /** @return null when there is no such file */
+    static @Nullable Membership read(Path folder, String name) throws IOException {
+        Path file = folder.resolve(name);
         if (!Files.exists(file)) {
             return null;
         }
@@ -136,13 +141,18 @@ record Membership(RaftPeerId id, RaftGroup group, ClusterLayout layout, boolean 
 
     /** Returns once it is on the disk. */
     void write(Path folder) throws IOException {
+        write(folder, FILE);
+    }
+
+    /** Replaces the file atomically, and returns once it is on the disk. */
+    void write(Path folder, String name) throws IOException {
         LogDirectory directory = DiskDirectory.open(folder);
-        String next = FILE + ".tmp";
+        String next = name + ".tmp";
         try (StorageFile file = directory.open(next, OpenMode.CREATE)) {
             file.write(ByteBuffer.wrap(text().getBytes(StandardCharsets.UTF_8)), 0);
             file.force();
         }
-        directory.rename(next, FILE);
+        directory.rename(next, name);
         directory.force();
     }
 

@@ -7,13 +7,14 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.grpc.GrpcUtil;
 import org.apache.ratis.thirdparty.io.grpc.CallOptions;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
 import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor;
+import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 import org.apache.ratis.thirdparty.io.grpc.ServerServiceDefinition;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.apache.ratis.thirdparty.io.grpc.StatusRuntimeException;
@@ -30,7 +31,13 @@ enum NodeQuestion {
     /** Which nodes have the shard that it has not: {@link Membership}. */
     MEMBERS("io.ternmq.Shard", "Members"),
     /** Whether it takes over a replica of the shard: it begins to copy it, and says what it does. */
-    TAKE("io.ternmq.Replica", "Take");
+    TAKE("io.ternmq.Replica", "Take"),
+
+    /** A summary of the log that it brings to a bootstrap; no response when the log is empty. */
+    DATA("io.ternmq.BootstrapData", "Summary"),
+
+    /** Not a question: the leader, whose id is the request, is about to transfer leadership. */
+    TRANSFER("io.ternmq.Transfer", "Announce");
 
     private static final long ANSWER_MS_MAX = 5_000;
 
@@ -51,18 +58,24 @@ enum NodeQuestion {
                 .build();
     }
 
-    /** Has a server answer that is built with these parameters. */
-    static void answer(Map<NodeQuestion, Supplier<String>> answers, Parameters parameters) {
+    /**
+     * Configures the gRPC server that is built with these parameters.
+     *
+     * @param answers map a request to its response; an empty response means none
+     * @param interceptor sees all calls, including Ratis' own
+     */
+    static void answer(
+            Map<NodeQuestion, UnaryOperator<String>> answers, ServerInterceptor interceptor, Parameters parameters) {
         GrpcConfigKeys.Server.setServicesCustomizer(parameters, (server, types) -> {
             answers.forEach((question, answer) -> server.addService(question.answeredBy(answer)));
-            return server;
+            return server.intercept(interceptor);
         });
     }
 
-    private ServerServiceDefinition answeredBy(Supplier<String> text) {
+    private ServerServiceDefinition answeredBy(UnaryOperator<String> text) {
         return ServerServiceDefinition.builder(service)
                 .addMethod(descriptor(), ServerCalls.asyncUnaryCall((asked, answer) -> {
-                    answer.onNext(text.get());
+                    answer.onNext(text.apply(asked));
                     answer.onCompleted();
                 }))
                 .build();
@@ -71,6 +84,12 @@ enum NodeQuestion {
     /** @return its answer; null when it is of an earlier version, or has none; fails when it does not answer */
     @Nullable
     String ask(Address node, @Nullable NodeIdentity identity) throws IOException {
+        return ask(node, identity, "", ANSWER_MS_MAX);
+    }
+
+    /** The same with a request text and a timeout. */
+    @Nullable
+    String ask(Address node, @Nullable NodeIdentity identity, String request, long answerMsMax) throws IOException {
         Address there = node.betweenNodes();
         NettyChannelBuilder builder = NettyChannelBuilder.forAddress(there.host(), there.port());
         if (identity == null) {
@@ -83,8 +102,8 @@ enum NodeQuestion {
             String told = ClientCalls.blockingUnaryCall(
                     channel,
                     descriptor(),
-                    CallOptions.DEFAULT.withDeadlineAfter(ANSWER_MS_MAX, TimeUnit.MILLISECONDS),
-                    "");
+                    CallOptions.DEFAULT.withDeadlineAfter(answerMsMax, TimeUnit.MILLISECONDS),
+                    request);
             return told.isEmpty() ? null : told;
         } catch (StatusRuntimeException e) {
             if (e.getStatus().getCode() == Status.Code.UNIMPLEMENTED) {

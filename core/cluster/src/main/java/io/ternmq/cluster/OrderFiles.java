@@ -1,5 +1,6 @@
 package io.ternmq.cluster;
 
+import io.ternmq.log.storage.DiskDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,10 +14,12 @@ import org.apache.ratis.server.RaftServerConfigKeys.Log.CorruptionPolicy;
 import org.apache.ratis.server.raftlog.segmented.LogSegment;
 import org.apache.ratis.server.raftlog.segmented.LogSegmentPath;
 import org.apache.ratis.util.SizeInBytes;
+import org.jspecify.annotations.Nullable;
 
 /** The batches that Apache Ratis has on the disk: the newest ones, in their order. To be used while Ratis does not run. */
 final class OrderFiles {
     static final String FOLDER = "raft";
+    private static final String METADATA = "raft-meta";
     private static final SizeInBytes ENTRY_MAX = SizeInBytes.valueOf("64MB");
 
     private final Path folder;
@@ -52,6 +55,54 @@ final class OrderFiles {
         for (LogSegmentPath segment : segments) {
             Files.delete(segment.getPath());
         }
+    }
+
+    /** @return a description of the first corrupt segment; null when at most the tail is torn */
+    @Nullable
+    String findCorruption() throws IOException {
+        for (LogSegmentPath segment : segments()) {
+            if (RaftSegmentCheck.isCorrupt(segment.getPath())) {
+                return segment.getPath() + " is corrupt";
+            }
+        }
+        return null;
+    }
+
+    /** @return whether the term and vote are stored */
+    boolean hasMetadata() throws IOException {
+        return !metadataDirectories().isEmpty();
+    }
+
+    /** Makes the last rename of the term and vote durable. Also while Ratis runs. */
+    void fsyncMetadata() throws IOException {
+        for (Path directory : metadataDirectories()) {
+            DiskDirectory.open(directory).force();
+        }
+    }
+
+    private List<Path> metadataDirectories() throws IOException {
+        if (!Files.exists(folder)) {
+            return List.of();
+        }
+        try (Stream<Path> groups = Files.list(folder)) {
+            return groups.map(group -> group.resolve("current"))
+                    .filter(current -> Files.exists(current.resolve(METADATA)))
+                    .toList();
+        }
+    }
+
+    /** Renames the Raft state to {@code raft.replaced}, so that Ratis starts without any. */
+    void setAside() throws IOException {
+        if (!hasMetadata() && segments().isEmpty()) {
+            ShardFiles.delete(folder);
+            return;
+        }
+        Path aside = folder.resolveSibling(FOLDER + ".replaced");
+        for (int i = 2; Files.exists(aside); i++) {
+            aside = folder.resolveSibling(FOLDER + ".replaced-" + i);
+        }
+        Files.move(folder, aside);
+        DiskDirectory.open(folder.resolveSibling("")).force();
     }
 
     private static long lastIndex(List<LogSegmentPath> segments) throws IOException {

@@ -11,19 +11,26 @@ import org.jspecify.annotations.Nullable;
 /** Finds the other node that leads: as Ratis knows it or, while this node has no part in the order, by asking the others. One thread. */
 final class OtherLeader {
     private final RatisNode ratis;
-    private final LeaderLog log;
+
     private final LeaderSearch search;
     private final MissingLeader missing;
 
-    /**
-     * @param log hears when the leader was heard of
-     * @param identity who asks; null where nodes do not encrypt
-     */
-    OtherLeader(RatisNode ratis, LeaderLog log, EpochClock clock, @Nullable NodeIdentity identity) {
+    /** @param identity who asks; null where nodes do not encrypt */
+    OtherLeader(RatisNode ratis, EpochClock clock, @Nullable NodeIdentity identity) {
         this.ratis = ratis;
-        this.log = log;
+
         this.search = new LeaderSearch(clock, identity);
         this.missing = new MissingLeader(clock, identity);
+    }
+
+    /** Asks the members, for a node that is not one yet. */
+    @Nullable
+    Leader search(Membership joining) {
+        try {
+            return search.find(joining.group(), joining.id());
+        } catch (IOException e) {
+            return null;
+        }
     }
 
     /**
@@ -51,13 +58,6 @@ final class OtherLeader {
             if (node == null) {
                 return null;
             }
-            log.heard(
-                    node.getId(),
-                    division.getInfo()
-                            .getRoleInfoProto()
-                            .getFollowerInfo()
-                            .getLeaderInfo()
-                            .getLastRpcElapsedTimeMs());
             return new Leader(node, division.getGroup());
         } catch (IOException | IllegalStateException e) {
             return null; // while the node starts or ends

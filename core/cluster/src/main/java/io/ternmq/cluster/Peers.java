@@ -50,8 +50,7 @@ final class Peers implements AutoCloseable {
                 .build();
     }
 
-    /** @return the beginning of a client that may have its own settings */
-    static RaftClient.Builder newClient(RaftGroup group, @Nullable NodeIdentity identity) {
+    private static RaftClient.Builder newClient(RaftGroup group, @Nullable NodeIdentity identity) {
         RaftClient.Builder client = RaftClient.newBuilder().setRaftGroup(group).setProperties(RatisSettings.client());
         return identity == null ? client : client.setParameters(identity.parameters());
     }
@@ -144,6 +143,13 @@ final class Peers implements AutoCloseable {
                 .map(RaftPeer::getId)
                 .findFirst()
                 .orElse(null);
+    }
+
+    /** @return all members but those at this address, which a node shares with the one it replaces */
+    static List<RaftPeer> without(RaftGroup group, Address address) {
+        return group.getPeers().stream()
+                .filter(peer -> !Membership.address(peer).equals(address))
+                .toList();
     }
 
     /** @return all but one */

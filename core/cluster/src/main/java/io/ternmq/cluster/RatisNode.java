@@ -2,9 +2,13 @@ package io.ternmq.cluster;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
+import java.util.function.IntFunction;
 import java.util.function.LongUnaryOperator;
+import java.util.stream.IntStream;
 import org.apache.ratis.proto.RaftProtos.ServerRpcProto;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.GroupManagementRequest;
@@ -20,6 +24,7 @@ import org.apache.ratis.rpc.CallId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.storage.RaftStorage.StartupOption;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
+import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -54,10 +59,11 @@ final class RatisNode {
         start(servers.builder(id));
     }
 
-    /** Takes part in a cluster; as a new node, or with what it has on its disk. */
-    void serve(RaftPeerId id, RaftGroup group, boolean isNew) throws IOException {
+    /** Takes part in a cluster with the Raft state on disk, if any. A node that is not in the group waits to be added. */
+    void serve(RaftPeerId id, RaftGroup group) throws IOException {
         groupId = group.getGroupId();
-        start(servers.builder(id).setGroup(group).setOption(isNew ? StartupOption.FORMAT : StartupOption.RECOVER));
+        RaftGroup initial = group.getPeer(id) == null ? RaftGroup.valueOf(group.getGroupId()) : group;
+        start(servers.builder(id).setGroup(initial).setOption(StartupOption.RECOVER));
     }
 
     private void start(RaftServer.Builder builder) throws IOException {
@@ -83,6 +89,16 @@ final class RatisNode {
         server = null;
         if (current != null) {
             current.close();
+        }
+    }
+
+    /** @return whether this node's part of the group is neither closed nor failed */
+    boolean isRunning() {
+        try {
+            LifeCycle.State state = division().getInfo().getLifeCycleState();
+            return !state.isClosingOrClosed() && state != LifeCycle.State.EXCEPTION;
+        } catch (IOException | IllegalStateException e) {
+            return false;
         }
     }
 
@@ -188,13 +204,17 @@ final class RatisNode {
      * Lets another node lead and waits for it.
      *
      * @param to null for the one that has most of the log
+     * @param down followers that are not chosen
      * @return whether it leads
      */
-    boolean transfer(@Nullable RaftPeerId to) {
+    boolean transfer(@Nullable RaftPeerId to, Set<Address> down) {
         try {
             RaftServer.Division division = division();
-            RaftPeerId target = to != null ? to : mostRecent(division);
+            RaftPeerId target = to != null ? to : mostRecent(division, down);
             if (target == null) {
+                if (!down.isEmpty()) {
+                    stepDown();
+                }
                 return false;
             }
             RaftClientReply reply = required().transferLeadership(transferRequest(division, target));
@@ -202,7 +222,7 @@ final class RatisNode {
                 return true;
             }
             LOG.warn("{} did not take the lead: {}", target, String.valueOf(reply.getException()));
-        } catch (IOException e) {
+        } catch (IOException | IllegalStateException e) {
             LOG.warn("Nobody took the lead", e);
         }
         stepDown();
@@ -213,7 +233,7 @@ final class RatisNode {
     void stepDown() {
         try {
             var unused = required().transferLeadershipAsync(transferRequest(division(), null));
-        } catch (IOException e) {
+        } catch (IOException | IllegalStateException e) {
             LOG.debug("Nothing to step down from", e);
         }
     }
@@ -228,18 +248,36 @@ final class RatisNode {
                 TRANSFER_MS_MAX);
     }
 
-    private static @Nullable RaftPeerId mostRecent(RaftServer.Division division) {
-        List<RaftPeer> others = Peers.others(division.getGroup(), division.getId());
+    private static @Nullable RaftPeerId mostRecent(RaftServer.Division division, Set<Address> down) {
         long[] matched = division.getInfo().getFollowerMatchIndices();
-        RaftPeerId best = null;
-        long bestIndex = Long.MIN_VALUE;
-        for (int i = 0; i < others.size(); i++) {
-            long index = matched != null && i < matched.length ? matched[i] : 0;
-            if (index > bestIndex) {
-                bestIndex = index;
-                best = others.get(i).getId();
-            }
-        }
-        return best;
+        return matched == null
+                ? null
+                : successor(
+                        division.getInfo().getRoleInfoProto().getLeaderInfo().getFollowerInfoList(),
+                        matched,
+                        division.getRaftConf().getCurrentPeers().stream()
+                                .filter(peer -> !down.contains(Membership.address(peer)))
+                                .toList(),
+                        division.properties().maxRpcTimeoutMs());
+    }
+
+    /**
+     * Chooses the voting follower with the highest match index, preferring those that respond.
+     *
+     * @param followers in the order of the leader's appenders, like {@code matched} and unlike {@code voters}
+     */
+    static @Nullable RaftPeerId successor(
+            List<ServerRpcProto> followers, long[] matched, Collection<RaftPeer> voters, long silentMsMax) {
+        IntFunction<RaftPeerId> id =
+                i -> RaftPeerId.valueOf(followers.get(i).getId().getId());
+        return IntStream.range(0, Math.min(followers.size(), matched.length))
+                .boxed()
+                .filter(i -> voters.stream().anyMatch(voter -> voter.getId().equals(id.apply(i))))
+                .max(Comparator.<Integer, Boolean>comparing(
+                                i -> followers.get(i).getLastRpcElapsedTimeMs() <= silentMsMax)
+                        .thenComparingLong(i -> matched[i])
+                        .thenComparingLong(i -> -followers.get(i).getLastRpcElapsedTimeMs()))
+                .map(id::apply)
+                .orElse(null);
     }
 }

@@ -67,11 +67,13 @@ final class RatisSettings {
         RaftServerConfigKeys.setStagingTimeout(properties, TimeDuration.valueOf(60, TimeUnit.SECONDS));
         // the shard's threads wait on a busy machine, too; that is no reason for a warning each time
         RaftServerConfigKeys.setSleepDeviationThreshold(properties, TimeDuration.valueOf(timeoutMs, MS));
+        // by default Ratis shuts down after a pause of 60 s; a paused node only has to step down and catch up
+        RaftServerConfigKeys.setCloseThreshold(properties, TimeDuration.valueOf(365, TimeUnit.DAYS));
     }
 
     private static void log(RaftProperties properties) {
-        // A last entry that a power cut has torn would keep the node from starting; what it lacks comes from the
-        // others.
+        // A torn tail must not keep the node from starting. Corruption is found before: see RaftSegmentCheck.
+
         RaftServerConfigKeys.Log.setCorruptionPolicy(
                 properties, RaftServerConfigKeys.Log.CorruptionPolicy.WARN_AND_RETURN);
         RaftServerConfigKeys.Log.setSegmentSizeMax(properties, SizeInBytes.valueOf("8MB"));

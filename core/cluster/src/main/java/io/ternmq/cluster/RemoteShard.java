@@ -40,6 +40,7 @@ final class RemoteShard implements AutoCloseable {
     private volatile long position;
     private long version;
     private long membersMs;
+    private boolean storesMembers = true;
 
     /** A node with the shard, and what it has said. */
     private record Source(RaftPeer node, CatalogPage page) {}
@@ -214,11 +215,22 @@ final class RemoteShard implements AutoCloseable {
         return null;
     }
 
+    /** This node is becoming a member: from now on the file {@code node} is no longer written here. Any thread. */
+    synchronized void stopStoringMembers() {
+        storesMembers = false;
+    }
+
+    private synchronized void store(Membership changed) throws IOException {
+        if (storesMembers) {
+            changed.write(settings.folder());
+        }
+    }
+
     private void note(@Nullable RaftGroup now) throws IOException {
         Membership before = membership;
         if (now != null && !now.getPeers().isEmpty() && !before.isOf(now)) {
             Membership changed = before.with(now);
-            changed.write(settings.folder());
+            store(changed);
             membership = changed;
             LOG.info("Shard {} is on {} now", settings.shard().number(), changed.addresses());
         }

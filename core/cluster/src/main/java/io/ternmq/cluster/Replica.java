@@ -494,7 +494,8 @@ final class Replica implements EntryCommitter {
         shardLog = null;
     }
 
-    private void fail(String reason, Throwable cause) {
+    /** Stops for good, and tells the host. */
+    void fail(String reason, Throwable cause) {
         failed = true;
         leadingTerm = NOT_LEADING;
         host.failed(reason, cause);

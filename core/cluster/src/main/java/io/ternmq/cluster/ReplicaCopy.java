@@ -23,8 +23,8 @@ final class ReplicaCopy implements AutoCloseable {
         /** Copies the shard and joins its nodes. */
         void join() throws IOException;
 
-        /** Goes on as before. */
-        void giveUp() throws IOException;
+        /** Goes on as before, after {@link #join} has failed with that cause. */
+        void giveUp(Exception cause) throws IOException;
     }
 
     ReplicaCopy(ClusterSettings settings, Actions actions) {
@@ -48,13 +48,13 @@ final class ReplicaCopy implements AutoCloseable {
             LOG.info("This node has shard {} now", shard);
         } catch (IOException | RuntimeException e) {
             LOG.warn("Shard {} could not be copied to this node: {}", shard, e.toString());
-            giveUp(shard);
+            giveUp(shard, e);
         }
     }
 
-    private void giveUp(int shard) {
+    private void giveUp(int shard, Exception cause) {
         try {
-            actions.giveUp();
+            actions.giveUp(cause);
             copier.set(null);
         } catch (IOException | RuntimeException e) {
             LOG.error("This node cannot have shard {} before it is started again", shard, e);

@@ -19,7 +19,8 @@ final class ShardFiles {
         Files.deleteIfExists(settings.folder().resolve("applied"));
     }
 
-    private static void delete(Path folder) throws IOException {
+    /** Deletes a directory tree, if it exists. */
+    static void delete(Path folder) throws IOException {
         if (!Files.exists(folder)) {
             return;
         }

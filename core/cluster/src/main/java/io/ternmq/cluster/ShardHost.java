@@ -41,6 +41,6 @@ public interface ShardHost {
     /** The shard is on other nodes only from now on: this one is to be started anew, which deletes the log. Must not wait. */
     void replaced();
 
-    /** The log cannot go on here; the node follows no more until it is started again. */
+    /** The node cannot replicate any more and cannot recover: its process should exit. Any thread; must not block. */
     void failed(String reason, Throwable cause);
 }

@@ -47,7 +47,8 @@ final class ShardNodes {
         return null;
     }
 
-    private static @Nullable GroupInfoReply askItself(Address node, @Nullable NodeIdentity identity, long answerMsMax)
+    /** @return null when the node belongs to no Raft group */
+    static @Nullable GroupInfoReply askItself(Address node, @Nullable NodeIdentity identity, long answerMsMax)
             throws IOException {
         RaftPeer peer = Membership.peer(Membership.firstId(node), node);
         try (RaftClient client = Peers.client(RaftGroup.valueOf(RaftGroupId.randomId(), peer), identity, answerMsMax)) {

@@ -3,6 +3,7 @@ package io.ternmq.cluster;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** What operators do with all shards of a cluster, through any of its nodes. One thread. */
@@ -45,6 +46,17 @@ public final class ShardsControl implements AutoCloseable {
     /** @return whether both reach the same nodes, and not those of two clusters */
     public boolean isSameCluster(ShardsControl other) {
         return shards.get(0).isSameShard(other.shards.get(0));
+    }
+
+    /**
+     * Tells whether a node has finished joining. Where shards are on some nodes only, it gets its replicas later.
+     *
+     * @param node its address for the first shard
+     */
+    public boolean hasJoined(Address node) throws IOException {
+        return shards.get(0).layout().isSpread()
+                || IntStream.range(0, shards.size())
+                        .allMatch(number -> shards.get(number).isNode(ShardPlace.address(node, number)));
     }
 
     /**

@@ -67,7 +67,7 @@ final class ClusterAddCommand implements Callable<Integer> {
             if (!there.isSameCluster(cluster)) {
                 throw new UsageException(address + " belongs to another cluster (expected: a node without data)");
             }
-            return true;
+            return there.hasJoined(address);
         } catch (IOException notYet) {
             return false;
         }

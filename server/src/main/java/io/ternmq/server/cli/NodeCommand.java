@@ -14,6 +14,10 @@ final class NodeCommand {
                 var readiness = new NodeReadiness(server.place());
                 console.out().println(parsed.json() ? readiness.json() : readiness.text());
                 console.out().flush();
+                var unused = server.failure().thenAccept(reason -> {
+                    console.err().println("tern server: this node cannot continue: " + reason);
+                    signal.fail();
+                });
                 signal.await();
             } catch (IOException e) {
                 if (!signal.isStopped()) { // else it was still looking for its cluster

@@ -37,6 +37,12 @@ final class StopSignal implements AutoCloseable {
         status = exitStatus;
     }
 
+    /** Ends the process with {@link ExitStatus#FAILED}, after the same bounded shutdown as for a signal. Does not block. */
+    void fail() {
+        status = ExitStatus.FAILED;
+        new Thread(() -> Runtime.getRuntime().exit(ExitStatus.FAILED), "fail").start();
+    }
+
     boolean isStopped() {
         return stopped;
     }

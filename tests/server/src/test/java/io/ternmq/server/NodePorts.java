@@ -4,46 +4,48 @@ import java.io.IOException;
 import java.net.ServerSocket;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 
-/** Finds ports for nodes of a cluster, which need several close to each other. */
+/**
+ * Finds ports for nodes of a cluster, which need several close to each other. They lie below the ephemeral range, where an outgoing
+ * connection could take one while its node is stopped.
+ */
 public final class NodePorts {
-    private static final int SHARDS_MAX = 3;
-    private static final int PORTS_APART = 10;
+    private static final int FIRST = 15_000;
+    private static final int BLOCKS = 150;
+
+    /** Enough for three shards. */
+    private static final int BLOCK_SIZE = 30;
+
     /** HTTP is three below the broker's port. */
     private static final int BELOW = 3;
+
+    private static final AtomicInteger NEXT =
+            new AtomicInteger((int) (ProcessHandle.current().pid() % BLOCKS));
 
     private NodePorts() {}
 
     /** @return the broker port of each node; those of its shards, and the ones around them, are free as well */
     public static List<Integer> find(int nodes) throws IOException {
-        List<ServerSocket> taken = new ArrayList<>();
-        try {
-            List<Integer> ports = new ArrayList<>();
-            while (ports.size() < nodes) {
-                int port = find(taken);
-                if (port != 0) {
-                    ports.add(port);
-                }
+        List<Integer> ports = new ArrayList<>();
+        for (int tries = 0; ports.size() < nodes; tries++) {
+            if (tries == BLOCKS) {
+                throw new IOException("no free ports from " + FIRST + " on");
             }
-            return ports;
-        } finally {
-            for (ServerSocket socket : taken) {
-                socket.close();
+            int first = FIRST + NEXT.getAndIncrement() % BLOCKS * BLOCK_SIZE;
+            if (IntStream.range(first, first + BLOCK_SIZE).allMatch(NodePorts::isFree)) {
+                ports.add(first + BELOW);
             }
         }
+        return ports;
     }
 
-    private static int find(List<ServerSocket> taken) throws IOException {
-        ServerSocket first = new ServerSocket(0);
-        taken.add(first);
-        int port = first.getLocalPort() + BELOW;
-        for (int at = port - BELOW + 1; at <= port + (SHARDS_MAX - 1) * PORTS_APART + 1; at++) {
-            try {
-                taken.add(new ServerSocket(at));
-            } catch (IOException | IllegalArgumentException inUse) {
-                return 0; // another place is tried
-            }
+    private static boolean isFree(int port) {
+        try (var socket = new ServerSocket(port)) {
+            return socket.isBound();
+        } catch (IOException inUse) {
+            return false;
         }
-        return port;
     }
 }

@@ -1,0 +1,136 @@
+package io.ternmq.cluster;
+
+import io.ternmq.log.storage.DiskDirectory;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Objects;
+import java.util.concurrent.ThreadLocalRandom;
+import org.apache.ratis.protocol.RaftGroup;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Persists this node's Raft identity so that a crash at any step leaves a directory that starts again. The file {@code joining} is
+ * written before the node asks to be added, because the group may depend on its vote from then on; {@code node} replaces it once the
+ * change is committed. Thread-safe.
+ */
+final class LocalMembership {
+    private static final Logger LOG = LoggerFactory.getLogger(LocalMembership.class);
+    private static final String JOINING = "joining";
+
+    private final Path folder;
+    private final Address own;
+    private @Nullable Membership current;
+    private boolean isJoining;
+
+    LocalMembership(Path folder, Address own) throws IOException {
+        this.folder = folder;
+        this.own = own;
+        Membership member = Membership.read(folder);
+        Membership joining = Membership.read(folder, JOINING);
+        this.isJoining = joining != null && (member == null || !member.id().equals(joining.id()));
+        this.current = isJoining ? joining : member;
+        if (!isJoining) {
+            deleteJoining();
+        }
+    }
+
+    /** @return whether the directory has neither a membership nor an unfinished join */
+    static boolean isAbsent(Path folder) {
+        return !Files.exists(folder.resolve(Membership.FILE)) && !Files.exists(folder.resolve(JOINING));
+    }
+
+    /** @return null until the node bootstraps or begins to join */
+    synchronized @Nullable Membership find() {
+        return current;
+    }
+
+    synchronized Membership get() {
+        return Objects.requireNonNull(current, "membership");
+    }
+
+    synchronized boolean isJoining() {
+        return isJoining;
+    }
+
+    /** Stores a final membership, which ends a join. */
+    synchronized void store(Membership membership) throws IOException {
+        membership.write(folder);
+        current = membership;
+        isJoining = false;
+        deleteJoining();
+    }
+
+    private void deleteJoining() throws IOException {
+        if (Files.deleteIfExists(folder.resolve(JOINING))) {
+            DiskDirectory.open(folder).force();
+        }
+    }
+
+    /** Takes a new id, which has never voted, and drops the Raft state of any earlier one. Ratis must not be running. */
+    synchronized void beginJoin(RaftGroup group, ClusterLayout layout) throws IOException {
+        String id = Membership.firstId(own) + "_"
+                + Long.toHexString(ThreadLocalRandom.current().nextLong() >>> 32);
+        var joining = new Membership(RaftPeerId.valueOf(id), group, layout, true);
+        joining.write(folder, JOINING);
+        current = joining;
+        isJoining = true;
+        new OrderFiles(folder).setAside();
+    }
+
+    /** @return whether the join now starts Ratis with this group, as it did not before */
+    synchronized boolean adopt(RaftGroup group) {
+        Membership before = get();
+        boolean isNew = isJoining && before.group().getPeer(before.id()) == null;
+        if (isNew) {
+            current = before.with(group);
+        }
+        return isNew;
+    }
+
+    /** Follows configuration changes, so that a restart knows the current members. */
+    synchronized void update(RaftGroup group) throws IOException {
+        Membership before = current;
+        if (before != null
+                && before.hasReplica()
+                && !isJoining
+                && !before.isOf(group)
+                && group.getPeer(before.id()) != null) {
+            store(before.with(group));
+        }
+    }
+
+    /**
+     * Keeps a node from voting with less Raft state than it has acknowledged. Call before Ratis starts.
+     *
+     * @param appliedIndex the last Raft index that the shard's log has on disk
+     * @throws IOException when the state is lost and no other member is known
+     */
+    synchronized void checkRaftState(long appliedIndex) throws IOException {
+        Membership member = get();
+        var files = new OrderFiles(folder);
+        String problem = !isJoining && appliedIndex >= 0 && !files.hasMetadata()
+                ? folder.resolve(OrderFiles.FOLDER) + " has no Raft metadata"
+                : files.findCorruption();
+        if (problem == null) {
+            return;
+        }
+        int others = Peers.without(member.group(), own).size();
+        if (others == 0) {
+            throw new IOException(
+                    problem + " (expected: intact Raft state). If other nodes are running, start this one with an"
+                            + " empty directory and --join; otherwise run 'tern cluster rescue'");
+        }
+        if (others == 1) {
+            // Every quorum of two includes the other node, and it could not admit a new id alone.
+            LOG.error("{}: the Raft log is fetched from the other node", problem);
+            files.setAside();
+        } else {
+            LOG.error("{}: this node rejoins under a new id", problem);
+            beginJoin(member.group(), member.layout());
+        }
+    }
+}

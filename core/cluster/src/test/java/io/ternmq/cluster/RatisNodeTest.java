@@ -1,0 +1,117 @@
+package io.ternmq.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import org.apache.ratis.conf.Parameters;
+import org.apache.ratis.conf.RaftProperties;
+import org.apache.ratis.proto.RaftProtos.ServerRpcProto;
+import org.apache.ratis.protocol.RaftGroup;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.RaftServerConfigKeys;
+import org.apache.ratis.statemachine.impl.BaseStateMachine;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class RatisNodeTest {
+    private static final long SILENT_MS = 1_000;
+
+    @TempDir
+    private Path directory;
+
+    private static RaftPeer peer(String id) {
+        return Membership.peer(id, new Address("127.0.0.1", 1));
+    }
+
+    private static ServerRpcProto follower(String id, long silentMs) {
+        return ServerRpcProto.newBuilder()
+                .setId(peer(id).getRaftPeerProto())
+                .setLastRpcElapsedTimeMs(silentMs)
+                .build();
+    }
+
+    @Test
+    void theSuccessorIsTheRespondingVoterWithTheHighestMatchIndex() {
+        List<RaftPeer> voters = List.of(peer("a"), peer("b"), peer("dead"));
+        List<ServerRpcProto> appenders =
+                List.of(follower("b", 20), follower("joining", 1), follower("dead", 5_000), follower("a", 10));
+
+        assertThat(RatisNode.successor(appenders, new long[] {8, 9, 9, 7}, voters, SILENT_MS))
+                .hasToString("b");
+        assertThat(RatisNode.successor(appenders, new long[] {8, 9, 9, 8}, voters, SILENT_MS))
+                .hasToString("a");
+    }
+
+    @Test
+    void aLongPauseDoesNotCloseRatis() {
+        RaftProperties properties = RatisSettings.server(directory, new Address("127.0.0.1", 1), SILENT_MS);
+        assertThat(RaftServerConfigKeys.closeThreshold(properties).toLong(TimeUnit.DAYS))
+                .isGreaterThan(100);
+    }
+
+    /** Of two real Ratis servers, the leader needs the other one's vote. */
+    @Test
+    void theMetadataDirectoryIsFsyncedBetweenAVoteAndItsResponse() throws Exception {
+        List<Address> addresses = new ArrayList<>();
+        try (var one = new ServerSocket(0);
+                var other = new ServerSocket(0)) {
+            addresses.add(new Address("127.0.0.1", one.getLocalPort()).forClients());
+            addresses.add(new Address("127.0.0.1", other.getLocalPort()).forClients());
+        }
+        RaftGroup group = RaftGroup.valueOf(
+                RaftGroupId.randomId(),
+                Membership.peer("n0", addresses.get(0)),
+                Membership.peer("n1", addresses.get(1)));
+        var storedAtFsync = new LinkedBlockingQueue<String>();
+        List<RatisNode> nodes = new ArrayList<>();
+        try {
+            for (int i = 0; i < 2; i++) {
+                Path folder = directory.resolve("n" + i);
+                Address address = addresses.get(i);
+                Parameters parameters = new Parameters();
+                NodeQuestion.answer(Map.of(), new VoteFsync(() -> storedAtFsync.add(fsync(folder, group))), parameters);
+                nodes.add(new RatisNode(id -> RaftServer.newBuilder()
+                        .setServerId(id)
+                        .setParameters(parameters)
+                        .setProperties(RatisSettings.server(
+                                folder.resolve(OrderFiles.FOLDER), address.betweenNodes(), SILENT_MS))
+                        .setStateMachine(new BaseStateMachine())));
+                nodes.get(i).serve(RaftPeerId.valueOf("n" + i), group);
+            }
+            String stored;
+            do { // pre-votes store nothing
+                stored = storedAtFsync.poll(2, TimeUnit.MINUTES);
+            } while (stored != null && !stored.contains("votedFor=n"));
+            assertThat(stored).contains("votedFor=n");
+        } finally {
+            for (RatisNode node : nodes) {
+                node.close();
+            }
+        }
+    }
+
+    private static String fsync(Path folder, RaftGroup group) {
+        try {
+            var files = new OrderFiles(folder);
+            files.fsyncMetadata();
+            return files.hasMetadata()
+                    ? Files.readString(
+                            folder.resolve("raft/" + group.getGroupId().getUuid() + "/current/raft-meta"))
+                    : "";
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}
