@@ -4,6 +4,7 @@ import io.ternmq.broker.access.Cluster;
 import io.ternmq.broker.access.OtherShard;
 import io.ternmq.broker.access.Replicas;
 import io.ternmq.broker.access.ShardCopy;
+import io.ternmq.broker.account.SecretKeys;
 import io.ternmq.broker.manage.FirstShard;
 import io.ternmq.http.shards.ClusterShards;
 import java.util.List;
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param first the shard that has what the cluster has only once; null when this is the one
  * @param operations steer it
  * @param shards where all of them answer by HTTP
+ * @param keys of users' secrets, shared by the nodes; null without a cluster
  * @param freePorts called when the server is ready but for its ports, at which this node answers for others until then
  */
 record ClusterView(
@@ -28,8 +30,9 @@ record ClusterView(
         @Nullable FirstShard first,
         Cluster operations,
         ClusterShards shards,
+        @Nullable SecretKeys keys,
         Runnable freePorts) {
     /** There is no cluster. */
-    static final ClusterView NONE =
-            new ClusterView(() -> Replicas.NONE, List::of, List.of(), null, Cluster.NONE, ClusterShards.NONE, () -> {});
+    static final ClusterView NONE = new ClusterView(
+            () -> Replicas.NONE, List::of, List.of(), null, Cluster.NONE, ClusterShards.NONE, null, () -> {});
 }

@@ -2,7 +2,6 @@ package io.ternmq.server;
 
 import io.ternmq.broker.ShardSettings;
 import io.ternmq.broker.access.CreationRules;
-import io.ternmq.broker.account.SecretKeys;
 import io.ternmq.broker.catalog.Rate;
 import io.ternmq.broker.memory.MemoryBudget;
 import io.ternmq.broker.send.SendTerms;
@@ -195,7 +194,7 @@ final class EngineSettings {
     }
 
     /** @throws SettingException when there is a key file that has no key */
-    static SecretKeys secretKeys(Settings settings) {
+    static SecretKeyFile secretKeys(Settings settings) {
         String file = settings.get(ServerSetting.ACCESS_KEY_FILE);
         var keys = new SecretKeyFile(
                 file.isEmpty() ? DataFolder.secretKey(Path.of(settings.get(ServerSetting.DATA_DIR))) : Path.of(file));

@@ -31,6 +31,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.agrona.concurrent.EpochClock;
 import org.agrona.concurrent.NanoClock;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +44,7 @@ import org.slf4j.LoggerFactory;
  */
 final class NodeShard implements ShardHost, FirstShard, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NodeShard.class);
+    private static final Catalog NO_TOPICS = new Catalog();
     private static final int BROKER_PORT_INDEX = 1;
     private static final long SUCCESSOR_NS_MAX = TimeUnit.SECONDS.toNanos(2);
 
@@ -61,6 +63,10 @@ final class NodeShard implements ShardHost, FirstShard, AutoCloseable {
     private volatile @Nullable TernServer serving;
     private final RelayedPorts ports;
     private final LedCluster operations;
+
+    /** One for the node: all shards share the first one's. */
+    private final ClusterKeys keys;
+
     private final OtherNodesHelp help = new OtherNodesHelp();
     private volatile boolean closing;
 
@@ -86,8 +92,12 @@ final class NodeShard implements ShardHost, FirstShard, AutoCloseable {
         this.failure = failure;
         this.clock = clock;
         this.nanoClock = nanoClock;
+        this.keys = all.isEmpty()
+                ? new ClusterKeys(
+                        EngineSettings.secretKeys(settings), place.cluster().identity() != null, new KeyHolders())
+                : all.get(0).keys;
         this.operations = new LedCluster(place.cluster());
-        this.ports = new RelayedPorts(place, this::standIn, nanoClock);
+        this.ports = new RelayedPorts(place, this::standIn, clock, nanoClock);
     }
 
     /** @return another shard's ports, when that one is served */
@@ -112,6 +122,9 @@ final class NodeShard implements ShardHost, FirstShard, AutoCloseable {
             node = started;
             help.begin(started);
             ports.begin();
+            if (number() == 0) {
+                keys.start();
+            }
             belongs = true;
         } catch (DifferentSettingsException different) {
             throw new SettingException(String.valueOf(different.getMessage()));
@@ -194,12 +207,27 @@ final class NodeShard implements ShardHost, FirstShard, AutoCloseable {
                         : current.layout().shards());
     }
 
-    /** @return the cluster's other shards, as far as this node has started them */
+    /** @return all other shards, including those that this node has not started yet: routes must not depend on that */
     private List<OtherShard> others() {
-        return all.stream()
-                .filter(shard -> shard != this && shard.node != null)
-                .map(shard -> shard.seenFrom(this))
+        NodeShard first = all.get(0);
+        ClusterNode started = first.node;
+        int count = started == null
+                ? place.cluster().shard().count()
+                : started.layout().shards();
+        return IntStream.range(0, count)
+                .filter(number -> number != number())
+                .mapToObj(number -> number < all.size() && all.get(number).node != null
+                        ? all.get(number).seenFrom(this)
+                        : notStarted(number, first.settings))
                 .toList();
+    }
+
+    private OtherShard notStarted(int number, Settings ofFirst) {
+        int portsAbove = (number - number()) * ShardPlace.PORTS_APART;
+        Address own = place.cluster().own();
+        String address = new Address(own.host(), own.port() + portsAbove).toString();
+        String name = SettingsByShard.brokerName(ofFirst.get(ServerSetting.BROKER_NAME), number);
+        return new OtherShard(number, name, address, address, portsAbove, NO_TOPICS);
     }
 
     private OtherShard seenFrom(NodeShard shard) {
@@ -209,17 +237,11 @@ final class NodeShard implements ShardHost, FirstShard, AutoCloseable {
         String address = isServedHere || other == null
                 ? own
                 : new Address(other.host(), other.ports().get(BROKER_PORT_INDEX)).toString();
-        String detour = isServedHere
-                ? replicas().followers().stream()
-                        .findFirst()
-                        .map(Follower::address)
-                        .orElse(null)
-                : own;
         return new OtherShard(
                 number(),
                 settings.get(ServerSetting.BROKER_NAME),
                 address,
-                address.equals(detour) ? null : detour,
+                isServedHere ? replicas().proxy() : own,
                 (number() - shard.number()) * ShardPlace.PORTS_APART,
                 catalog());
     }
@@ -258,6 +280,7 @@ final class NodeShard implements ShardHost, FirstShard, AutoCloseable {
                         first,
                         operations,
                         new ClusterShards(number(), all.get(0)::addresses),
+                        keys,
                         ports::free));
         ports.servedHere();
         LOG.info("This node leads {}and serves clients", name());
@@ -308,10 +331,49 @@ final class NodeShard implements ShardHost, FirstShard, AutoCloseable {
         }
     }
 
+    @Override
+    public String respondToKeyRequest(String request) {
+        return keys.respond(request);
+    }
+
+    /** Any node with a replica of any shard may have to check a login. */
+    private final class KeyHolders implements ClusterKeys.Nodes {
+        @Override
+        public Address own() {
+            return place.cluster().own();
+        }
+
+        @Override
+        public @Nullable List<Address> others() {
+            return members().isEmpty()
+                    ? null
+                    : all.stream()
+                            .flatMap(shard -> shard.members().stream())
+                            .distinct()
+                            .filter(node -> !node.equals(own()))
+                            .toList();
+        }
+
+        @Override
+        public @Nullable String ask(Address other, String request) throws IOException {
+            return startedNode().requestKeyExchange(other, request);
+        }
+
+        @Override
+        public Catalog catalog() {
+            return NodeShard.this.catalog();
+        }
+
+        @Override
+        public boolean leadsFirstShard() {
+            return isServedHere();
+        }
+    }
+
     private Replicas replicas() {
         ClusterNode current = node;
         if (current == null) {
-            return Replicas.NONE;
+            return new Replicas(place.cluster().own().toString(), 0, List.of());
         }
         List<Follower> followers = current.followers().stream()
                 .map(view -> new Follower(view.address().toString(), view.behind(), view.behindMs(), view.silentMs()))
@@ -382,6 +444,9 @@ final class NodeShard implements ShardHost, FirstShard, AutoCloseable {
     @Override
     public void close() {
         closing = true;
+        if (number() == 0) {
+            keys.close();
+        }
         ClusterNode current = node;
         if (current != null) {
             if (current.handOver()) {

@@ -1,5 +1,6 @@
 package io.ternmq.server;
 
+import io.ternmq.broker.account.AccessMode;
 import io.ternmq.log.storage.OwnerOnly;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -25,6 +26,8 @@ final class Rehearsal {
         Settings alone = settings.with(ServerSetting.DATA_DIR, folder.toString())
                 .with(ServerSetting.HOST, "127.0.0.1")
                 .with(ServerSetting.ADVERTISE, "127.0.0.1")
+                .with(ServerSetting.ACCESS, AccessMode.OFF)
+                .with(ServerSetting.ACCESS_KEY_FILE, "") // or each node could create a key of its own
                 .with(ServerSetting.NAME_SERVER_PORT, 0)
                 .with(ServerSetting.BROKER_PORT, 0)
                 .with(ServerSetting.GRPC_PORT, 0)

@@ -2,13 +2,18 @@ package io.ternmq.server;
 
 import io.ternmq.cluster.Relay;
 import io.ternmq.cluster.Relay.ServingNode;
+import io.ternmq.http.LeaderlessHttp;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import org.agrona.concurrent.EpochClock;
 import org.agrona.concurrent.NanoClock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -18,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * A shard's ports on this node while another node leads it: clients are relayed to that one. While this node begins or ends to lead, and while
  * nobody does, clients are kept waiting instead of being refused, since official clients give a message up after two or three refusals, which
  * take only milliseconds. A node that finds no leader for longer has just started, or is cut off from the others: it refuses clients, so that
- * they find another node at once. Any thread.
+ * they find another node at once. The first shard's HTTP ports stay open even then, for probes. Any thread.
  */
 final class RelayedPorts implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RelayedPorts.class);
@@ -29,10 +34,17 @@ final class RelayedPorts implements AutoCloseable {
     private static final long LEADERLESS_NS_MAX = TimeUnit.SECONDS.toNanos(3);
     private static final long AGAIN_MS = 1_000;
 
+    /** For this long after stepping down, other nodes may still forward clients here. */
+    private static final long STEP_DOWN_NS = TimeUnit.SECONDS.toNanos(1);
+
     private final ClusterPlace place;
     private final Supplier<@Nullable RelayedPorts> standIn;
     private final NanoClock nanoClock;
     private final Relay relay;
+
+    /** Null for other shards than the first, and without HTTP. */
+    private final @Nullable Relay httpRelay;
+
     private volatile State state = State.STARTING;
     /** Open since this node knows a leader: since it started, or since it led itself. */
     private volatile CountDownLatch led = new CountDownLatch(1);
@@ -50,12 +62,43 @@ final class RelayedPorts implements AutoCloseable {
     }
 
     /** @param standIn asked for another shard that is served, while nobody leads this one; null when there is none */
-    RelayedPorts(ClusterPlace place, Supplier<@Nullable RelayedPorts> standIn, NanoClock nanoClock) {
+    RelayedPorts(ClusterPlace place, Supplier<@Nullable RelayedPorts> standIn, EpochClock clock, NanoClock nanoClock) {
         this.place = place;
         this.standIn = standIn;
         this.nanoClock = nanoClock;
         this.leaderLostNs = nanoClock.nanoTime();
-        this.relay = new Relay(place.listenHost(), place.cluster().ports(), this::answering, this::expectsLeader);
+        Settings settings = place.settings();
+        int httpCount = place.cluster().shard().number() == 0 && settings.get(ServerSetting.HTTP_ENABLED)
+                ? settings.get(ServerSetting.HTTP_PORTS).ports().size()
+                : 0;
+        IntPredicate isHttp = index -> index >= HTTP_PORT_INDEX && index < HTTP_PORT_INDEX + httpCount;
+        this.relay = new Relay(place.listenHost(), ports(place, isHttp.negate()), this::answering, this::expectsLeader);
+        this.httpRelay = httpCount == 0
+                ? null
+                : new Relay(
+                        place.listenHost(),
+                        ports(place, isHttp),
+                        this::answering,
+                        this::expectsLeader,
+                        new Relay.Fallback(
+                                LeaderlessHttp::isLivenessProbe,
+                                new LeaderlessHttp(
+                                        EngineSettings.remoting(settings).tls(), clock::time)::serve));
+    }
+
+    /** @return all ports in their order, with 0 for those that are not wanted */
+    private static List<Integer> ports(ClusterPlace place, IntPredicate isWanted) {
+        List<Integer> all = place.cluster().ports();
+        return IntStream.range(0, all.size())
+                .mapToObj(index -> isWanted.test(index) ? all.get(index) : 0)
+                .toList();
+    }
+
+    private void forEachRelay(Consumer<Relay> action) {
+        action.accept(relay);
+        if (httpRelay != null) {
+            action.accept(httpRelay);
+        }
     }
 
     /**
@@ -70,6 +113,9 @@ final class RelayedPorts implements AutoCloseable {
             relay.listen();
         } else {
             relay.reserve();
+        }
+        if (httpRelay != null) {
+            httpRelay.listen();
         }
     }
 
@@ -96,10 +142,14 @@ final class RelayedPorts implements AutoCloseable {
             return;
         }
         try {
-            if (leader != null || (hasHeardOfLeader() && expectsLeader()) || standIn.get() != null) {
+            boolean isUseful = leader != null || (hasHeardOfLeader() && expectsLeader()) || standIn.get() != null;
+            if (isUseful) {
                 relay.listen();
             } else {
                 relay.reserve();
+            }
+            if (httpRelay != null && (isUseful || nanoClock.nanoTime() - leaderLostNs >= STEP_DOWN_NS)) {
+                httpRelay.listen();
             }
         } catch (IOException e) {
             LOG.error("Clients cannot reach this node, which is tried again: {}", e.getMessage());
@@ -114,7 +164,7 @@ final class RelayedPorts implements AutoCloseable {
     /** Frees the ports for the server that is about to open them. */
     synchronized void free() {
         state = State.SERVED_HERE;
-        relay.rest();
+        forEachRelay(Relay::rest);
     }
 
     /** The server of this node has opened the ports. */
@@ -130,7 +180,7 @@ final class RelayedPorts implements AutoCloseable {
         }
         leader = node;
         if (before != null) {
-            relay.hangUp(); // clients ask again, and come to the new one
+            forEachRelay(Relay::hangUp); // clients ask again, and come to the new one
         }
         update();
         if (node != null) {
@@ -157,6 +207,9 @@ final class RelayedPorts implements AutoCloseable {
     private @Nullable ServingNode answering() {
         if (state == State.SERVED_HERE) {
             return here(place.cluster().ports());
+        }
+        if (state == State.STARTING) {
+            return null; // or it would report ready while it still joins
         }
         ServingNode current = leader;
         if (current != null
@@ -190,6 +243,6 @@ final class RelayedPorts implements AutoCloseable {
     /** Ends all that is relayed, and frees the ports. */
     @Override
     public void close() {
-        relay.close();
+        forEachRelay(Relay::close);
     }
 }

@@ -24,7 +24,16 @@ final class SecretKeyFile implements SecretKeys {
 
     @Override
     public byte[] find() {
-        if (known.length > 0 || !Files.exists(file)) {
+        return known.length > 0 ? known : reload();
+    }
+
+    Path path() {
+        return file;
+    }
+
+    /** @return the key in the file, which may have been replaced; the last known one if there is no file */
+    synchronized byte[] reload() {
+        if (!Files.exists(file)) {
             return known;
         }
         try {
@@ -46,13 +55,18 @@ final class SecretKeyFile implements SecretKeys {
     }
 
     @Override
-    public synchronized byte[] make() {
+    public byte[] make() {
         byte[] key = new byte[KEY_BYTES];
         new SecureRandom().nextBytes(key);
+        return storeIfAbsent(key);
+    }
+
+    /** @return the key in the file afterwards */
+    synchronized byte[] storeIfAbsent(byte[] key) {
         try {
             OwnersFile.create(file, Base64.getEncoder().encodeToString(key) + "\n");
             known = key;
-            LOG.info("Made the key file {}: keep a copy of it, and give it to all nodes of a cluster", file);
+            LOG.info("Wrote the key file {}: keep a copy of it", file);
             return key;
         } catch (FileAlreadyExistsException made) {
             return find();

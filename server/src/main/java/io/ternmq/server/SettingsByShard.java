@@ -91,7 +91,7 @@ final class SettingsByShard {
                 .toList();
     }
 
-    private static String brokerName(String ofFirst, int number) {
+    static String brokerName(String ofFirst, int number) {
         return number == 0 ? ofFirst : ofFirst + "-shard-" + number;
     }
 

@@ -26,6 +26,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
@@ -148,7 +149,10 @@ public final class TernServer implements AutoCloseable {
                 broker.authentication().usersOf(first::catalog);
             }
             broker.authentication()
-                    .configure(settings.get(ServerSetting.ACCESS), EngineSettings.secretKeys(settings), new Bcrypt());
+                    .configure(
+                            settings.get(ServerSetting.ACCESS),
+                            Objects.requireNonNullElseGet(cluster.keys(), () -> EngineSettings.secretKeys(settings)),
+                            new Bcrypt());
             TernServer server = open(settings, remotingSettings, grpcSettings, broker, cluster);
             serves = true;
             return server;

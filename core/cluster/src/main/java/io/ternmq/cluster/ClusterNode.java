@@ -48,6 +48,7 @@ public final class ClusterNode implements AutoCloseable {
     public static final long NOT_OPEN = -1;
 
     private static final long ROUND_MS = 100;
+    private static final long KEY_MS_MAX = 2_000;
     private static final long ANNOUNCE_MS_MAX = 500;
     /** So many election timeouts a leader may store nothing, and a follower get nothing, before something is done about it. */
     static final long STALLED_TIMEOUTS_MAX = 5;
@@ -384,6 +385,7 @@ public final class ClusterNode implements AutoCloseable {
         Map<NodeQuestion, UnaryOperator<String>> answers = new EnumMap<>(NodeQuestion.class);
         answers.put(NodeQuestion.MEMBERS, none -> membersElsewhere());
         answers.put(NodeQuestion.TAKE, none -> take());
+        answers.put(NodeQuestion.KEY, host::respondToKeyRequest);
         answers.put(NodeQuestion.DATA, none -> bootstrapData);
         answers.put(NodeQuestion.TRANSFER, leader -> {
             leaderLog.transferAnnounced(RaftPeerId.valueOf(leader));
@@ -715,6 +717,15 @@ public final class ClusterNode implements AutoCloseable {
                 clock.time(),
                 layout.replicas(),
                 spectators.present());
+    }
+
+    /**
+     * Sends a request about the key of users' secrets to another node's host. Encrypted only where nodes use TLS. Blocks for up to two seconds.
+     *
+     * @return null when that node runs an earlier version
+     */
+    public @Nullable String requestKeyExchange(Address node, String request) throws IOException {
+        return NodeQuestion.KEY.ask(node, settings.identity(), request, KEY_MS_MAX);
     }
 
     /** @return how the cluster keeps its messages */

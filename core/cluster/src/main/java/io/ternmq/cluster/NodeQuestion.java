@@ -36,6 +36,9 @@ enum NodeQuestion {
     /** A summary of the log that it brings to a bootstrap; no response when the log is empty. */
     DATA("io.ternmq.BootstrapData", "Summary"),
 
+    /** Compares or shares the key of users' secrets: {@link ShardHost#respondToKeyRequest}. */
+    KEY("io.ternmq.Key", "Exchange"),
+
     /** Not a question: the leader, whose id is the request, is about to transfer leadership. */
     TRANSFER("io.ternmq.Transfer", "Announce");
 

@@ -2,6 +2,7 @@ package io.ternmq.cluster;
 
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
+import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
@@ -27,6 +28,8 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -51,6 +54,7 @@ public final class Relay implements AutoCloseable {
     private final List<Integer> ports;
     private final Supplier<@Nullable ServingNode> leader;
     private final BooleanSupplier expectsLeader;
+    private final @Nullable Fallback fallback;
     private final EventLoopGroup loops = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
     private final List<Socket> reserved = new ArrayList<>();
     private final ChannelGroup listening = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
@@ -72,6 +76,14 @@ public final class Relay implements AutoCloseable {
     public record ServingNode(String host, List<Integer> ports) {}
 
     /**
+     * Serves clients here when there is no leader, instead of disconnecting them.
+     *
+     * @param isUrgent tells by a client's first bytes whether it must not wait for an election
+     * @param handlers adds the handlers that answer to a connection
+     */
+    public record Fallback(Predicate<ByteBuf> isUrgent, Consumer<Channel> handlers) {}
+
+    /**
      * Does not listen yet.
      *
      * @param host address to listen on
@@ -81,6 +93,17 @@ public final class Relay implements AutoCloseable {
      */
     public Relay(
             String host, List<Integer> ports, Supplier<@Nullable ServingNode> leader, BooleanSupplier expectsLeader) {
+        this(host, ports, leader, expectsLeader, null);
+    }
+
+    /** The same with a fallback, unless it is null. */
+    public Relay(
+            String host,
+            List<Integer> ports,
+            Supplier<@Nullable ServingNode> leader,
+            BooleanSupplier expectsLeader,
+            @Nullable Fallback fallback) {
+        this.fallback = fallback;
         this.host = host;
         this.ports = ports;
         this.leader = leader;
@@ -226,12 +249,27 @@ public final class Relay implements AutoCloseable {
     }
 
     private void retry(Channel client, int portIndex, long waitedMs) {
-        if (waitedMs >= WAIT_MS_MAX || !expectsLeader.getAsBoolean()) {
+        boolean givesUp = waitedMs >= WAIT_MS_MAX || !expectsLeader.getAsBoolean();
+        WaitingClient waiting = client.pipeline().get(WaitingClient.class);
+        if (fallback != null && waiting != null && (givesUp || waiting.beginsWith(fallback.isUrgent()))) {
+            serveHere(client, waiting, fallback);
+        } else if (givesUp) {
             var unused = client.close();
         } else {
             var unused = client.eventLoop()
                     .schedule(() -> connect(client, portIndex, waitedMs + RETRY_MS), RETRY_MS, TimeUnit.MILLISECONDS);
         }
+    }
+
+    private static void serveHere(Channel client, WaitingClient waiting, Fallback fallback) {
+        List<ByteBuf> received = new ArrayList<>();
+        for (ByteBuf part = waiting.next(); part != null; part = waiting.next()) {
+            received.add(part);
+        }
+        client.pipeline().remove(waiting);
+        fallback.handlers().accept(client);
+        received.forEach(client.pipeline()::fireChannelRead);
+        client.config().setAutoRead(true);
     }
 
     private void join(Channel client, Channel server) {

@@ -43,4 +43,13 @@ public interface ShardHost {
 
     /** The node cannot replicate any more and cannot recover: its process should exit. Any thread; must not block. */
     void failed(String reason, Throwable cause);
+
+    /**
+     * Responds to another node's {@link ClusterNode#requestKeyExchange}. Any thread.
+     *
+     * @return empty where the host has no users
+     */
+    default String respondToKeyRequest(String request) {
+        return "";
+    }
 }

@@ -6,6 +6,7 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -61,6 +62,12 @@ final class WaitingClient extends ChannelInboundHandlerAdapter {
     private void release() {
         allBytes.addAndGet(-bytes);
         bytes = 0;
+    }
+
+    /** @return whether it has sent something, and the first part matches */
+    boolean beginsWith(Predicate<ByteBuf> test) {
+        ByteBuf first = parts.peek();
+        return first != null && test.test(first);
     }
 
     /** @return the next part of what it has sent, which belongs to the caller; null after the last one */

@@ -116,7 +116,7 @@ final class ShardLoop {
         this.delayed = new DelayedDelivery(log, state, listener::delayedMessageDropped, undelivered);
         this.timed = new TimedDelivery(log, state, listener::delayedMessageDropped, undelivered);
         this.transactions = new Transactions(settings.transactions(), log, state, listener::halfMessageLost, nowMs);
-        this.leases = new Leases(log, state, progress, claims, settings.openMessagesMax());
+        this.leases = new Leases(log, state, progress, claims, settings.openMessagesMax(), repeats != null);
         this.unseenTime = new UnseenTime(
                 settings.log().retention().ageMs(), state.settings().get(UnseenTime.KEY));
         Compaction compaction = new Compaction(log, state);

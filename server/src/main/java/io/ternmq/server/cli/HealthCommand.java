@@ -53,7 +53,12 @@ final class HealthCommand implements Callable<Integer> {
         try (QueueAccess queue = server.queue(context, false)) {
             return queue.health();
         } catch (TernMQException notThere) {
-            return Health.down(String.valueOf(notThere.getMessage()));
+            String reason = String.valueOf(notThere.getMessage());
+            return Health.down(
+                    reason.contains("is a server running there?")
+                            ? reason
+                                    + "; a cluster node also rejects clients while it has no leader: see 'tern cluster status'"
+                            : reason);
         }
     }
 }

@@ -96,7 +96,7 @@ final class TokenCommands {
             @Option(names = "--expires", paramLabel = "DURATION", description = "after that it ends (default: never)")
                     @Nullable
                     String expires) {
-        Map<String, String> fields = new LinkedHashMap<>(Map.of("label", label));
+        Map<String, String> fields = new LinkedHashMap<>(label.isEmpty() ? Map.of() : Map.of("label", label));
         if (expires != null) {
             long lastsMs = Amounts.duration("--expires", expires, EXPIRY_MIN, EXPIRY_MAX)
                     .toMillis();

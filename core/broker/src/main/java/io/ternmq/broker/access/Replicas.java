@@ -1,5 +1,6 @@
 package io.ternmq.broker.access;
 
+import java.util.Comparator;
 import java.util.List;
 
 /**
@@ -10,6 +11,21 @@ import java.util.List;
  * @param followers the other nodes
  */
 public record Replicas(String leader, long term, List<Follower> followers) {
+    private static final long RESPONSIVE_MS = 1_000;
+
     /** This server has its log alone. */
     public static final Replicas NONE = new Replicas("", 0, List.of());
+
+    /**
+     * Chooses the node through which clients reach the leader when its own address fails. The choice is stable while followers respond.
+     *
+     * @return HOST:PORT of a follower, or of the leader when there is none; empty without a cluster
+     */
+    public String proxy() {
+        return followers.stream()
+                .min(Comparator.<Follower>comparingLong(node -> Math.max(node.silentMs(), RESPONSIVE_MS))
+                        .thenComparing(Follower::address))
+                .map(Follower::address)
+                .orElse(leader);
+    }
 }

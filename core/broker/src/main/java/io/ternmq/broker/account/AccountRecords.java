@@ -68,6 +68,9 @@ public final class AccountRecords {
         String password = change.password();
         String secret = change.secret();
         SecretBox box = secret == null || secret.isEmpty() ? null : box();
+        if (box != null && fingerprint.get() == null) {
+            keys.requireOnAllNodes(); // or the first user would lock everybody out after a failover
+        }
         return new Prepared(
                 name,
                 change,

@@ -89,6 +89,19 @@ public final class Authentication {
                 + " (expected: the one that users' secrets were encrypted with, which all nodes of a cluster need)";
     }
 
+    /** @return why logins would fail after a failover; null when they would not, as far as is known */
+    public @Nullable String keyProblemOfOtherNodes() {
+        return keys.problemOfOtherNodes();
+    }
+
+    /** The key file may be copied to a node while it runs. */
+    private void retryUnreadableSecret(String name) {
+        Known user = known.get(name);
+        if (user != null && user.secret.length == 0 && user.account.sealedSecret() != null && keyProblem() == null) {
+            known.remove(name, user);
+        }
+    }
+
     /** @return what the shards of the cluster sign with when they ask each other; null while there is none */
     public @Nullable String shardSecret() {
         return catalog.get().setting(SHARD_SECRET);
@@ -137,6 +150,7 @@ public final class Authentication {
             return Principal.ANONYMOUS;
         }
         attempts.admit(from, name);
+        retryUnreadableSecret(name);
         Known user = find(name);
         if (user != null && user.hasSigned(signature, content)) {
             attempts.succeeded(from, name);
@@ -160,6 +174,7 @@ public final class Authentication {
             return Principal.ANONYMOUS;
         }
         attempts.admit(from, name);
+        retryUnreadableSecret(name);
         Known user = find(name);
         if (user != null && user.hasPassword(password, hashing)) {
             attempts.succeeded(from, name);

@@ -162,6 +162,6 @@ final class FailedMessages {
         CommittedOffset floor = new CommittedOffset(topic.group(), topic.name(), queue.queueId(), queue.floorOffset());
         decision.append(new OffsetsCommitted(List.of(floor)));
         decision.progress().commit(floor);
-        decision.append(queue.note());
+        decision.append(queue.note(decision.nowMs()));
     }
 }

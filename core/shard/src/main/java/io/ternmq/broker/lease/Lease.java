@@ -42,6 +42,7 @@ final class Lease implements Deadlines.Timed {
     private boolean restored;
     private boolean inReadyList;
     private boolean noted;
+    private boolean notedDeadline;
     private boolean changedSinceNote = true;
     private long orderingKey;
     private Audience audience = Audience.UNREAD;
@@ -166,6 +167,7 @@ final class Lease implements Deadlines.Timed {
         restored = true;
         enter(message.isHeld() ? State.HELD : State.DELAYED, newDeadlineMs, deadlines);
         noted = isNoted;
+        notedDeadline = isNoted && message.visibleMs() != 0;
         changedSinceNote = !isNoted;
     }
 
@@ -262,11 +264,24 @@ final class Lease implements Deadlines.Timed {
     /** @return what the log says about it from now on */
     OpenMessage note() {
         noted = true;
+        notedDeadline = true;
         changedSinceNote = false;
         if (state != State.HELD) {
             return new OpenMessage(offset, attempts, Math.max(1, deadlineMs));
         }
         return OpenMessage.held(offset, attempts, renewal == null ? deadlineMs : deadlineMs + RENEWAL_NOTED_MS);
+    }
+
+    /** @return a record that it is held, to be followed by a {@link #note} */
+    OpenMessage noteWithoutDeadline() {
+        noted = true;
+        notedDeadline = false;
+        return OpenMessage.held(offset, attempts, 0);
+    }
+
+    /** Whether the log says until when it is hidden. */
+    boolean hasNotedDeadline() {
+        return notedDeadline;
     }
 
     /** Whether its consumer needs to ask for no time to go on: if it chooses a deadline, it wants a retry then. */

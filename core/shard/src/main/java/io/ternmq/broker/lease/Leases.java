@@ -37,6 +37,7 @@ public final class Leases {
     private static final int LISTED_MAX = 20_000;
 
     private final ShardState state;
+    private final boolean isReplicated;
     private final Deadlines deadlines;
     private final LeaseTopics topics;
     private final Attempts attempts = new Attempts();
@@ -55,8 +56,16 @@ public final class Leases {
      *
      * @param claims who has which queue
      * @param openMax how many messages all groups together may have open
+     * @param isReplicated whether another node takes over after a crash, while consumers keep running: see {@link QueueNotes}
      */
-    public Leases(CommitLog log, ShardState state, PendingProgress progress, QueueClaims claims, int openMax) {
+    public Leases(
+            CommitLog log,
+            ShardState state,
+            PendingProgress progress,
+            QueueClaims claims,
+            int openMax,
+            boolean isReplicated) {
+        this.isReplicated = isReplicated;
         this.state = state;
         this.progress = progress;
         this.deadlines = new Deadlines();
@@ -78,7 +87,7 @@ public final class Leases {
 
     /** The messages of these leases are done, each that is still held under this handle. */
     public Command acknowledge(LeaseHandle handle, Outcome<LeaseAnswer> outcome) {
-        return new StateCommand<>(true, d -> acknowledge(handle, d.nowMs()), outcome);
+        return new StateCommand<>(true, d -> acknowledge(handle, d), outcome);
     }
 
     /**
@@ -106,9 +115,7 @@ public final class Leases {
     /** These were handed out and did not arrive: they are handed out again after a while, and that was no attempt. */
     public Command takeBack(LeaseHandle handle, long delayMs, Outcome<LeaseAnswer> outcome) {
         return new StateCommand<>(
-                true,
-                d -> topics.forEachLease(handle, (queue, lease) -> queue.takeBack(lease, d.nowMs() + delayMs)),
-                outcome);
+                true, d -> settle(handle, d, (queue, lease) -> queue.takeBack(lease, d.nowMs() + delayMs)), outcome);
     }
 
     /**
@@ -117,15 +124,13 @@ public final class Leases {
      */
     public Command handOver(LeaseHandle handle, String topic, Outcome<LeaseAnswer> outcome) {
         return new StateCommand<>(
-                true,
-                d -> topics.forEachLease(handle, (queue, lease) -> queue.handOver(lease, topic, d.nowMs())),
-                outcome);
+                true, d -> settle(handle, d, (queue, lease) -> queue.handOver(lease, topic, d.nowMs())), outcome);
     }
 
     /** These were handed out and nobody shall try them again: they become dead letters, and that was no attempt. */
     public Command giveUp(LeaseHandle handle, Outcome<LeaseAnswer> outcome) {
         return new StateCommand<>(
-                true, d -> topics.forEachLease(handle, (queue, lease) -> queue.giveUp(lease, d.nowMs())), outcome);
+                true, d -> settle(handle, d, (queue, lease) -> queue.giveUp(lease, d.nowMs())), outcome);
     }
 
     /**
@@ -134,8 +139,7 @@ public final class Leases {
      * @param failure why, in one line; empty for no reason
      */
     public Command bury(LeaseHandle handle, String failure, Outcome<LeaseAnswer> outcome) {
-        return new StateCommand<>(
-                true, d -> topics.forEachLease(handle, (queue, lease) -> queue.bury(lease, failure)), outcome);
+        return new StateCommand<>(true, d -> settle(handle, d, (queue, lease) -> queue.bury(lease, failure)), outcome);
     }
 
     /**
@@ -357,7 +361,7 @@ public final class Leases {
         }
         TopicLeases topic = queue.topic();
         progress.commit(new CommittedOffset(topic.group(), topic.name(), queue.queueId(), queue.floorOffset()));
-        LeasesChanged changes = queue.note();
+        LeasesChanged changes = queue.note(decision.nowMs());
         if (!changes.standing().isEmpty() || state.leases().knows(topic.group(), topic.name(), queue.queueId())) {
             decision.append(changes);
         }
@@ -427,9 +431,39 @@ public final class Leases {
         failedMessages.add(lease);
     }
 
-    private LeaseAnswer acknowledge(LeaseHandle handle, long nowMs) {
-        return topics.forEachLease(handle, (queue, lease) -> {
-            lease.sign(nowMs);
+    boolean isReplicated() {
+        return isReplicated;
+    }
+
+    /**
+     * Applies a consumer's request to its leases. In a cluster, a change to a lease whose deadline is in the log is recorded before the
+     * response: if it were lost, the next leader would hide the message until that deadline.
+     */
+    private LeaseAnswer settle(LeaseHandle handle, Decision decision, BiConsumer<QueueLeases, Lease> action) {
+        if (!isReplicated) {
+            return topics.forEachLease(handle, action);
+        }
+        List<Lease> recorded = new ArrayList<>(0);
+        LeaseAnswer answer = topics.forEachLease(handle, (queue, lease) -> {
+            if (lease.hasNotedDeadline()) {
+                recorded.add(lease);
+            }
+            action.accept(queue, lease);
+        });
+        if (!recorded.isEmpty()) {
+            QueueLeases queue = recorded.get(0).queue();
+            QueueRef ref = handle.queue();
+            long notedNextOffset = state.leases().nextOffset(ref.group(), ref.topic(), ref.queueId());
+            if (notedNextOffset >= 0 && decision.hasRoom(queue.noteBytes())) {
+                decision.append(queue.noteOnly(recorded, notedNextOffset));
+            }
+        }
+        return answer;
+    }
+
+    private LeaseAnswer acknowledge(LeaseHandle handle, Decision decision) {
+        return settle(handle, decision, (queue, lease) -> {
+            lease.sign(decision.nowMs());
             queue.acknowledge(lease);
         });
     }
@@ -454,7 +488,7 @@ public final class Leases {
     private ChangedLease renew(
             LeaseHandle handle, long invisibleMs, Decision decision, BiConsumer<QueueLeases, Lease> then) {
         @Nullable Lease[] changedLease = {null};
-        LeaseAnswer answer = topics.forEachLease(handle, (queue, lease) -> {
+        LeaseAnswer answer = settle(handle, decision, (queue, lease) -> {
             lease.sign(decision.nowMs());
             lease.renew(decision.nowMs(), decision.nowMs() + invisibleMs, deadlines);
             then.accept(queue, lease);

@@ -410,9 +410,14 @@ final class QueueLeases implements LeasedQueue {
     }
 
     /** @return what is to be recorded of what has changed */
-    LeasesChanged note() {
+    LeasesChanged note(long nowMs) {
         changed = false;
-        return notes.note(open.values());
+        return notes.note(open.values(), nowMs);
+    }
+
+    /** @return a record of these leases and of all that were closed, which leaves the rest to the next {@link #note} */
+    LeasesChanged noteOnly(List<Lease> leases, long notedNextOffset) {
+        return notes.noteOnly(leases, notedNextOffset);
     }
 
     /** Nothing more is handed out. */
@@ -423,9 +428,9 @@ final class QueueLeases implements LeasedQueue {
         }
     }
 
-    /** @return whether a crash would hide for a while what nobody was given */
+    /** @return whether a crash would hide what nobody was given, or would cut a lease short */
     boolean wantsOneMoreNote() {
-        return notes.markOffset() > nextOffset;
+        return notes.markOffset() > nextOffset || notes.hasProvisional();
     }
 
     /** @return whether nothing would be lost if it were forgotten: it can be made of the committed offset */

@@ -67,6 +67,10 @@ final class TopicLeases {
         return other != null && (!other.waiting.isEmpty() || nowMs - other.askedMs < CONSUMERS_GONE_MS);
     }
 
+    boolean isReplicated() {
+        return leases.isReplicated();
+    }
+
     int retryMax() {
         return leases.retryMax(group);
     }

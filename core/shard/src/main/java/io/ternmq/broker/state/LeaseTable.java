@@ -103,6 +103,12 @@ public final class LeaseTable {
         return ofGroup(group).containsKey(new Queue(topic, queueId));
     }
 
+    /** @return the first offset that was never handed out, as noted; -1 when nothing was noted of the queue */
+    public long nextOffset(String group, String topic, int queueId) {
+        Row row = ofGroup(group).get(new Queue(topic, queueId));
+        return row == null ? -1 : row.nextOffset;
+    }
+
     void apply(LeaseRecord record) {
         if (record instanceof LeasesNoted noted) {
             remove(noted.group(), queue(noted.standing()));

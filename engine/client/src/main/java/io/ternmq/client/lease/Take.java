@@ -94,7 +94,7 @@ final class Take {
         }
         later(Duration.ofMillis(remainingMs), this::timeIsUp); // an earlier request's answer may come later
         Listening listening = new Listening(brokers.size());
-        brokers.forEach(listening::to);
+        brokers.forEach(broker -> listening.to(broker, true));
         listening.deliver(); // what came between the last look and now
     }
 
@@ -108,7 +108,8 @@ final class Take {
             this.missing = new AtomicInteger(brokers);
         }
 
-        void to(String broker) {
+        /** @param isAwaited false for a retry after a failure, which was counted as that broker's end */
+        void to(String broker, boolean isAwaited) {
             Polls.Poll poll = topic.polls()
                     .join(broker, () -> topic.take(broker, request, Math.max(0, remainingMs())), this::keep);
             CompletableFuture<?> unused = poll.brought().whenComplete((some, failure) -> {
@@ -117,8 +118,14 @@ final class Take {
                 }
                 boolean isForOthers = poll.isJoined() || (failure == null && some);
                 if (isForOthers && remainingMs() > 0) {
-                    to(broker);
-                } else {
+                    to(broker, isAwaited);
+                    return;
+                }
+                if (failure != null && remainingMs() > LOOK_AGAIN.toMillis()) {
+                    // After an election it has messages again, while the others may wait for their whole time.
+                    later(LOOK_AGAIN, () -> to(broker, false));
+                }
+                if (isAwaited) {
                     ended(failure);
                 }
             });

@@ -1,5 +1,6 @@
 package io.ternmq.client.route;
 
+import io.ternmq.ClosedException;
 import io.ternmq.InvalidRequestException;
 import io.ternmq.Partition;
 import io.ternmq.UnavailableException;
@@ -11,9 +12,11 @@ import io.ternmq.client.wire.Failures;
 import io.ternmq.protocol.remoting.HostPort;
 import io.ternmq.protocol.remoting.RequestCode;
 import io.ternmq.protocol.remoting.ResponseCode;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -38,6 +41,12 @@ public final class Routes {
     /** A topic that does not exist yet is looked for again after so long. */
     private static final long ASSUMED_MS = 500;
 
+    /** While a broker is unreachable, its routes are looked up at most this often. */
+    private static final long FAILOVER_REFRESH_MS = 200;
+
+    /** Lookups after one use of an unreachable broker: enough for an election. */
+    private static final int RELOCATIONS_MAX = 10;
+
     private static final int ROUTES_MAX = 16_384;
     private static final String WHAT = "find the topic ";
 
@@ -45,6 +54,10 @@ public final class Routes {
     private final Connections connections;
     private final NanoClock clock;
     private final long timeoutMs;
+    /** For each broker, the topic whose route named it last. */
+    private final Map<String, String> topicOfBroker = new ConcurrentHashMap<>();
+
+    private final Set<String> relocating = ConcurrentHashMap.newKeySet();
     private final Map<String, Entry> byTopic = new ConcurrentHashMap<>();
     private final Map<String, CompletableFuture<TopicRoute>> asked = new ConcurrentHashMap<>();
     /** All that routes have ever named: what was taken from a broker is acknowledged there, whatever routes say now. */
@@ -193,6 +206,9 @@ public final class Routes {
             byTopic.clear();
         }
         brokers.putAll(route.brokers());
+        if (!route.assumed()) {
+            route.brokers().keySet().forEach(broker -> topicOfBroker.put(broker, topic));
+        }
         byTopic.put(topic, new Entry(route, clock.nanoTime()));
         return route;
     }
@@ -231,7 +247,32 @@ public final class Routes {
             throw new UnavailableException(
                     "broker: '" + broker + "' is not known (expected: one of " + brokers.keySet() + ")");
         }
-        return connections.to(address);
+        Connection connection = connections.to(address);
+        if (connection.isBroken() && relocating.add(broker)) {
+            relocate(broker, address, RELOCATIONS_MAX);
+        }
+        return connection;
+    }
+
+    /**
+     * In a cluster the broker moves to another node after an election. Without this, a client that only consumes or acknowledges would
+     * keep the dead address until the regular refresh.
+     */
+    private void relocate(String broker, HostPort dead, int triesLeft) {
+        String topic = topicOfBroker.get(broker);
+        if (topic == null || triesLeft == 0 || !dead.equals(brokers.get(broker))) {
+            relocating.remove(broker);
+            return;
+        }
+        CompletableFuture<?> unused = ask(topic).whenComplete((route, failure) -> {
+            try {
+                int left = connections.to(dead).isBroken() ? triesLeft - 1 : 0;
+                Runnable unusedCancel = connections.schedule(
+                        Duration.ofMillis(FAILOVER_REFRESH_MS), () -> relocate(broker, dead, left));
+            } catch (ClosedException closed) {
+                relocating.remove(broker);
+            }
+        });
     }
 
     /**

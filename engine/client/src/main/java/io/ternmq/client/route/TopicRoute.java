@@ -27,6 +27,7 @@ public record TopicRoute(
 
     private static final int READABLE = 4;
     private static final int WRITABLE = 2;
+    private static final String PROXY_SUFFIX = "-2";
     /** As many partitions, at most, does a topic get that is made by sending to it. */
     private static final int ASSUMED_PARTITIONS_MAX = Routes.NEW_TOPIC_PARTITIONS;
     /** RocketMQ numbers a broker that can be written 0, and its copies from 1. */
@@ -41,7 +42,7 @@ public record TopicRoute(
         for (JsonObject queues : body.objects("queueDatas")) {
             String broker = queues.text("brokerName", "");
             long permission = queues.number("perm", 0);
-            if (!masters.containsKey(broker)) {
+            if (!masters.containsKey(broker) || isProxy(broker, queues, masters)) {
                 continue;
             }
             if ((permission & READABLE) != 0) {
@@ -58,6 +59,14 @@ public record TopicRoute(
                 .findFirst()
                 .orElse("");
         return new TopicRoute(List.copyOf(readable), List.copyOf(writable), masters, cluster, false);
+    }
+
+    /** A TernMQ cluster lists each shard under a second, write-only name for RocketMQ's clients. Its queues are not further partitions. */
+    private static boolean isProxy(String broker, JsonObject queues, Map<String, HostPort> masters) {
+        return broker.endsWith(PROXY_SUFFIX)
+                && queues.number("perm", 0) == WRITABLE
+                && queues.number("readQueueNums", 0) == 0
+                && masters.containsKey(broker.substring(0, broker.length() - PROXY_SUFFIX.length()));
     }
 
     /** What a topic will be that is made after this one. */

@@ -89,6 +89,8 @@ public final class Connection {
     private final Silence silence = new Silence(this);
     private volatile boolean silent;
 
+    private volatile boolean broken;
+
     Connection(ConnectionContext context, HostPort address, EventLoop loop) {
         this.context = context;
         this.address = address;
@@ -395,7 +397,17 @@ public final class Connection {
         });
     }
 
+    /**
+     * Whether the connection was lost or could not be made, and has not been made since. Any thread.
+     *
+     * @return false before its first use
+     */
+    public boolean isBroken() {
+        return broken;
+    }
+
     void connectFailed(@Nullable Throwable cause) {
+        broken = true;
         connecting = false;
         backOffMs = Math.min(
                 context.limits().backOffMsMax(), Math.max(context.limits().backOffMsMin(), 2 * backOffMs));
@@ -407,6 +419,7 @@ public final class Connection {
     /** The connection is there, and encrypted if it shall be. */
     void connected(Channel open) {
         connecting = false;
+        broken = false;
         backOffMs = 0;
         channel = open;
         if (!closed) {
@@ -424,6 +437,7 @@ public final class Connection {
             return;
         }
         channel = null;
+        broken = true;
         stalledSinceMs = NOT_STALLED;
         handOverAnswers();
         writer.release();

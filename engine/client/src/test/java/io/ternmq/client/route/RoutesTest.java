@@ -9,7 +9,9 @@ import io.netty.buffer.Unpooled;
 import io.ternmq.ClosedException;
 import io.ternmq.InvalidRequestException;
 import io.ternmq.Partition;
+import io.ternmq.UnavailableException;
 import io.ternmq.client.json.JsonObject;
+import io.ternmq.client.wire.Call;
 import io.ternmq.client.wire.ConnectionLimits;
 import io.ternmq.client.wire.ConnectionSettings;
 import io.ternmq.client.wire.Connections;
@@ -157,5 +159,41 @@ class RoutesTest {
                 {"brokerDatas":[{"brokerAddrs":{"0":"10.0.0.1:10911"},"brokerName":"a","cluster":"c"}],
                  "queueDatas":[{"brokerName":"a","perm":6,"readQueueNums":%1$d,"writeQueueNums":%1$d}]}""".formatted(partitions);
         server.behave(asked -> LocalServer.Answer.ok(route));
+    }
+
+    @Test
+    void theProxyNameOfAShardIsNoPartition() {
+        String body = """
+                {"brokerDatas":[{"brokerAddrs":{"0":"10.0.0.1:10911"},"brokerName":"a"},
+                  {"brokerAddrs":{"0":"10.0.0.2:10911"},"brokerName":"a-2"},
+                  {"brokerAddrs":{"0":"10.0.0.3:10911"},"brokerName":"b-2"}],
+                 "queueDatas":[{"brokerName":"a","perm":6,"readQueueNums":1,"writeQueueNums":1},
+                  {"brokerName":"a-2","perm":2,"readQueueNums":0,"writeQueueNums":1},
+                  {"brokerName":"b-2","perm":2,"readQueueNums":0,"writeQueueNums":1}]}""";
+        assertThat(TopicRoute.read("t", JsonObject.read(Unpooled.wrappedBuffer(body.getBytes(UTF_8))))
+                        .writable())
+                .containsExactly(new Partition("t", "a", 0), new Partition("t", "b-2", 0));
+    }
+
+    @Test
+    void aBrokerThatIsUnreachableIsLookedUpAgainLongBeforeItsRouteIsOld() {
+        Routes timeless =
+                new Routes(new NameServers(connections, List.of(server.address())), connections, () -> 0, 60_000);
+        serveRouteTo(new HostPort("127.0.0.1", 1));
+        assertThat(timeless.readable("t").join()).hasSize(1);
+        assertThatThrownBy(() -> new Call(1, "ask", 60_000)
+                        .expect(timeless.connection("a"))
+                        .join())
+                .hasCauseInstanceOf(UnavailableException.class);
+
+        serveRouteTo(server.address());
+        await().atMost(Duration.ofMinutes(1))
+                .until(() -> timeless.connection("a").address().equals(server.address()));
+    }
+
+    private void serveRouteTo(HostPort broker) {
+        server.behave(asked -> LocalServer.Answer.ok("""
+                {"brokerDatas":[{"brokerAddrs":{"0":"%s"},"brokerName":"a"}],
+                 "queueDatas":[{"brokerName":"a","perm":6,"readQueueNums":1,"writeQueueNums":1}]}""".formatted(broker)));
     }
 }

@@ -25,6 +25,8 @@ import java.util.function.BooleanSupplier;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.awaitility.core.ConditionFactory;
 
@@ -50,6 +52,7 @@ final class DocumentedCluster implements AutoCloseable {
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private final CommandRun tern = new CommandRun();
     private int sequence;
+    private String authorization = "";
 
     DocumentedCluster(Path directory, int shards) throws IOException {
         this.directory = directory;
@@ -107,7 +110,7 @@ final class DocumentedCluster implements AutoCloseable {
                 .replaceAll(port -> ports.get(Integer.parseInt(port.group(1))).toString());
         var words = new ArrayList<>(List.of(local.split(" +")));
         for (int i = 1; i < words.size(); i++) {
-            if (List.of("--data", "--save", "--credentials").contains(words.get(i - 1))) {
+            if (List.of("--data", "--save", "--credentials", "--config").contains(words.get(i - 1))) {
                 words.set(i, directory.resolve(words.get(i)).toString());
             }
         }
@@ -188,15 +191,21 @@ final class DocumentedCluster implements AutoCloseable {
 
     HttpResponse<String> request(int node, String method, String path, String body)
             throws IOException, InterruptedException {
-        return http.send(
-                HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + (port(node) - 3) + path))
-                        .method(method, HttpRequest.BodyPublishers.ofString(body))
-                        .timeout(Duration.ofSeconds(30))
-                        .build(),
-                HttpResponse.BodyHandlers.ofString());
+        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + (port(node) - 3) + path))
+                .method(method, HttpRequest.BodyPublishers.ofString(body))
+                .timeout(Duration.ofSeconds(30));
+        if (!authorization.isEmpty()) {
+            request.header("Authorization", authorization);
+        }
+        return http.send(request.build(), HttpResponse.BodyHandlers.ofString());
     }
 
-    private static ConditionFactory patiently() {
+    /** For later HTTP requests. */
+    void logIn(String token) {
+        authorization = "Bearer " + token;
+    }
+
+    static ConditionFactory patiently() {
         return await().atMost(TestNode.TIMEOUT)
                 .pollDelay(Duration.ZERO)
                 .pollInSameThread()
@@ -236,6 +245,13 @@ final class DocumentedCluster implements AutoCloseable {
                     .body();
             assertThat(BODY.matcher(stored).results().map(MatchResult::group)).containsAll(acknowledged);
         });
+    }
+
+    /** @return the addresses of the first three nodes, for {@code tern://} */
+    String nodes() {
+        return IntStream.rangeClosed(1, 3)
+                .mapToObj(node -> "127.0.0.1:" + port(node))
+                .collect(Collectors.joining(","));
     }
 
     /** Makes a node the leader of the first shard. */

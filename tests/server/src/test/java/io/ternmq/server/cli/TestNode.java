@@ -18,7 +18,7 @@ import java.util.function.BooleanSupplier;
 
 /** A running {@code tern server} command. */
 interface TestNode {
-    Duration TIMEOUT = Duration.ofMinutes(4);
+    Duration TIMEOUT = Duration.ofMinutes(3);
 
     /** Fails when the node ends before it is ready. */
     void awaitReady() throws Exception;

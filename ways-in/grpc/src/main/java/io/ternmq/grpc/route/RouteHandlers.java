@@ -18,8 +18,8 @@ import io.ternmq.broker.access.WriteSwitch;
 import io.ternmq.broker.catalog.Catalog;
 import io.ternmq.broker.catalog.GroupConfig;
 import io.ternmq.broker.catalog.MessageType;
-import io.ternmq.broker.catalog.Topic;
 import io.ternmq.broker.catalog.TopicConfig;
+import io.ternmq.broker.manage.ShardedTopics;
 import io.ternmq.grpc.call.Call;
 import io.ternmq.grpc.call.CallRefused;
 import io.ternmq.grpc.call.Statuses;
@@ -41,6 +41,7 @@ public final class RouteHandlers {
     private static final int ENDPOINTS_BYTES_MAX = 1_024;
 
     private final Catalog catalog;
+    private final ShardedTopics topics;
     private final WriteSwitch writes;
     private final Supplier<List<OtherShard>> otherShards;
     private final String brokerName;
@@ -52,6 +53,7 @@ public final class RouteHandlers {
      */
     public RouteHandlers(io.ternmq.broker.access.Broker shard, String brokerName, Endpoints advertised) {
         this.catalog = shard.catalog();
+        this.topics = new ShardedTopics(shard);
         this.writes = shard.writes();
         this.otherShards = shard::otherShards;
         this.brokerName = brokerName;
@@ -79,14 +81,16 @@ public final class RouteHandlers {
             queue.addAcceptMessageTypes(MessageTypes.of(type));
         }
         Broker broker = broker(request.getEndpoints());
-        addQueues(answer, queue.setBroker(broker), topic);
-        for (OtherShard shard : otherShards.get()) {
-            Topic there = shard.catalog().topic(topic.name());
-            if (there != null) {
-                addQueues(answer, queue.setBroker(other(broker, shard)), there.config());
+        topics.whenCopied(topic.name(), call::later, () -> {
+            addQueues(answer, queue.setBroker(broker), topic);
+            for (OtherShard shard : otherShards.get()) {
+                TopicConfig there = topics.configIn(shard.catalog(), topic.name());
+                if (there != null) {
+                    addQueues(answer, queue.setBroker(other(broker, shard)), there);
+                }
             }
-        }
-        call.answer(answer.build());
+            call.answer(answer.build());
+        });
     }
 
     private void addQueues(QueryRouteResponse.Builder answer, MessageQueue.Builder queue, TopicConfig topic) {
@@ -118,9 +122,18 @@ public final class RouteHandlers {
                 ? IntStream.range(0, topic.readQueues()).boxed().toList()
                 : List.of(ANY_QUEUE);
         Broker broker = broker(request.getEndpoints());
+        topics.whenCopied(topic.name(), call::later, () -> assign(call, request, topic, ids, broker));
+    }
+
+    private void assign(
+            Call<QueryAssignmentResponse> call,
+            QueryAssignmentRequest request,
+            TopicConfig topic,
+            List<Integer> ids,
+            Broker broker) {
         List<Broker> brokers = new ArrayList<>(List.of(broker));
         otherShards.get().stream()
-                .filter(shard -> shard.catalog().topic(topic.name()) != null)
+                .filter(shard -> topics.configIn(shard.catalog(), topic.name()) != null)
                 .forEach(shard -> brokers.add(other(broker, shard)));
         MessageQueue.Builder queue =
                 MessageQueue.newBuilder().setTopic(request.getTopic()).setPermission(permission(topic, 0));

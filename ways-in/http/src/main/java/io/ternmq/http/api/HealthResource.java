@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -135,6 +136,11 @@ public final class HealthResource {
             if (problem != null) {
                 reasons.add(problem);
             }
+        }
+        Optional.ofNullable(broker.authentication().keyProblem()).ifPresent(reasons::add);
+        if (broker.firstShard().isEmpty()) {
+            Optional.ofNullable(broker.authentication().keyProblemOfOtherNodes())
+                    .ifPresent(reasons::add);
         }
         long aheadMs = broker.timeAheadMs();
         if (aheadMs > 1_000) {

@@ -38,7 +38,7 @@ public final class ShardPass {
     private static final int PARTS = 4;
 
     /** HTTP's status for a request that came to another shard than it was meant for. That happens while no node leads the right one. */
-    static final int WRONG_SHARD = 421;
+    public static final int WRONG_SHARD = 421;
 
     /** Who may do everything, as {@link #who} writes him. */
     static final String OWNER = "o";

@@ -6,6 +6,7 @@ import io.ternmq.broker.catalog.Permission;
 import io.ternmq.broker.catalog.SettingKey;
 import io.ternmq.broker.catalog.Topic;
 import io.ternmq.broker.catalog.TopicConfig;
+import io.ternmq.broker.manage.ShardedTopics;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.ResponseCode;
 import io.ternmq.remoting.access.BrokerAccess;
@@ -32,10 +33,12 @@ public final class RouteRequests {
     private static final String REPLY_TOPIC_SUFFIX = "_REPLY_TOPIC";
 
     private final BrokerAccess access;
+    private final ShardedTopics topics;
 
     /** @param access the broker that has the topics */
     public RouteRequests(BrokerAccess access) {
         this.access = access;
+        this.topics = new ShardedTopics(access.broker());
     }
 
     /** Tells where the queues of a topic are. */
@@ -46,6 +49,10 @@ public final class RouteRequests {
                     .with("queueDatas", List.of(queues(1, 1, Permission.ALL)))); // whatever the topic, there or not
             return;
         }
+        topics.whenCopied(topic, exchange.connection()::later, () -> route(exchange, topic));
+    }
+
+    private void route(Exchange exchange, String topic) {
         List<JsonBody> allQueues = new ArrayList<>();
         List<JsonBody> brokers = new ArrayList<>();
         JsonBody queues = queues(topic);
@@ -53,8 +60,13 @@ public final class RouteRequests {
             allQueues.add(queues);
             brokers.add(broker());
         }
-        if (isWritable(topic)) {
-            addDetour(allQueues, brokers);
+        TopicConfig config = topics.configIn(access.catalog(), topic);
+        String proxy = access.broker().replicas().proxy();
+        if (queues != null
+                && config != null
+                && !proxy.isEmpty()
+                && access.broker().writes().isOpen()) {
+            addDetour(access.identity().brokerName(), proxy, config, allQueues, brokers);
         }
         if (!isForMaking(topic)) {
             access.broker().otherShards().forEach(shard -> addShard(shard, topic, allQueues, brokers));
@@ -70,15 +82,16 @@ public final class RouteRequests {
     }
 
     /**
-     * Where a send fails, RocketMQ's producers try no other address of a broker, but at once another broker: so one of the nodes that follow
-     * this one, and hand requests on to it, is a second broker, to which one may only write.
+     * After a failed send RocketMQ's producers try another broker name, but no other address of the same broker. So each shard has a
+     * second, write-only name at a node that forwards to the leader. It is always listed, with all write queues: clients hash keys over
+     * the whole list, and each queue must get an equal share whichever nodes are up.
      */
-    private void addDetour(List<JsonBody> queues, List<JsonBody> brokers) {
-        String name = access.identity().brokerName() + DETOUR_SUFFIX;
-        access.broker().followers().stream().findFirst().ifPresent(node -> {
-            queues.add(queues(name, 0, 1, Permission.WRITE));
-            brokers.add(broker(name, node.address()));
-        });
+    private void addDetour(
+            String shard, String address, TopicConfig config, List<JsonBody> queues, List<JsonBody> brokers) {
+        if (Permission.isWritable(config.permission())) {
+            queues.add(queues(shard + DETOUR_SUFFIX, 0, config.writeQueues(), Permission.WRITE));
+            brokers.add(broker(shard + DETOUR_SUFFIX, address));
+        }
     }
 
     /** What comes into being because somebody uses it does so in the first shard; the others copy it. */
@@ -88,40 +101,30 @@ public final class RouteRequests {
 
     /** Of the queues of another shard it is not known which of those taken out of use are empty: consumers read them all. */
     private void addShard(OtherShard shard, String name, List<JsonBody> queues, List<JsonBody> brokers) {
-        Topic topic = shard.catalog().topic(name);
-        if (topic == null) {
+        TopicConfig config = topics.configIn(shard.catalog(), name);
+        if (config == null) {
             return;
         }
-        TopicConfig config = topic.config();
-        queues.add(queues(shard.brokerName(), topic.queueCount(), config.writeQueues(), config.permission()));
+        Topic topic = shard.catalog().topic(name);
+        int readQueues = topic == null ? config.readQueues() : topic.queueCount();
+        queues.add(queues(shard.brokerName(), readQueues, config.writeQueues(), config.permission()));
         brokers.add(broker(shard.brokerName(), shard.address()));
-        String detour = shard.detour();
-        if (detour != null && Permission.isWritable(config.permission())) {
-            queues.add(queues(shard.brokerName() + DETOUR_SUFFIX, 0, 1, Permission.WRITE));
-            brokers.add(broker(shard.brokerName() + DETOUR_SUFFIX, detour));
-        }
-    }
-
-    private boolean isWritable(String name) {
-        Topic topic = access.catalog().topic(name);
-        return topic != null
-                && (topic.config().permission() & Permission.WRITE) != 0
-                && access.broker().writes().isOpen();
+        addDetour(shard.brokerName(), shard.detour(), config, queues, brokers);
     }
 
     private @Nullable JsonBody queues(String name) {
-        Topic topic = access.catalog().topic(name);
-        if (topic == null) {
+        TopicConfig config = topics.configIn(access.catalog(), name);
+        if (config == null) {
             return isNamesake(name) || isForReplies(name) ? queues(1, 1, Permission.ALL) : null;
         }
         if (name.equals(Names.TEMPLATE_TOPIC) && !access.creation().topics()) {
             return null;
         }
-        int permission = topic.config().permission();
+        Topic topic = access.catalog().topic(name);
         return queues(
-                access.broker().readableQueues(topic),
-                topic.config().writeQueues(),
-                access.broker().writes().isOpen() ? permission : permission & ~Permission.WRITE);
+                topic == null ? config.readQueues() : access.broker().readableQueues(topic),
+                config.writeQueues(),
+                access.broker().writes().isOpen() ? config.permission() : config.permission() & ~Permission.WRITE);
     }
 
     private JsonBody queues(int readQueues, int writeQueues, int permission) {

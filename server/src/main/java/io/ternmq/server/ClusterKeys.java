@@ -1,0 +1,175 @@
+package io.ternmq.server;
+
+import io.ternmq.broker.account.SecretKeys;
+import io.ternmq.broker.catalog.Catalog;
+import io.ternmq.broker.command.Refusal;
+import io.ternmq.broker.command.RefusedException;
+import io.ternmq.cluster.Address;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps the key of users' secrets the same on all nodes. With mutual TLS between nodes, a node that has the key sends it to those that
+ * have none. Without TLS the key never crosses the network: nodes compare fingerprints and tell the operator what to copy. Thread-safe.
+ */
+final class ClusterKeys implements SecretKeys, AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(ClusterKeys.class);
+    private static final long CHECK_MS = 5_000;
+    private static final String COMPARE = "compare";
+    private static final String STORE = "store ";
+    private static final String NO_KEY = "none";
+
+    private final SecretKeyFile file;
+    private final boolean isEncrypted;
+    private final Nodes nodes;
+    private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor(work -> {
+        Thread created = new Thread(work, "tern-key-check");
+        created.setDaemon(true);
+        return created;
+    });
+    private volatile @Nullable String problemOfOthers;
+    private boolean loggedOwnProblem;
+
+    /** The cluster as this node sees it. */
+    interface Nodes {
+        Address own();
+
+        /** @return the other nodes; null while this node does not know them */
+        @Nullable
+        List<Address> others();
+
+        /** @return the node's {@link #respond response}; null from an earlier version */
+        @Nullable
+        String ask(Address node, String request) throws IOException;
+
+        /** @return the first shard's */
+        Catalog catalog();
+
+        boolean leadsFirstShard();
+    }
+
+    /** @param isEncrypted whether nodes use mutual TLS */
+    ClusterKeys(SecretKeyFile file, boolean isEncrypted, Nodes nodes) {
+        this.file = file;
+        this.isEncrypted = isEncrypted;
+        this.nodes = nodes;
+    }
+
+    /** Checks periodically from now on, since nodes are added and replaced. */
+    void start() {
+        var unused = thread.scheduleWithFixedDelay(this::check, 0, CHECK_MS, TimeUnit.MILLISECONDS);
+    }
+
+    @Override
+    public byte[] find() {
+        return file.find();
+    }
+
+    @Override
+    public byte[] make() {
+        return file.make();
+    }
+
+    @Override
+    public void requireOnAllNodes() {
+        List<Address> others = nodes.others();
+        if (others == null) {
+            throw new RefusedException(Refusal.BUSY, "this node is still starting; try again");
+        }
+        byte[] key = file.find();
+        List<String> lacking = new ArrayList<>();
+        for (Address node : others) {
+            try {
+                Optional.ofNullable(share(key, node)).ifPresent(lacking::add);
+            } catch (IOException e) {
+                lacking.add(node + " cannot be checked: " + e.getMessage());
+            }
+        }
+        if (!lacking.isEmpty()) {
+            throw new RefusedException(Refusal.NOT_PERMITTED, advice(lacking) + ", then repeat the request");
+        }
+    }
+
+    @Override
+    public @Nullable String problemOfOtherNodes() {
+        return problemOfOthers;
+    }
+
+    private String advice(List<String> lacking) {
+        return "key file: " + String.join(", ", lacking) + " (expected: the same key on all nodes). Copy "
+                + file.path().toAbsolutePath() + " from " + nodes.own()
+                + " to access.key in each data directory, or to access.key-file"
+                + " where that is set. No restart is needed";
+    }
+
+    /** @return what is wrong on that node; null when it has this key now */
+    private @Nullable String share(byte[] key, Address node) throws IOException {
+        String there = nodes.ask(node, COMPARE);
+        if (NO_KEY.equals(there) && isEncrypted) {
+            there = nodes.ask(node, STORE + Base64.getEncoder().encodeToString(key));
+        }
+        if (there == null) {
+            throw new IOException("it runs an earlier version");
+        }
+        if (there.equals(SecretKeys.fingerprint(key))) {
+            return null;
+        }
+        return node + (there.equals(NO_KEY) ? " has none" : " has another one");
+    }
+
+    /** @return this node's fingerprint, after storing an offered key if it has none */
+    String respond(String request) {
+        byte[] key = file.reload();
+        if (key.length == 0 && isEncrypted && request.startsWith(STORE)) {
+            byte[] offered = Base64.getDecoder().decode(request.substring(STORE.length()));
+            key = offered.length == KEY_BYTES ? file.storeIfAbsent(offered) : key;
+        }
+        return key.length == 0 ? NO_KEY : SecretKeys.fingerprint(key);
+    }
+
+    private void check() {
+        try {
+            byte[] key = file.reload();
+            String inUse = SecretKeys.fingerprintInUse(nodes.catalog());
+            boolean isRight = key.length > 0
+                    && (inUse == null ? nodes.leadsFirstShard() : inUse.equals(SecretKeys.fingerprint(key)));
+            if (inUse != null && !isRight && !isEncrypted && !loggedOwnProblem) {
+                LOG.error(
+                        "{} is missing or is not the cluster's key: logins fail while this node leads. Copy it from another node",
+                        file.path());
+            }
+            loggedOwnProblem = inUse != null && !isRight;
+            problemOfOthers = isRight ? checkOthers(key) : null;
+        } catch (RuntimeException e) { // or there would be no next check
+            LOG.warn("The key file could not be checked: {}", e.getMessage());
+        }
+    }
+
+    private @Nullable String checkOthers(byte[] key) {
+        List<String> lacking = new ArrayList<>();
+        for (Address node : Objects.requireNonNullElse(nodes.others(), List.<Address>of())) {
+            try {
+                Optional.ofNullable(share(key, node)).ifPresent(lacking::add);
+            } catch (IOException e) {
+                LOG.debug("The key of {} is checked later", node, e); // health reports unreachable nodes anyway
+            }
+        }
+        return lacking.isEmpty() ? null : advice(lacking);
+    }
+
+    /** Does not interrupt: that would abort a write of the key file. */
+    @Override
+    public void close() {
+        thread.shutdown();
+    }
+}
