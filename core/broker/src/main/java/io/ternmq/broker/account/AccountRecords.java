@@ -68,9 +68,6 @@ public final class AccountRecords {
         String password = change.password();
         String secret = change.secret();
         SecretBox box = secret == null || secret.isEmpty() ? null : box();
-        if (box != null && fingerprint.get() == null) {
-            keys.requireOnAllNodes(); // or the first user would lock everybody out after a failover
-        }
         return new Prepared(
                 name,
                 change,
@@ -83,7 +80,7 @@ public final class AccountRecords {
      * Encrypts a secret that is not a user's, with the same key. Creates the key if there is none yet.
      *
      * @param context names what the secret belongs to, and contains a {@code /} so that it is no user name
-     * @throws RefusedException if this node lacks the key of the users' secrets
+     * @throws RefusedException if this node lacks the key of the users' secrets or, while there are none, another node lacks it
      */
     public String seal(String context, String secret) {
         return box().seal(context, secret);
@@ -121,6 +118,9 @@ public final class AccountRecords {
                     Refusal.NOT_PERMITTED,
                     "key file: " + (box == null ? "missing" : "another one")
                             + " (expected: the one that the secrets of other users were encrypted with)");
+        }
+        if (known == null) {
+            keys.requireOnAllNodes(); // or logins and alerts would fail after a failover
         }
         return box;
     }

@@ -152,6 +152,11 @@ class ClusterFailoverTest {
             assertThat(cluster.run(create)).isNotZero();
             assertThat(cluster.output())
                     .contains("access.key", cluster.port(2) + " has none", cluster.port(3) + " has none");
+            String channel = "{\"kind\": \"webhook\", \"url\": \"http://127.0.0.1:1/key\"}";
+            assertThat(cluster.request(1, "PUT", "/api/v1/alerts/channels/ops", channel)
+                            .body())
+                    .as("alert channels need the key too")
+                    .contains(cluster.port(2) + " has none");
             assertThat(cluster.run("tern pub orders --body open --connect " + address(1)))
                     .as("no user exists")
                     .isZero();
