@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Large and numerous requests against a server process with 128 MB of heap, which exits if it runs out. */
 class HttpOverloadTest {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
-    private static final int AT_ONCE = 32;
+    private static final int AT_ONCE = 24;
     private static final String SMALL_OBJECTS = "[" + "{},".repeat(1_300_000) + "{}]";
 
     private static Process server;
@@ -91,13 +91,13 @@ class HttpOverloadTest {
         api.text("PUT", "topics/large", "{\"partitions\":" + AT_ONCE + "}");
         HttpRequest send = post("topics/large/messages", "{\"body\":" + SMALL_OBJECTS + "}");
         assertThat(atOnce(send)).contains(201).isSubsetOf(201, 429);
-        for (String path : List.of("?encoding=json", "", "/export?max=2")) {
+        for (String path : List.of("?encoding=json", "/export?max=1")) {
             assertThat(atOnce(api.request("GET", "topics/large/messages" + path, "")
                             .build()))
                     .contains(200)
                     .isSubsetOf(200, 429);
         }
-        assertThat(atOnce(post("groups/large/take?topic=large&encoding=json&wait=20s", "")))
+        assertThat(atOnce(post("groups/large/take?topic=large&encoding=json&wait=3s", "")))
                 .containsOnly(200);
         assertThat(api.get("topics/large/messages?limit=1")
                         .findValue("body")

@@ -2,6 +2,7 @@ package io.ternmq.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -9,12 +10,16 @@ import io.ternmq.broker.access.CannotListenException;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -81,6 +86,30 @@ class HttpTest {
             assertThat(send(fixture, "GET", "/api/v1/health", "", "Authorization", "Bearer " + token)
                             .body())
                     .contains("no users: whoever reaches");
+        }
+    }
+
+    @Test
+    void connectionsBeyondTheMemoryBudgetAreClosedUntilOthersEnd() throws IOException {
+        try (var fixture = ServerFixture.start(folder, "memory.budget-size=8MiB")) {
+            List<Socket> sockets = new ArrayList<>();
+            try {
+                for (int i = 0; i < 500; i++) {
+                    sockets.add(new Socket(
+                            InetAddress.getLoopbackAddress(),
+                            fixture.server().httpPorts().get(0)));
+                }
+                Socket last = sockets.get(sockets.size() - 1);
+                last.setSoTimeout(60_000);
+                assertThat(last.getInputStream().read()).isEqualTo(-1);
+            } finally {
+                for (Socket socket : sockets) {
+                    socket.close();
+                }
+            }
+            await().atMost(Duration.ofSeconds(60))
+                    .ignoreExceptions()
+                    .until(() -> send(fixture, "GET", "/api/v1/topics", "").statusCode() == 200);
         }
     }
 
