@@ -1,6 +1,7 @@
 package io.ternmq.jdbc;
 
 import io.ternmq.Health;
+import io.ternmq.jdbc.sql.BackgroundFailures;
 import io.ternmq.jdbc.sql.Dialect;
 import io.ternmq.jdbc.sql.Session;
 import java.sql.Connection;
@@ -24,13 +25,15 @@ final class DatabaseHealth {
     private final Session writing;
     private final Session asking;
     private final Dialect dialect;
+    private final BackgroundFailures failures;
 
     /**
      * @param writing stores messages
      * @param asking  notes how groups stand
      * @param dialect of the database
      */
-    DatabaseHealth(Session writing, Session asking, Dialect dialect) {
+    DatabaseHealth(Session writing, Session asking, Dialect dialect, BackgroundFailures failures) {
+        this.failures = failures;
         this.writing = writing;
         this.asking = asking;
         this.dialect = dialect;
@@ -52,6 +55,7 @@ final class DatabaseHealth {
 
     private Health look(Connection connection) throws SQLException {
         List<String> reasons = new ArrayList<>();
+        failures.recent().ifPresent(reasons::add);
         long lateMs = number(
                 connection,
                 "SELECT $now - min(w.due) FROM tern_waiting w JOIN tern_part p ON p.id = w.part"

@@ -9,6 +9,7 @@ import io.ternmq.engine.Engine;
 import io.ternmq.engine.OutgoingMessage;
 import io.ternmq.engine.StoredMessage;
 import io.ternmq.jdbc.consume.Consuming;
+import io.ternmq.jdbc.consume.GroupPosition;
 import io.ternmq.jdbc.message.Drafts;
 import io.ternmq.jdbc.message.Origin;
 import io.ternmq.jdbc.send.WaitingMessages;
@@ -107,6 +108,16 @@ public final class DatabaseTools implements AutoCloseable {
      */
     public CompletableFuture<Map<Partition, Long>> progress(String group) {
         return parts.consuming().committed(group);
+    }
+
+    /**
+     * As {@link #progress}, with what is needed to count the lag.
+     *
+     * @param group its name
+     * @return by partition, where it has consumed something
+     */
+    public CompletableFuture<Map<Partition, GroupPosition>> positions(String group) {
+        return parts.consuming().positions(group);
     }
 
     /**

@@ -3,6 +3,7 @@ package io.ternmq.jdbc;
 import io.ternmq.Lag;
 import io.ternmq.Partition;
 import io.ternmq.jdbc.consume.Consuming;
+import io.ternmq.jdbc.consume.GroupPosition;
 import io.ternmq.jdbc.read.LogReader;
 import io.ternmq.jdbc.sql.DatabaseClock;
 import io.ternmq.jdbc.sql.Session;
@@ -38,20 +39,20 @@ final class GroupLag {
                 .thenCompose(topic -> topic.isEmpty()
                         ? CompletableFuture.completedFuture(Lag.NONE)
                         : consuming
-                                .committed(group)
+                                .positions(group)
                                 .thenCompose(done -> session.ask(
                                         "looking how far '" + group + "' is behind",
                                         connection -> behind(connection, topic.get(), done))));
     }
 
     /** @param done by partition, where the group has consumed something */
-    private Lag behind(Connection connection, Topic topic, Map<Partition, Long> done) throws SQLException {
+    private Lag behind(Connection connection, Topic topic, Map<Partition, GroupPosition> done) throws SQLException {
         Lag lag = Lag.NONE;
         for (Part part : topic.parts()) {
-            long next = Math.max(done.getOrDefault(part.partition(), 0L), part.begin());
-            long left = log.range(connection, part).end() - next;
+            GroupPosition position = done.getOrDefault(part.partition(), GroupPosition.START);
+            long left = position.lag(part.begin(), log.range(connection, part).end());
             if (left > 0) {
-                long sinceMs = log.storedMs(connection, part, next);
+                long sinceMs = log.storedMs(connection, part, position.oldest(part.begin()));
                 long ageMs = sinceMs == Long.MIN_VALUE ? 0 : Math.max(0, clock.nowMs() - sinceMs);
                 lag = lag.plus(new Lag(left, Duration.ofMillis(ageMs)));
             }

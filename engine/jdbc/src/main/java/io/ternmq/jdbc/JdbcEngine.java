@@ -29,11 +29,13 @@ import io.ternmq.jdbc.send.Appender;
 import io.ternmq.jdbc.send.Mover;
 import io.ternmq.jdbc.send.PreparedMessages;
 import io.ternmq.jdbc.send.WaitingMessages;
-import io.ternmq.jdbc.sql.ConnectionSource;
+import io.ternmq.jdbc.sql.BackgroundFailures;
 import io.ternmq.jdbc.sql.DatabaseClock;
+import io.ternmq.jdbc.sql.DedicatedConnection;
 import io.ternmq.jdbc.sql.Dialect;
 import io.ternmq.jdbc.sql.NewMessage;
 import io.ternmq.jdbc.sql.Placed;
+import io.ternmq.jdbc.sql.PooledConnections;
 import io.ternmq.jdbc.sql.Session;
 import io.ternmq.jdbc.topic.Part;
 import io.ternmq.jdbc.topic.Topic;
@@ -54,8 +56,10 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** A queue in a database. Thread-safe. */
 final class JdbcEngine implements Engine {
@@ -67,7 +71,8 @@ final class JdbcEngine implements Engine {
     private final InstantSource clock;
     private final LongSupplier nanoTime;
     private final DatabaseClock databaseClock;
-    private final EngineTimer timer = new EngineTimer();
+    private final EngineTimer timer;
+    private final @Nullable PooledConnections pool;
     private final CallbackThread callbacks = new CallbackThread("ternmq-callbacks");
     private final Wakeups wakeups = new Wakeups();
     private final Session appending;
@@ -95,28 +100,34 @@ final class JdbcEngine implements Engine {
     private final DatabaseTools.Parts tools;
     private final AtomicBoolean closed = new AtomicBoolean();
 
-    /**
-     * What is known of the database when it is opened.
-     *
-     * @param source  opens connections
-     * @param dialect of it
-     * @param timeMs  its time
-     * @param process names this process among all that there ever were
-     */
-    record Opened(ConnectionSource source, Dialect dialect, long timeMs, String process) {}
-
+    /** @param process identifies this process; never used again */
     JdbcEngine(
-            Opened database, JdbcSettings settings, OpenOptions options, InstantSource clock, LongSupplier nanoTime) {
+            Database database,
+            String process,
+            JdbcSettings settings,
+            OpenOptions options,
+            InstantSource clock,
+            LongSupplier nanoTime) {
         this.options = options;
         this.clock = clock;
         this.nanoTime = nanoTime;
         this.databaseClock = new DatabaseClock(nanoTime, database.timeMs());
         Dialect dialect = database.dialect();
-        this.appending = new Session("ternmq-append", database.source(), dialect, nanoTime);
-        this.reading = new Session("ternmq-read", database.source(), dialect, nanoTime);
-        this.noting = new Session("ternmq-note", database.source(), dialect, nanoTime);
-        this.aside = new Session("ternmq-aside", database.source(), dialect, nanoTime);
-        this.recalling = new Session("ternmq-recall", database.source(), dialect, nanoTime);
+        BackgroundFailures failures = new BackgroundFailures(nanoTime);
+        this.timer = new EngineTimer(failures);
+        PooledConnections shared = database.isPooled() ? new PooledConnections(database.source(), nanoTime) : null;
+        this.pool = shared;
+        Function<String, Session> session = name -> new Session(
+                name,
+                shared != null ? shared : new DedicatedConnection(database.source(), nanoTime),
+                dialect,
+                failures,
+                nanoTime);
+        this.appending = session.apply("ternmq-append");
+        this.reading = session.apply("ternmq-read");
+        this.noting = session.apply("ternmq-note");
+        this.aside = session.apply("ternmq-aside");
+        this.recalling = session.apply("ternmq-recall");
         this.topics = new Topics(noting, dialect, settings.partitions());
         this.log = new LogReader(dialect);
         this.tail = new LogTail(reading, log, topics, this::schedule, nanoTime, settings.poll());
@@ -126,14 +137,7 @@ final class JdbcEngine implements Engine {
                 appending, dialect, databaseClock, parts -> tail.wake(), this::schedule, nanoTime, settings.poll());
         this.prepared = new PreparedMessages(waiting, mover, databaseClock, dialect);
         this.reads = new Reads(reading, log, tail, topics, this::schedule);
-        this.requests = new Requests(
-                topics,
-                reading,
-                log,
-                tail,
-                appender,
-                this::schedule,
-                database.process().hashCode());
+        this.requests = new Requests(topics, reading, log, tail, appender, this::schedule, process.hashCode());
         this.consuming = new Consuming(
                 new Consuming.Parts(
                         reading,
@@ -147,18 +151,19 @@ final class JdbcEngine implements Engine {
                         databaseClock,
                         clock,
                         this::schedule),
-                database.process(),
+                process,
                 settings.beat());
         this.lag = new GroupLag(noting, topics, log, consuming, databaseClock);
-        this.admin =
-                new JdbcAdmin(noting, dialect, topics, log, consuming, new DatabaseHealth(appending, noting, dialect));
+        this.admin = new JdbcAdmin(
+                noting, dialect, topics, log, consuming, new DatabaseHealth(appending, noting, dialect, failures));
         this.once = new OnceRows(dialect);
         DelayedMessages delayed = new DelayedMessages(noting, dialect, databaseClock);
         this.recalls = new Recalls(recalling, dialect, delayed, log, topics, this::schedule);
         mover.start();
         this.tools = new DatabaseTools.Parts(noting, dialect, topics, consuming, waiting, delayed);
         if (settings.deletes()) {
-            Retention retention = new Retention(dialect, database.process(), settings.retention(), nanoTime);
+            Retention retention =
+                    new Retention(dialect, process, settings.retention(), settings.truncates(dialect), nanoTime);
             every(
                     RETENTION_EVERY,
                     () -> aside.execute(() -> {
@@ -179,9 +184,9 @@ final class JdbcEngine implements Engine {
 
     private void every(Duration pause, Runnable task) {
         schedule(pause, () -> {
-            task.run();
             if (!closed.get()) {
-                every(pause, task);
+                every(pause, task); // first, so that a task that throws runs again
+                task.run();
             }
         });
     }
@@ -451,7 +456,8 @@ final class JdbcEngine implements Engine {
             return;
         }
         try (callbacks;
-                timer) {
+                timer;
+                pool) {
             try (requests;
                     reads) {
                 consuming.close();

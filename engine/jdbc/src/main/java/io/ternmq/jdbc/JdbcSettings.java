@@ -2,8 +2,10 @@ package io.ternmq.jdbc;
 
 import io.ternmq.engine.Measure;
 import io.ternmq.jdbc.schema.SchemaNames;
+import io.ternmq.jdbc.sql.Dialect;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -15,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param makesSchema {@code schema}: {@code auto} (the default) makes missing tables, {@code check} says what is missing
  * @param partitions  {@code partitions}: of topics that come into being by being used, 1 to 1,024; 8 by default
  * @param retention   {@code retention.time}: how long messages are kept at least, as in {@code 168h}
+ * @param truncate    {@code retention.method}: whether old messages are removed by TRUNCATE; empty for the database's default
  * @param poll        {@code poll}: how long to wait at most before looking again for new messages, as in {@code 200ms}
  * @param beat        {@code beat}: how often a process says that it is there, 1 s to 5 s
  * @param deletes     whether this process deletes old messages when it is its turn; always, but for tools
@@ -24,12 +27,13 @@ record JdbcSettings(
         boolean makesSchema,
         int partitions,
         Duration retention,
+        Optional<Boolean> truncate,
         Duration poll,
         Duration beat,
         boolean deletes) {
 
-    private static final Set<String> NAMES =
-            new TreeSet<>(Set.of("prefix", "schema", "partitions", "retention.time", "poll", "beat"));
+    private static final Set<String> NAMES = new TreeSet<>(
+            Set.of("prefix", "schema", "partitions", "retention.time", "retention.method", "poll", "beat"));
     private static final int PARTITIONS_MAX = 1_024;
 
     /** @throws IllegalArgumentException when a setting is unknown or wrong; names it, its value and what was expected */
@@ -44,6 +48,7 @@ record JdbcSettings(
                 makesSchema(settings.getOrDefault("schema", "auto")),
                 partitions(settings.getOrDefault("partitions", "8")),
                 time(settings, "retention.time", "168h", Duration.ofMinutes(1), Duration.ofDays(3_653)),
+                Optional.ofNullable(settings.get("retention.method")).map(JdbcSettings::isTruncate),
                 time(settings, "poll", "200ms", Duration.ofMillis(5), Duration.ofMinutes(1)),
                 time(settings, "beat", "5s", Duration.ofSeconds(1), Duration.ofSeconds(5)),
                 true);
@@ -51,7 +56,21 @@ record JdbcSettings(
 
     /** For who looks after a queue of others, and does not know how long they want to keep their messages. */
     JdbcSettings withoutRetention() {
-        return new JdbcSettings(prefix, makesSchema, partitions, retention, poll, beat, false);
+        return new JdbcSettings(prefix, makesSchema, partitions, retention, truncate, poll, beat, false);
+    }
+
+    /** On MySQL and MariaDB a TRUNCATE makes a running {@code mysqldump --single-transaction} fail, so it is not the default. */
+    boolean truncates(Dialect dialect) {
+        return truncate.orElse(dialect.family().equals("postgresql"));
+    }
+
+    private static boolean isTruncate(String method) {
+        return switch (method) {
+            case "truncate" -> true;
+            case "delete" -> false;
+            default ->
+                throw new IllegalArgumentException("retention.method: '" + method + "' (expected: delete or truncate)");
+        };
     }
 
     private static boolean makesSchema(String value) {

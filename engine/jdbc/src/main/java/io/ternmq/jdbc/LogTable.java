@@ -12,31 +12,51 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Empties log tables: at once, or row by row where the user has no right to that. On the thread of whoever has the connection. */
+/** Empties log tables, by TRUNCATE or in batches of rows. Not thread-safe. */
 final class LogTable {
 
     private static final Logger LOG = LoggerFactory.getLogger(LogTable.class);
 
-    /** So many rows are deleted in one transaction, which holds up nobody. */
-    private static final int ROWS = 5_000;
+    private static final int ROWS = 1_000;
 
-    /** Then another process may have the chore; what is left waits for the next time. */
-    private static final long DELETING_NANOS = Duration.ofSeconds(40).toNanos();
+    /** Deleting pauses after this time, so that a connection of the application's pool is not held for long. */
+    private static final long DELETING_NANOS = Duration.ofMillis(250).toNanos();
+
+    private static final Place START = new Place(Integer.MIN_VALUE, 0);
 
     private final Dialect dialect;
+    private final boolean truncates;
     private final LongSupplier nanoTime;
     private boolean isTold;
 
+    /** The log whose rows are being deleted, and the key to continue from. */
+    private long deletingLog = -1;
+
+    private Place resumeAt = START;
+
     private record Place(int part, long pos) {}
 
-    LogTable(Dialect dialect, LongSupplier nanoTime) {
+    LogTable(Dialect dialect, boolean truncates, LongSupplier nanoTime) {
         this.dialect = dialect;
+        this.truncates = truncates;
         this.nanoTime = nanoTime;
     }
 
-    /** @return false when there is more to delete than one turn takes */
+    /** @return false when rows are left for another call */
     boolean empty(Connection connection, long number) throws SQLException {
         String table = "tern_log_" + number % Dialect.LOG_TABLES;
+        if (number != deletingLog) {
+            if (truncates && truncate(connection, table)) {
+                return true;
+            }
+            deletingLog = number;
+            resumeAt = START;
+        }
+        return delete(connection, table);
+    }
+
+    /** @return false when the user lacks the privilege */
+    private boolean truncate(Connection connection, String table) throws SQLException {
         try {
             dialect.truncate(connection, table);
             return true;
@@ -55,17 +75,14 @@ final class LogTable {
                         e.getMessage());
             }
         }
-        return delete(connection, table);
+        return false;
     }
 
     /** Goes along the primary key, so that rows which are deleted and still there are passed only once. */
     private boolean delete(Connection connection, String table) throws SQLException {
         long beganNanos = nanoTime.getAsLong();
-        Place next = find(connection, table, new Place(Integer.MIN_VALUE, 0));
+        Place next = find(connection, table, resumeAt);
         while (next != null) {
-            if (nanoTime.getAsLong() - beganNanos > DELETING_NANOS) {
-                return false;
-            }
             String delete = dialect.sql("DELETE FROM " + table + " WHERE part = ? AND pos >= ? AND pos < ?");
             try (PreparedStatement statement = connection.prepareStatement(delete)) {
                 statement.setInt(1, next.part());
@@ -73,7 +90,11 @@ final class LogTable {
                 statement.setLong(3, next.pos() + ROWS);
                 statement.executeUpdate();
             }
-            next = find(connection, table, new Place(next.part(), next.pos() + ROWS));
+            resumeAt = new Place(next.part(), next.pos() + ROWS);
+            if (nanoTime.getAsLong() - beganNanos > DELETING_NANOS) {
+                return false;
+            }
+            next = find(connection, table, resumeAt);
         }
         return true;
     }

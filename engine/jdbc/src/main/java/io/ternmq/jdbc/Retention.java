@@ -16,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Forgets old messages by emptying tables, which costs next to nothing however many they were: every sixth of the retention time all partitions go on in
- * the next log table, and the oldest is emptied when its last message is old enough. One process does so at a time.
+ * Deletes old messages a table at a time: after each sixth of the retention time all partitions continue in the next log table, and the oldest
+ * table is emptied once its last message has expired. One process does this at a time.
  */
 final class Retention {
 
@@ -27,6 +27,9 @@ final class Retention {
 
     /** Whoever does it has it to himself for so long. */
     private static final long CHORE_MS = 60_000;
+
+    /** Deleting stops well before another process can take over. */
+    private static final long TURN_NANOS = Duration.ofSeconds(40).toNanos();
 
     /** What the effects of messages are known by is kept for so long after they are done, for processes that stood still. */
     private static final long ONCE_MS = Duration.ofHours(1).toMillis();
@@ -48,17 +51,21 @@ final class Retention {
     /** Not before then; on the thread of whoever has the connection. */
     private long tidyNanos;
 
+    /** Whether the last pass left rows to delete. */
+    private boolean isUnfinished;
+
     private record LogRow(long number, long beganMs) {}
 
     /**
      * @param process  does it
+     * @param truncates whether to empty tables by TRUNCATE instead of DELETE
      * @param nanoTime measures time
      */
-    Retention(Dialect dialect, String process, Duration kept, LongSupplier nanoTime) {
+    Retention(Dialect dialect, String process, Duration kept, boolean truncates, LongSupplier nanoTime) {
         this.dialect = dialect;
         this.process = process;
         this.keptMs = kept.toMillis();
-        this.table = new LogTable(dialect, nanoTime);
+        this.table = new LogTable(dialect, truncates, nanoTime);
         this.nanoTime = nanoTime;
         this.tidyNanos = nanoTime.getAsLong();
     }
@@ -72,7 +79,10 @@ final class Retention {
     void keep(Session asking, Session aside) {
         try {
             if (asking.ask("looking who forgets old messages", this::isOurs).join()) {
-                boolean unused = aside.now("forgetting old messages", this::keep);
+                long beganNanos = nanoTime.getAsLong();
+                do {
+                    boolean unused = aside.now("deleting old messages", this::keep);
+                } while (isUnfinished && !aside.isClosed() && nanoTime.getAsLong() - beganNanos < TURN_NANOS);
             }
         } catch (TernMQException | CompletionException e) {
             LOG.info("Old messages could not be forgotten; tried again later: {}", e.getMessage());
@@ -89,6 +99,7 @@ final class Retention {
     }
 
     boolean keep(Connection connection) throws SQLException {
+        isUnfinished = false;
         List<LogRow> logs = new ArrayList<>();
         long nowMs = 0;
         try (PreparedStatement statement = connection.prepareStatement(
@@ -131,7 +142,8 @@ final class Retention {
                 "UPDATE tern_part SET earlier = regexp_replace(earlier, ?, '') WHERE earlier LIKE ?",
                 "^" + entry,
                 number + ":%");
-        if (!table.empty(connection, number)) {
+        isUnfinished = !table.empty(connection, number);
+        if (isUnfinished) {
             return;
         }
         update(connection, "DELETE FROM tern_logs WHERE number = ?", number);
@@ -143,21 +155,24 @@ final class Retention {
         if (dialect.appendsNotes()) {
             update(connection, "DELETE FROM tern_beat WHERE until < $now - ?", GONE_MS);
         }
-        update(
+        dialect.deleteUnlocked(
                 connection,
-                "DELETE FROM tern_once WHERE since < $now - ? AND EXISTS (SELECT 1 FROM tern_claim c"
-                        + " WHERE c.grp = tern_once.grp AND c.part = tern_once.part AND c.done > tern_once.pos)",
-                ONCE_MS);
-        update(connection, "DELETE FROM tern_once WHERE grp <= 0 AND since < $now - ?", 2 * keptMs); // for no group
+                "tern_once",
+                Dialect.ONCE_KEY,
+                "since < $now - " + ONCE_MS + " AND EXISTS (SELECT 1 FROM tern_claim c"
+                        + " WHERE c.grp = tern_once.grp AND c.part = tern_once.part AND c.done > tern_once.pos)");
+        dialect.deleteUnlocked( // markers that belong to no group
+                connection, "tern_once", Dialect.ONCE_KEY, "grp <= 0 AND since < $now - " + 2 * keptMs);
         update(
                 connection,
                 "DELETE FROM tern_answered WHERE EXISTS (SELECT 1 FROM tern_claim c"
                         + " WHERE c.grp = tern_answered.grp AND c.part = tern_answered.part AND c.done > tern_answered.pos)");
-        update(
+        dialect.deleteUnlocked(
                 connection,
-                "DELETE FROM tern_waiting WHERE due < $now - ? AND NOT EXISTS (SELECT 1 FROM tern_part p"
-                        + " WHERE p.id = tern_waiting.part)",
-                ONCE_MS);
+                "tern_waiting",
+                List.of("seq"),
+                "due < $now - " + ONCE_MS
+                        + " AND NOT EXISTS (SELECT 1 FROM tern_part p WHERE p.id = tern_waiting.part)");
     }
 
     private int update(Connection connection, String text, Object... values) throws SQLException {

@@ -36,14 +36,14 @@ class FewRightsTest {
         grant(database, isPostgres);
         String url = isPostgres
                 ? database.url().replace("/postgres?user=postgres", "/few?user=few")
-                : database.url().replace("/mysql?user=root", "/few?user=few") + "&allowMultiQueries=true";
+                : database.url().replace("/mysql?user=root", "/few?user=few");
         assertThatThrownBy(() -> TernMQ.at(url).set("schema", "check").open())
                 .isInstanceOf(UnavailableException.class)
                 .hasMessageContaining("schema " + (isPostgres ? "postgresql" : "mysql"));
         makeTables(database, isPostgres);
 
-        Dialect dialect = isPostgres ? new PostgresDialect("tern_", 2) : new MySqlDialect("tern_");
-        Retention retention = new Retention(dialect, "test", KEPT, System::nanoTime);
+        Dialect dialect = isPostgres ? new PostgresDialect("tern_", 2) : new MySqlDialect("tern_", 2);
+        Retention retention = new Retention(dialect, "test", KEPT, true, System::nanoTime);
         List<String> handled = new CopyOnWriteArrayList<>();
         try (TernMQ mq = TernMQ.at(url).set("schema", "check").open();
                 Session session =
@@ -80,11 +80,7 @@ class FewRightsTest {
     }
 
     private static void makeTables(DatabaseServer database, boolean isPostgres) {
-        String url = isPostgres
-                ? database.url().replace("/postgres?", "/few?")
-                : database.url().replace("/mysql?", "/few?") + "&allowMultiQueries=true";
-        String script = PrintSchema.script("schema", isPostgres ? "postgresql" : "mysql");
-        execute(url, isPostgres ? script : script.replaceAll("(?s)DELIMITER \\$\\$.*?DELIMITER ;", ""));
+        database.runClient("few", PrintSchema.script("schema", isPostgres ? "postgresql" : "mysql"));
     }
 
     private static void execute(String url, String script) {

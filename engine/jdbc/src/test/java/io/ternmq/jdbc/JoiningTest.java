@@ -37,6 +37,7 @@ class JoiningTest {
         List<String> handled = new CopyOnWriteArrayList<>();
         mq.consumer("g-" + topic)
                 .on(topic, message -> handled.add(message.key().orElse("none") + " " + message.text()))
+                .ordered()
                 .start();
         return handled;
     }
@@ -130,8 +131,7 @@ class JoiningTest {
     @EnumSource(DatabaseKind.class)
     void springsTransactionIsJoinedByItsDataSource(DatabaseKind kind) {
         DatabaseServer database = DatabaseServer.shared(kind);
-        String more = kind.isPostgres() ? "" : "&allowMultiQueries=true";
-        DriverManagerDataSource source = new DriverManagerDataSource(database.url() + more);
+        DriverManagerDataSource source = new DriverManagerDataSource(database.url());
         TransactionTemplate transaction = new TransactionTemplate(new DataSourceTransactionManager(source));
         try (TernMQ mq = TernMQ.at("jdbc:").using(source).set("prefix", "join_").open()) {
             List<String> handled = handled(mq, "spring");

@@ -22,7 +22,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Messages move on through all log tables, twice around, and the old ones go. */
 class RetentionTest {
@@ -31,17 +31,16 @@ class RetentionTest {
     private static final int LOGS = 2 * Dialect.LOG_TABLES;
 
     @ParameterizedTest
-    @EnumSource(DatabaseKind.class)
-    void oldMessagesGoAndNoneIsMissedWhileTablesAreUsedInTurn(DatabaseKind kind) {
+    @CsvSource({"POSTGRESQL, false", "PGBOUNCER, true", "MARIADB, true", "MYSQL, false"})
+    void oldMessagesGoAndNoneIsMissedWhileTablesAreUsedInTurn(DatabaseKind kind, boolean truncates) {
         String url = DatabaseServer.shared(kind).url();
-        Dialect dialect = kind.isPostgres() ? new PostgresDialect("kept_", 2) : new MySqlDialect("kept_");
-        String address = kind.isPostgres() ? url : url + "&allowMultiQueries=true";
-        Retention retention = new Retention(dialect, "test", KEPT, System::nanoTime);
+        Dialect dialect = kind.isPostgres() ? new PostgresDialect("kept_", 2) : new MySqlDialect("kept_", 2);
+        Retention retention = new Retention(dialect, "test", KEPT, truncates, System::nanoTime);
         List<String> handled = new CopyOnWriteArrayList<>();
         List<String> sent = new ArrayList<>();
         try (TernMQ mq = TernMQ.at(url).set("prefix", "kept_").open();
-                Session session = new Session(
-                        "retention", () -> DriverManager.getConnection(address), dialect, System::nanoTime)) {
+                Session session =
+                        new Session("retention", () -> DriverManager.getConnection(url), dialect, System::nanoTime)) {
             mq.admin().putTopic("news", 2);
             mq.consumer("readers")
                     .on("news", message -> handled.add(message.text()))

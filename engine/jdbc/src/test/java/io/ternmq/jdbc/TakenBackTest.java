@@ -25,11 +25,10 @@ class TakenBackTest {
     @EnumSource(DatabaseKind.class)
     void offsetsHaveNoGap(DatabaseKind kind) {
         String url = DatabaseServer.shared(kind).url();
-        Dialect dialect = kind.isPostgres() ? new PostgresDialect("back_", 2) : new MySqlDialect("back_");
-        String address = kind.isPostgres() ? url : url + "&allowMultiQueries=true";
+        Dialect dialect = kind.isPostgres() ? new PostgresDialect("back_", 2) : new MySqlDialect("back_", 2);
         try (TernMQ mq = TernMQ.at(url).set("prefix", "back_").open();
                 Session session =
-                        new Session("moving", () -> DriverManager.getConnection(address), dialect, System::nanoTime)) {
+                        new Session("moving", () -> DriverManager.getConnection(url), dialect, System::nanoTime)) {
             mq.admin().putTopic("news", 1);
             assertThat(mq.send(Message.to("news").body("first")).offset()).isZero();
             int moved = session.ask(

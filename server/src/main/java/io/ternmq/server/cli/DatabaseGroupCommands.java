@@ -37,11 +37,7 @@ final class DatabaseGroupCommands {
     }
 
     /** How far a group is in a queue. */
-    private record Progress(Partition queue, long end, long offset) {
-
-        long lag() {
-            return end - offset;
-        }
+    private record Progress(Partition queue, long end, long offset, long lag) {
 
         Map<String, Object> fields() {
             Map<String, Object> fields = new LinkedHashMap<>();
@@ -57,9 +53,10 @@ final class DatabaseGroupCommands {
 
     private static List<Progress> progress(DatabaseQueue queue, String group) {
         List<Progress> rows = new ArrayList<>();
-        new TreeMap<>(queue.await(queue.tools().progress(group))).forEach((partition, done) -> {
+        new TreeMap<>(queue.await(queue.tools().positions(group))).forEach((partition, position) -> {
             OffsetRange range = queue.range(partition);
-            rows.add(new Progress(partition, range.end(), Math.min(Math.max(done, range.begin()), range.end())));
+            long offset = Math.min(position.oldest(range.begin()), range.end());
+            rows.add(new Progress(partition, range.end(), offset, position.lag(range.begin(), range.end())));
         });
         return rows;
     }

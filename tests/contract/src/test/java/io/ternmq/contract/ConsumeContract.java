@@ -27,6 +27,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -575,5 +576,44 @@ abstract class ConsumeContract {
         assertThatThrownBy(() -> mq.receiver(group, topic).open().receive(1, LEASE))
                 .isInstanceOf(ClosedException.class);
         assertThatThrownBy(() -> mq.reader(topic).open().read(1, LONG)).isInstanceOf(ClosedException.class);
+    }
+
+    @Test
+    void aDeadLetterHasTheReasonOfItsFailure() {
+        List<ReceivedMessage> dead = new CopyOnWriteArrayList<>();
+        mq.consumer(group)
+                .retry(Retry.every(Duration.ofSeconds(1)).attempts(1))
+                .on(topic, message -> {
+                    throw new IllegalStateException("card declined");
+                })
+                .start();
+        mq.send(Message.to(topic).body("bad"));
+        mq.consumer("dead-" + group)
+                .on(mq.admin().deadLetterTopic(group), dead::add)
+                .start();
+        await().atMost(Duration.ofMinutes(1)).until(() -> !dead.isEmpty());
+        assertThat(dead.get(0).properties().get("FAILURE")).contains("card declined");
+    }
+
+    @Test
+    void messagesThatAreDoneAfterAPendingRetryAreNoLag() {
+        List<String> seen = new CopyOnWriteArrayList<>();
+        mq.admin().putTopic(topic + "-1", 1);
+        mq.consumer(group)
+                .retry(Retry.every(Duration.ofMinutes(10)))
+                .on(topic + "-1", message -> {
+                    seen.add(message.text());
+                    if (message.text().equals("bad")) {
+                        throw new IllegalStateException("card declined");
+                    }
+                })
+                .start();
+        mq.send(Message.to(topic + "-1").body("bad"));
+        mq.send(Collections.nCopies(20, Message.to(topic + "-1").body("good")));
+        await().atMost(Duration.ofMinutes(1)).until(() -> seen.size() == 21);
+        await().atMost(Duration.ofMinutes(1))
+                .untilAsserted(
+                        () -> assertThat(mq.admin().lag(group, topic + "-1").messages())
+                                .isLessThanOrEqualTo(1));
     }
 }

@@ -12,6 +12,6 @@ final class DatabaseQueue {
 
     /** @param prefix of the tables, in lower case */
     static TernMQBuilder of(DatabaseKind kind, String prefix) {
-        return TernMQ.at(DatabaseServer.shared(kind).url()).set("prefix", prefix);
+        return TernMQ.at(DatabaseServer.shared(kind).defaultUrl()).set("prefix", prefix);
     }
 }

@@ -145,14 +145,32 @@ final class ClaimRows {
         return done;
     }
 
+    Map<Partition, GroupPosition> positions(Connection connection, int group) throws SQLException {
+        Map<Partition, GroupPosition> positions = new HashMap<>();
+        String select = dialect.sql("SELECT t.name, p.no, c.done, c.open FROM $progress c"
+                + " JOIN tern_part p ON p.id = c.part JOIN tern_topic t ON t.id = p.topic WHERE c.grp = ?");
+        try (PreparedStatement statement = connection.prepareStatement(select)) {
+            statement.setInt(1, group);
+            try (ResultSet rows = statement.executeQuery()) {
+                while (rows.next()) {
+                    OpenText text = OpenText.read(rows.getString(4), rows.getLong(3));
+                    positions.put(
+                            new Partition(rows.getString(1), Topics.BROKER, rows.getInt(2)),
+                            new GroupPosition(
+                                    text.next(),
+                                    text.open().stream().map(each -> each.pos).toList()));
+                }
+            }
+        }
+        return positions;
+    }
+
     /** Has messages have their effect again, as {@code once} tells. */
     void forgetEffects(Connection connection, int group, int part, long from) throws SQLException {
-        String delete = dialect.sql("DELETE FROM tern_once WHERE grp = ? AND part = ? AND pos >= ?");
-        try (PreparedStatement statement = connection.prepareStatement(delete)) {
-            statement.setInt(1, group);
-            statement.setInt(2, part);
-            statement.setLong(3, from);
-            statement.executeUpdate();
-        }
+        dialect.deleteUnlocked(
+                connection,
+                "tern_once",
+                Dialect.ONCE_KEY,
+                "grp = " + group + " AND part = " + part + " AND pos >= " + from);
     }
 }

@@ -326,7 +326,7 @@ public final class Claims {
         }
         Progress progress = new Progress(claimed.note(), range.begin(), range.end(), claimed.notedMs());
         mine.claimed(part, progress);
-        note(connection, mine, 1);
+        note(connection, mine);
         return true;
     }
 
@@ -390,24 +390,24 @@ public final class Claims {
     CompletableFuture<Boolean> noted() {
         return session.ask("noting what is done", connection -> {
             isNoting.set(false);
-            double times = pace.begin(parts.time().nowMs());
+            pace.begin(parts.time().nowMs());
             for (GroupTopic each : consumed.values()) {
-                note(connection, each, times);
+                note(connection, each);
             }
             pace.end(parts.time().nowMs());
             return true;
         });
     }
 
-    private void note(Connection connection, GroupTopic mine, double times) throws SQLException {
-        List<Progress.Noting> changed = mine.toNote(times);
+    private void note(Connection connection, GroupTopic mine) throws SQLException {
+        List<Progress.Noting> changed = mine.toNote(pace.aheadMs());
         for (int from = 0; from < changed.size(); from += NOTES_MAX) {
             List<Progress.Noting> some = changed.subList(from, Math.min(changed.size(), from + NOTES_MAX));
             boolean[] isOurs;
             try {
                 isOurs = dialect.note(
                         connection, some.stream().map(Progress.Noting::note).toList());
-            } catch (SQLException e) {
+            } catch (SQLException | RuntimeException e) {
                 mine.notNoted(changed);
                 throw e;
             }
@@ -442,6 +442,16 @@ public final class Claims {
                         : session.ask(
                                 "looking how far '" + group + "' is",
                                 connection -> rows.done(connection, found.get().id())));
+    }
+
+    CompletableFuture<Map<Partition, GroupPosition>> positions(String group) {
+        return noted().thenCompose(noted -> topics.findGroup(group))
+                .thenCompose(found -> found.isEmpty()
+                        ? CompletableFuture.completedFuture(Map.of())
+                        : session.ask(
+                                "reading the progress of '" + group + "'",
+                                connection ->
+                                        rows.positions(connection, found.get().id())));
     }
 
     /**

@@ -151,6 +151,16 @@ public final class Consuming implements AutoCloseable {
     }
 
     /**
+     * The progress of a group, with the messages that it acknowledged out of order.
+     *
+     * @param group its name
+     * @return by partition, where it has consumed something
+     */
+    public CompletableFuture<Map<Partition, GroupPosition>> positions(String group) {
+        return claims.positions(group);
+    }
+
+    /**
      * Who is in a group, in all processes.
      *
      * @param group which group

@@ -1,16 +1,19 @@
 package io.ternmq.jdbc.consume;
 
+import io.ternmq.InvalidRequestException;
 import io.ternmq.engine.StoredMessage;
 import io.ternmq.jdbc.message.Drafts;
 import io.ternmq.jdbc.message.Origin;
 import io.ternmq.jdbc.send.Appender;
 import io.ternmq.jdbc.send.WaitingMessages;
 import io.ternmq.jdbc.sql.DatabaseClock;
+import io.ternmq.jdbc.sql.NewMessage;
 import io.ternmq.jdbc.topic.Group;
 import io.ternmq.jdbc.topic.Names;
 import io.ternmq.jdbc.topic.Topics;
 import io.ternmq.protocol.message.PropertyNames;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -18,6 +21,9 @@ import java.util.concurrent.CompletableFuture;
 
 /** Brings messages that could not be handled where they belong. Thread-safe. */
 final class FailedMessages {
+
+    /** As on a server. */
+    private static final int REASON_CHARS_MAX = 300;
 
     private final Topics topics;
     private final Appender appender;
@@ -36,17 +42,33 @@ final class FailedMessages {
         return message.attempt() >= Math.max(attemptsMax, group.attempts());
     }
 
-    /** Makes it a dead letter. */
-    CompletableFuture<Void> bury(StoredMessage message, Group group) {
+    /** @param reason why the handler failed; empty if unknown */
+    CompletableFuture<Void> bury(StoredMessage message, Group group, String reason) {
         return topics.made(Names.DEAD_LETTER_PREFIX + group.name())
                 .thenCompose(topic -> appender.append(
                         topic.partitions().get(0),
-                        List.of(Drafts.again(message, Map.of(PropertyNames.RECONSUME_TIME, "0")))))
+                        List.of(copy(message, Map.of(PropertyNames.RECONSUME_TIME, "0"), reason))))
                 .thenAccept(placed -> {});
     }
 
+    /** The reason is left out where it would make the properties too long. */
+    private NewMessage copy(StoredMessage message, Map<String, String> own, String reason) {
+        if (reason.isBlank()) {
+            return Drafts.again(message, own);
+        }
+        Map<String, String> explained = new HashMap<>(own);
+        int length = Math.min(REASON_CHARS_MAX, reason.codePointCount(0, reason.length()));
+        explained.put(PropertyNames.FAILURE, reason.substring(0, reason.offsetByCodePoints(0, length)));
+        explained.put(PropertyNames.FAILURE_MS, Long.toString(clock.nowMs()));
+        try {
+            return Drafts.again(message, explained);
+        } catch (InvalidRequestException tooLong) {
+            return Drafts.again(message, own);
+        }
+    }
+
     /** Has it come again, to whoever of the group reads the topic of what was sent back. */
-    CompletableFuture<Void> sendBack(StoredMessage message, Group group, Duration delay) {
+    CompletableFuture<Void> sendBack(StoredMessage message, Group group, Duration delay, String reason) {
         Origin origin = (Origin) message.origin();
         Map<String, String> own = Map.of(
                 PropertyNames.RECONSUME_TIME,
@@ -58,7 +80,7 @@ final class FailedMessages {
                         topic.parts().get(0).id(),
                         clock.nowMs() + delay.toMillis(),
                         Optional.empty(),
-                        Drafts.again(message, own)))
+                        copy(message, own, reason)))
                 .thenAccept(seq -> {});
     }
 }

@@ -252,12 +252,13 @@ final class GroupTopic {
     /**
      * How the group stands where that has changed since the last time.
      *
-     * @param times how many times as much as since then is handed out until the next time
+     * @param aheadMs as for {@link Progress#toNote}
      */
-    synchronized List<Progress.Noting> toNote(double times) {
+    synchronized List<Progress.Noting> toNote(long aheadMs) {
+        long nowMs = parts.time().nowMs();
         List<Progress.Noting> notes = new ArrayList<>();
         for (Owned each : owned.values()) {
-            Progress.Noting noting = each.isGivenAway ? null : each.progress.toNote(times);
+            Progress.Noting noting = each.isGivenAway ? null : each.progress.toNote(nowMs, aheadMs);
             if (noting != null) {
                 notes.add(noting);
             }

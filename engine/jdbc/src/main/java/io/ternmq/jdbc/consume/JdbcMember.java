@@ -98,17 +98,27 @@ final class JdbcMember implements GroupMember {
 
     @Override
     public CompletableFuture<Void> deadLetter(LeasedMessage lease) {
+        return deadLetter(lease, "");
+    }
+
+    @Override
+    public CompletableFuture<Void> deadLetter(LeasedMessage lease, String reason) {
         return topicOf(lease)
                 .check(lease)
-                .thenCompose(held -> failed.bury(lease.message(), group))
+                .thenCompose(held -> failed.bury(lease.message(), group, reason))
                 .thenCompose(buried -> ack(lease));
     }
 
     @Override
     public CompletableFuture<Void> sendBack(StoredMessage message, Duration delay, int attemptsMax) {
+        return sendBack(message, delay, attemptsMax, "");
+    }
+
+    @Override
+    public CompletableFuture<Void> sendBack(StoredMessage message, Duration delay, int attemptsMax, String reason) {
         return delay.isNegative() || failed.isTriedTooOften(message, group, attemptsMax)
-                ? failed.bury(message, group)
-                : failed.sendBack(message, group, delay);
+                ? failed.bury(message, group, reason)
+                : failed.sendBack(message, group, delay, reason);
     }
 
     @Override

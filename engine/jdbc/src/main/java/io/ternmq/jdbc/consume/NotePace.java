@@ -14,9 +14,6 @@ final class NotePace {
     /** The pause is so many times as long as what was noted took. */
     private static final long COST_FACTOR = 50;
 
-    /** What was handed out in less time tells little of how many follow. */
-    private static final long SINCE_MS_MIN = 250;
-
     private volatile long pauseMs = PAUSE_MS_MIN;
     private long beganMs;
     private long costMs;
@@ -25,15 +22,13 @@ final class NotePace {
         return Duration.ofMillis(pauseMs);
     }
 
-    /**
-     * It is noted now.
-     *
-     * @return how many pauses fit into the time since it was noted last; at least one: so many times as much is handed out until the next note
-     */
-    double begin(long nowMs) {
-        long sinceMs = Math.max(SINCE_MS_MIN, nowMs - beganMs);
+    /** The time whose messages the mark of a busy partition covers. It is stored again when half of them are delivered. */
+    long aheadMs() {
+        return pauseMs / 2;
+    }
+
+    void begin(long nowMs) {
         beganMs = nowMs;
-        return Math.max(1, (double) pauseMs / sinceMs);
     }
 
     /** It was noted. One that took long by chance changes nothing. */

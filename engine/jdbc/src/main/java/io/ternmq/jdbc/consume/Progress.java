@@ -25,9 +25,16 @@ final class Progress {
     /** So many messages may be open behind the first that is not done; then the partition waits for it. */
     static final int OPEN_MAX = 4_096;
 
-    /** The mark is noted at least so far ahead, and twice as far as what is handed out until the next note. */
-    private static final int AHEAD_MIN = 256;
+    /** The mark covers at most this many messages that have been read ahead. */
+    private static final int FETCHED_MAX = 256;
 
+    /**
+     * After a crash everything before the mark waits for its lease. So the mark covers only messages that have been read, unless so many
+     * arrive each second that storing it before every delivery would cost too much.
+     */
+    private static final int BUSY_PER_SECOND = 20;
+
+    private static final long SECOND_MS = 1_000;
     private static final int AHEAD_MAX = 16_384;
 
     private final int group;
@@ -42,6 +49,12 @@ final class Progress {
     private long notedNext;
     private long hiddenMs;
     private long leases;
+
+    /** The delivery rate is measured from this time and offset on. */
+    private long rateSinceMs;
+
+    private long rateSinceNext;
+    private long lastPerSecond;
 
     /** No open message is due before; a lower bound, so that an answer costs the same however many are open. */
     private long dueMs = Long.MAX_VALUE;
@@ -83,6 +96,7 @@ final class Progress {
         }
         this.mark = next;
         this.notedNext = next;
+        this.rateSinceNext = next;
         settle();
         this.isChanged = true;
     }
@@ -126,6 +140,7 @@ final class Progress {
             return;
         }
         if (rows.get(0).pos() != from && ahead.isEmpty()) {
+            rateSinceNext += rows.get(0).pos() - next;
             next = rows.get(0).pos();
             mark = Math.max(mark, next);
             settle();
@@ -146,7 +161,7 @@ final class Progress {
 
     /** Whether more than half of what may be handed out by the last note has been. */
     boolean isNearMark() {
-        return next > notedNext && mark - next < next - notedNext;
+        return next > notedNext && mark - next < next - notedNext && (isBusy() || !ahead.isEmpty());
     }
 
     /**
@@ -159,6 +174,9 @@ final class Progress {
      * @param ordered     whether to give messages of one ordering group only, and none that another one of its group is before
      */
     List<Taken> take(int countMax, long nowMs, long invisibleMs, Predicate<MessageRow> wanted, boolean ordered) {
+        if (!ahead.isEmpty()) { // the note that lets these be delivered must have their lease
+            hiddenMs = Math.max(hiddenMs, invisibleMs);
+        }
         return ordered
                 ? takeInOrder(countMax, nowMs, invisibleMs, wanted)
                 : takeAny(countMax, nowMs, invisibleMs, wanted);
@@ -342,17 +360,34 @@ final class Progress {
     /**
      * What is to be noted.
      *
-     * @param times how many times as much as since the last note is handed out until the next one
+     * @param nowMs   the time
+     * @param aheadMs in a busy partition, the mark covers the messages that are expected within this time
      * @return null when nothing has changed
      */
     @Nullable
-    Noting toNote(double times) {
-        if (!isChanged) {
+    Noting toNote(long nowMs, long aheadMs) {
+        long elapsedMs = nowMs - rateSinceMs;
+        if (elapsedMs >= SECOND_MS || elapsedMs < 0) {
+            lastPerSecond = (next - rateSinceNext) * SECOND_MS / Math.max(SECOND_MS, elapsedMs);
+            rateSinceMs = nowMs;
+            rateSinceNext = next;
+        }
+        long expected = isBusy() ? Math.min(AHEAD_MAX, perSecond() * aheadMs / SECOND_MS) : 0;
+        long newMark = next + Math.max(expected, Math.min(FETCHED_MAX, ahead.size()));
+        if (!isChanged && newMark == mark) {
             return null;
         }
         isChanged = false;
-        long expected = (long) (times * (next - notedNext));
-        return noting(next + Math.max(AHEAD_MIN, Math.min(AHEAD_MAX, 2 * expected)));
+        mark = Math.min(mark, newMark); // a lower mark applies before it is stored, a higher one after
+        return noting(newMark);
+    }
+
+    private long perSecond() {
+        return Math.max(lastPerSecond, next - rateSinceNext);
+    }
+
+    private boolean isBusy() {
+        return perSecond() >= BUSY_PER_SECOND;
     }
 
     /** @return what is to be noted when nothing more is handed out */
@@ -368,7 +403,7 @@ final class Progress {
     void noted(Noting noting) {
         mark = Math.max(mark, noting.note().mark());
         notedNext = noting.next();
-        if (open.isEmpty()) {
+        if (open.isEmpty() && mark == next && ahead.isEmpty()) {
             hiddenMs = 0;
         }
     }

@@ -81,6 +81,8 @@ public final class Drafts {
      */
     public static NewMessage again(StoredMessage stored, Map<String, String> own) {
         Map<String, String> properties = new LinkedHashMap<>(((Origin) stored.origin()).all());
+        properties.remove(PropertyNames.FAILURE); // that of an earlier attempt
+        properties.remove(PropertyNames.FAILURE_MS);
         properties.putIfAbsent(PropertyNames.RETRY_TOPIC, stored.partition().topic());
         properties.putAll(own);
         return made(stored.id(), stored.sentAt().toEpochMilli(), properties, stored.body());

@@ -136,6 +136,7 @@ public final class LogTail {
             session.execute(this::look);
         } catch (TernMQException closedOrBusy) {
             isAsked = false;
+            later(AWAY_PAUSE);
         }
     }
 
@@ -143,6 +144,15 @@ public final class LogTail {
         synchronized (this) {
             isAsked = false; // whoever wants something from now on asks anew
         }
+        try {
+            lookForAll();
+        } catch (RuntimeException | Error e) { // the session reports it
+            later(AWAY_PAUSE);
+            throw e;
+        }
+    }
+
+    private void lookForAll() {
         List<Reading> who = new ArrayList<>();
         List<Want> wants = new ArrayList<>();
         for (Reading each : readings) {

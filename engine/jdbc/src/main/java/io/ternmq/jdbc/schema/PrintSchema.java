@@ -52,10 +52,15 @@ public final class PrintSchema {
                     throw new IllegalArgumentException("argument: '" + args[i] + "' (expected: --prefix or --from)");
             }
         }
-        StringBuilder script = new StringBuilder();
-        for (int version = from + 1; version <= SchemaScripts.newest(args[1]); version++) {
-            for (String statement : SchemaScripts.statements(args[1], version, prefix)) {
-                script.append(forClient(statement)).append("\n\n");
+        String family = args[1];
+        StringBuilder script = new StringBuilder("-- liquibase formatted sql\n\n");
+        for (int version = from + 1; version <= SchemaScripts.newest(family); version++) {
+            int number = 0;
+            for (String statement : SchemaScripts.statements(family, version, prefix)) {
+                if (!SchemaScripts.isComment(statement)) {
+                    script.append(changeSet(prefix + version + '-' + ++number, statement));
+                    script.append("\n\n");
+                }
             }
         }
         return script.toString();
@@ -69,10 +74,16 @@ public final class PrintSchema {
         }
     }
 
-    /** The client of MySQL ends a statement at the first semicolon, unless it is told otherwise. */
-    private static String forClient(String statement) {
-        return statement.contains("CREATE PROCEDURE")
-                ? "DELIMITER $$\n" + statement.substring(0, statement.length() - 1) + "$$\nDELIMITER ;"
-                : statement;
+    /**
+     * One text serves the command-line clients, Flyway and Liquibase: Liquibase's directives are comments to the others, and tell it
+     * to ignore the {@code DELIMITER} lines that the others need around a procedure.
+     */
+    private static String changeSet(String id, String statement) {
+        String header = "-- changeset ternmq:" + id;
+        if (!statement.contains("CREATE PROCEDURE")) {
+            return header + " splitStatements:false\n" + statement;
+        }
+        return header + " splitStatements:false\n-- ignoreLines:1\nDELIMITER $$\n"
+                + statement.substring(0, statement.length() - 1) + "\n-- ignoreLines:2\n$$\nDELIMITER ;";
     }
 }

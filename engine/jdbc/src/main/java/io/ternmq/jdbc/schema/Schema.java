@@ -11,23 +11,32 @@ import java.sql.Statement;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Makes the tables when they are missing, or says what is missing. */
+/** Creates or upgrades the schema, or reports what is missing. Leaves no session state on its connection. */
 public final class Schema {
 
     private static final Logger LOG = LoggerFactory.getLogger(Schema.class);
 
-    /** For PostgreSQL's advisory lock: 'tern' in ASCII. */
+    /** The key of PostgreSQL's advisory lock: 'tern' in ASCII. */
     private static final long LOCK = 0x7465726eL;
 
-    private static final int LOCK_SECONDS = 60;
+    /** Below the network timeout of the engine's connections, so that the error names the lock. */
+    private static final int LOCK_SECONDS = 25;
+
+    private static final int ATTEMPTS_MAX = 5;
+
+    /** MySQL and MariaDB: the procedure exists already; it does not exist. */
+    private static final int PROCEDURE_EXISTS = 1304;
+
+    private static final int PROCEDURE_MISSING = 1305;
 
     private final ConnectionSource source;
     private final Dialect dialect;
     private final String prefix;
     private final int newest;
+    private final boolean isPostgres;
 
     /**
-     * Knows where the tables are.
+     * Creates an instance for one set of tables.
      *
      * @param source  opens connections
      * @param dialect of the database
@@ -38,57 +47,62 @@ public final class Schema {
         this.dialect = dialect;
         this.prefix = prefix;
         this.newest = SchemaScripts.newest(dialect.family());
+        this.isPostgres = dialect.family().equals("postgresql");
     }
 
     /**
-     * Looks whether all is there.
+     * As {@link #prepare(Connection, boolean)}, on a new connection.
      *
-     * @param makes whether to make what is missing; otherwise that is refused, with the command that prints the script
-     * @return the version of the tables. An older one that is enough is used as it is where the user may not change it, with a warning
-     * @throws UnavailableException when something is missing, or the database cannot be reached
+     * @param makes whether to create what is missing
+     * @return the schema version
      */
     public int prepare(boolean makes) {
         try (Connection connection = source.open()) {
-            int version = version(connection);
-            if (version >= newest) {
-                return version;
-            }
-            if (makes) {
-                return upgraded(connection, version);
+            connection.setAutoCommit(true);
+            return prepare(connection, makes);
+        } catch (SQLException e) {
+            throw failure(e);
+        }
+    }
+
+    /**
+     * Checks the schema.
+     *
+     * @param connection in auto-commit mode
+     * @param makes      whether to create what is missing
+     * @return the version to use. An older one is used, with a warning, if it may not be upgraded
+     * @throws UnavailableException when the tables are missing, or the database cannot be reached
+     */
+    public int prepare(Connection connection, boolean makes) {
+        try {
+            int version = usableVersion(connection);
+            if (version < newest && makes) {
+                version = upgrade(connection, version);
             }
             if (version < SchemaScripts.VERSION_MIN) {
                 throw new UnavailableException("schema: version " + version + " of the tables '" + prefix
-                        + "…' (expected: " + newest + "). Have a DBA run the script that this prints: "
-                        + printing(version));
+                        + "…' (expected: " + newest + "). Run the script that this prints: " + printing(version));
             }
-            warn(version);
+            if (version < newest) {
+                LOG.warn(
+                        "Using version {} of the schema '{}…' (expected: {}): {}. Run the script that this prints: {}",
+                        version,
+                        prefix,
+                        newest,
+                        isPostgres
+                                ? "consuming slows down while a transaction stays open for hours"
+                                : "its stored procedures are missing or may not be executed, so the queue needs"
+                                        + " allowMultiQueries",
+                        printing(version));
+            }
             return version;
         } catch (SQLException e) {
-            throw SqlFailures.of("the tables '" + prefix + "…' could not be prepared", e);
+            throw failure(e);
         }
     }
 
-    private int upgraded(Connection connection, int version) throws SQLException {
-        try {
-            upgrade(connection);
-            return newest;
-        } catch (SQLException e) {
-            if (version < SchemaScripts.VERSION_MIN || !SqlFailures.isForbidden(e)) {
-                throw e;
-            }
-            warn(version);
-            return version;
-        }
-    }
-
-    private void warn(int version) {
-        LOG.warn(
-                "The tables '{}…' have version {}: all works, but consuming costs more and more while somebody holds a"
-                        + " transaction open for hours (expected: version {}). Have a DBA run the script that this prints: {}",
-                prefix,
-                version,
-                newest,
-                printing(version));
+    private RuntimeException failure(SQLException e) {
+        return SqlFailures.of("the tables '" + prefix + "…' could not be prepared", e);
     }
 
     private String printing(int version) {
@@ -96,63 +110,134 @@ public final class Schema {
                 + (version == 0 ? "" : " --from " + version);
     }
 
+    /** A MySQL database that was restored from a dump without {@code --routines} has the version's row but not its procedures. */
+    private int usableVersion(Connection connection) throws SQLException {
+        int version = version(connection);
+        return !isPostgres && version > 1 && !hasProcedures(connection) ? 1 : version;
+    }
+
     private int version(Connection connection) throws SQLException {
         try (Statement statement = connection.createStatement();
                 ResultSet row = statement.executeQuery(dialect.sql("SELECT max(number) FROM tern_version"))) {
             return row.next() ? row.getInt(1) : 0;
         } catch (SQLException e) {
-            if (SqlFailures.endsConnection(e)) {
-                throw e;
+            if (SqlFailures.isMissingTable(e)) {
+                return 0;
             }
-            return 0; // there is no such table
+            throw e;
         }
     }
 
-    /** Processes that start together take turns: the second finds that all is done. */
-    private void upgrade(Connection connection) throws SQLException {
-        boolean isPostgres = dialect.family().equals("postgresql");
+    /** Calls each with an empty batch, which also checks the EXECUTE privilege. */
+    private boolean hasProcedures(Connection connection) throws SQLException {
         try (Statement statement = connection.createStatement()) {
-            statement.execute(
-                    isPostgres
-                            ? "SELECT pg_advisory_lock(" + LOCK + ")"
-                            : "SELECT GET_LOCK('" + prefix + "schema', " + LOCK_SECONDS + ")");
-            try {
-                for (int next = version(connection) + 1; next <= newest; next++) {
-                    connection.setAutoCommit(!isPostgres); // MySQL commits each of these anyway
-                    for (String text : SchemaScripts.statements(dialect.family(), next, prefix)) {
-                        run(statement, text);
+            for (int log = 0; log < Dialect.LOG_TABLES; log++) {
+                statement.execute(dialect.sql("CALL tern_append_" + log + "(0, '', '[]', '')"));
+                statement.execute(dialect.sql("CALL tern_move_" + log + "(0, '', '[]', 0)"));
+            }
+            return true;
+        } catch (SQLException e) {
+            if (e.getErrorCode() == PROCEDURE_MISSING || SqlFailures.isForbidden(e)) {
+                return false;
+            }
+            throw e;
+        }
+    }
+
+    /** @return the version that was reached with the user's privileges */
+    private int upgrade(Connection connection, int from) throws SQLException {
+        try {
+            if (isPostgres) {
+                upgradePostgres(connection);
+            } else {
+                upgradeMySql(connection, from);
+            }
+        } catch (SQLException e) {
+            if (!SqlFailures.isForbidden(e) || version(connection) < SchemaScripts.VERSION_MIN) {
+                throw e;
+            }
+            LOG.warn("The schema '{}…' could not be upgraded: {}", prefix, e.getMessage());
+        }
+        return usableVersion(connection);
+    }
+
+    /** One transaction under a lock that ends with it, which also works behind a pooler in transaction mode. */
+    private void upgradePostgres(Connection connection) throws SQLException {
+        connection.setAutoCommit(false);
+        try (Statement statement = connection.createStatement()) {
+            lock(statement);
+            boolean exists;
+            try (ResultSet row = statement.executeQuery(dialect.sql("SELECT to_regclass('tern_version')"))) {
+                exists = row.next() && row.getString(1) != null;
+            }
+            int from = exists ? version(connection) : 0;
+            for (int next = from + 1; next <= newest; next++) {
+                for (String text : SchemaScripts.statements(dialect.family(), next, prefix)) {
+                    if (!SchemaScripts.isComment(text)) {
+                        statement.execute(text);
                     }
-                    if (isPostgres) {
-                        connection.commit();
-                    }
-                    LOG.info("Made version {} of the tables '{}…'", next, prefix);
                 }
-            } finally {
-                if (isPostgres && !connection.getAutoCommit()) {
-                    connection.rollback();
-                    connection.setAutoCommit(true);
-                }
-                statement.execute(
-                        isPostgres
-                                ? "SELECT pg_advisory_unlock(" + LOCK + ")"
-                                : "SELECT RELEASE_LOCK('" + prefix + "schema')");
+            }
+            connection.commit();
+            if (from < newest) {
+                LOG.info("Created version {} of the schema '{}…'", newest, prefix);
+            }
+        } finally {
+            if (!connection.isClosed()) {
+                connection.rollback();
+                connection.setAutoCommit(true);
             }
         }
     }
 
-    private static void run(Statement statement, String text) throws SQLException {
-        if (SchemaScripts.isComment(text)) {
-            return;
-        }
+    private static void lock(Statement statement) throws SQLException {
+        statement.execute("SET LOCAL lock_timeout = '" + LOCK_SECONDS + "s'");
         try {
-            statement.execute(text);
+            statement.execute("SELECT pg_advisory_xact_lock(" + LOCK + ")");
         } catch (SQLException e) {
-            if (!text.contains("CREATE PROCEDURE")) {
+            if (!SqlFailures.isLocked(e)) {
                 throw e;
             }
-            LOG.warn(
-                    "A procedure for other languages could not be made, which the engine itself does not need: {}",
-                    e.getMessage());
+            throw new SQLException(
+                    "another session has held the advisory lock " + LOCK + " for " + LOCK_SECONDS
+                            + " s; pg_locks shows which",
+                    e.getSQLState(),
+                    e);
+        }
+    }
+
+    /**
+     * Takes no lock: {@code GET_LOCK} is session state, and Percona XtraDB Cluster rejects it. Every statement is idempotent instead, so
+     * processes that start together all run the whole script.
+     */
+    private void upgradeMySql(Connection connection, int from) throws SQLException {
+        try (Statement statement = connection.createStatement()) {
+            for (int next = from + 1; next <= newest; next++) {
+                for (String text : SchemaScripts.statements(dialect.family(), next, prefix)) {
+                    // Version 2 replaces the one procedure of version 1, which the engine does not need.
+                    boolean isReplaced = next == 1 && text.contains("CREATE PROCEDURE");
+                    if (!SchemaScripts.isComment(text) && !isReplaced) {
+                        runIdempotent(statement, text);
+                    }
+                }
+                LOG.info("Created version {} of the schema '{}…'", next, prefix);
+            }
+        }
+    }
+
+    private static void runIdempotent(Statement statement, String text) throws SQLException {
+        for (int attempt = 1; ; attempt++) {
+            try {
+                statement.execute(text);
+                return;
+            } catch (SQLException e) {
+                if (e.getErrorCode() == PROCEDURE_EXISTS) {
+                    return;
+                }
+                if (!SqlFailures.isWorthRepeating(e) || attempt == ATTEMPTS_MAX) {
+                    throw e;
+                }
+            }
         }
     }
 }

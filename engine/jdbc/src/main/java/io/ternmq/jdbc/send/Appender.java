@@ -49,6 +49,9 @@ public final class Appender {
     private static final long WAITING_BYTES_MAX = 64 << 20;
     private static final int TRIES_MAX = 5;
 
+    /** A statement that costs the connection this often is the cause, for example because a proxy limits its size. */
+    private static final int RESENDS_MAX = 2;
+
     /** Clocks of computers run apart by less than this in a minute. */
     private static final long SLACK_MS = 5_000;
 
@@ -81,7 +84,11 @@ public final class Appender {
 
     /** Messages that one caller sends to one partition, all or none. */
     private record Sending(
-            Partition partition, List<NewMessage> messages, long bytes, CompletableFuture<Placed> placed) {}
+            Partition partition,
+            List<NewMessage> messages,
+            long bytes,
+            long encodedBytes,
+            CompletableFuture<Placed> placed) {}
 
     /**
      * Begins.
@@ -124,7 +131,10 @@ public final class Appender {
             throw new InvalidRequestException(
                     "messages: " + bytes + " bytes in one send (expected: at most " + SEND_BYTES_MAX + ")");
         }
-        Sending sending = new Sending(partition, messages, bytes, new CompletableFuture<>());
+        dialect.checkSize(messages);
+        long encodedBytes =
+                messages.stream().mapToLong(NewMessage::encodedBytesMax).sum();
+        Sending sending = new Sending(partition, messages, bytes, encodedBytes, new CompletableFuture<>());
         boolean asks;
         synchronized (this) {
             if (waitingCount >= WAITING_COUNT_MAX || waitingBytes >= WAITING_BYTES_MAX) {
@@ -171,21 +181,26 @@ public final class Appender {
         }
         try {
             store(batch);
-        } catch (RuntimeException e) { // the top of the thread: somebody waits for the futures
-            LOG.warn("A batch of {} sends failed", batch.size(), e);
-            batch.forEach(each -> each.placed().completeExceptionally(e));
+        } catch (TernMQException e) {
+            fail(batch, e);
+        } catch (RuntimeException | Error e) { // the session reports it
+            fail(batch, new OutcomeUnknownException("storing the message failed: " + e, e));
+            throw e;
+        } finally {
+            askForTurn(); // behind others who use the session
         }
-        askForTurn(); // behind others who use the session
     }
 
     private synchronized List<Sending> next() {
         List<Sending> batch = new ArrayList<>();
         int count = 0;
         long bytes = 0;
+        long encodedBytes = 0;
         while (!waiting.isEmpty()) {
             Sending first = waiting.peek();
-            boolean isFull =
-                    count + first.messages().size() > BATCH_COUNT_MAX || bytes + first.bytes() > BATCH_BYTES_MAX;
+            boolean isFull = count + first.messages().size() > BATCH_COUNT_MAX
+                    || bytes + first.bytes() > BATCH_BYTES_MAX
+                    || encodedBytes + first.encodedBytes() > dialect.statementBytesMax();
             if (isFull && !batch.isEmpty()) {
                 break;
             }
@@ -194,6 +209,7 @@ public final class Appender {
             batch.add(first);
             count += first.messages().size();
             bytes += first.bytes();
+            encodedBytes += first.encodedBytes();
         }
         isAsked = !batch.isEmpty();
         return batch;
@@ -211,7 +227,7 @@ public final class Appender {
                 }
             }
             List<Sending> moved = new ArrayList<>();
-            byLog.forEach((number, sendings) -> moved.addAll(store(number, sendings)));
+            byLog.forEach((number, sendings) -> moved.addAll(store(number, sendings, RESENDS_MAX)));
             moved.stream().map(each -> each.partition().topic()).distinct().forEach(this::lookAgain);
             left = moved;
         }
@@ -239,8 +255,11 @@ public final class Appender {
         }
     }
 
-    /** @return those whose partitions are not in this log */
-    private List<Sending> store(long number, List<Sending> batch) {
+    /**
+     * @param resends how often the batch may be sent again after a lost connection
+     * @return those whose partitions are not in this log
+     */
+    private List<Sending> store(long number, List<Sending> batch, int resends) {
         List<PartMessage> rows = new ArrayList<>();
         for (Sending each : batch) {
             int part = topics.part(each.partition()).id();
@@ -257,8 +276,8 @@ public final class Appender {
             try {
                 return placed(batch, session.once(connection -> dialect.append(connection, number, rows)));
             } catch (SQLException e) {
-                if (SqlFailures.endsConnection(e)) {
-                    return search(number, batch, sentNanos, e);
+                if (SqlFailures.endsConnection(e) && !SqlFailures.isTooLarge(e)) {
+                    return search(number, batch, sentNanos, e, resends);
                 }
                 if (!SqlFailures.isWorthRepeating(e) || tries == TRIES_MAX) {
                     return refused(number, batch, e);
@@ -274,7 +293,7 @@ public final class Appender {
             return List.of();
         }
         List<Sending> moved = new ArrayList<>();
-        batch.forEach(each -> moved.addAll(store(number, List.of(each))));
+        batch.forEach(each -> moved.addAll(store(number, List.of(each), 0)));
         return moved;
     }
 
@@ -302,7 +321,7 @@ public final class Appender {
      * The answer was lost: the batch is stored as a whole or not at all. It is looked for under the lock of a partition, behind which no earlier
      * transaction is left.
      */
-    private List<Sending> search(long number, List<Sending> batch, long sentNanos, SQLException lost) {
+    private List<Sending> search(long number, List<Sending> batch, long sentNanos, SQLException lost, int resends) {
         LOG.info("An answer of the database was lost; looking for {} sends: {}", batch.size(), lost.toString());
         long beganNanos = nanoTime.getAsLong();
         while (nanoTime.getAsLong() - beganNanos < SEARCH_NANOS) {
@@ -325,7 +344,10 @@ public final class Appender {
                     }
                     return true;
                 });
-                return isStored ? placed(batch, found) : store(number, batch);
+                if (isStored) {
+                    return placed(batch, found);
+                }
+                return resends > 0 ? store(number, batch, resends - 1) : refused(number, batch, lost);
             } catch (SQLException e) {
                 LOG.debug("The database is still away: {}", e.toString());
                 Pauses.rest();

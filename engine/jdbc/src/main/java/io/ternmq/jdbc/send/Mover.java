@@ -60,6 +60,7 @@ public final class Mover {
     private @Nullable Scheduled next;
     private long nextNanos;
     private boolean isAsked;
+    private boolean isFailing;
 
     /**
      * Begins at {@link #start}.
@@ -109,7 +110,8 @@ public final class Mover {
      * @param dueMs by the database's clock
      */
     public synchronized void expect(long dueMs) {
-        Duration after = Duration.ofMillis(Math.max(0, dueMs - clock.nowMs()));
+        // Never later than the regular poll: during a pass nothing is scheduled, so this becomes the next pass.
+        Duration after = Duration.ofMillis(Math.min(pauseMax.toMillis(), Math.max(0, dueMs - clock.nowMs())));
         if (next == null || nextNanos - nanoTime.getAsLong() > after.toNanos()) {
             later(after);
         }
@@ -140,6 +142,7 @@ public final class Mover {
         synchronized (this) {
             isAsked = false;
         }
+        Duration nextPass = AWAY_PAUSE;
         try {
             long soonestMs = session.now("looking for messages that are due", this::move);
             Duration after;
@@ -148,16 +151,21 @@ public final class Mover {
                 pause = pause.multipliedBy(2).compareTo(pauseMax) < 0 ? pause.multipliedBy(2) : pauseMax;
             }
             Duration untilDue = Duration.ofMillis(Math.max(0, soonestMs - clock.nowMs()));
-            rest(untilDue.compareTo(after) < 0 ? untilDue : after);
+            nextPass = untilDue.compareTo(after) < 0 ? untilDue : after;
+            isFailing = false;
         } catch (TernMQException e) {
-            LOG.debug("Messages that are due could not be moved: {}", e.toString());
-            rest(AWAY_PAUSE);
+            if (!isFailing && !session.isClosed()) {
+                LOG.warn("Messages that are due could not be moved; retrying: {}", e.toString());
+            }
+            isFailing = true;
+        } finally {
+            rest(nextPass);
         }
     }
 
     /** Somebody may have asked for an earlier look meanwhile. */
     private synchronized void rest(Duration after) {
-        if (next == null) {
+        if (next == null || nextNanos - nanoTime.getAsLong() > after.toNanos()) {
             later(after);
         }
     }

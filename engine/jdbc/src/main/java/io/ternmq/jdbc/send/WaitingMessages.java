@@ -1,6 +1,7 @@
 package io.ternmq.jdbc.send;
 
 import io.ternmq.BusyException;
+import io.ternmq.OutcomeUnknownException;
 import io.ternmq.TernMQException;
 import io.ternmq.jdbc.sql.Dialect;
 import io.ternmq.jdbc.sql.NewMessage;
@@ -13,7 +14,9 @@ import java.sql.SQLException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -55,6 +58,7 @@ public final class WaitingMessages {
      * @return completes with its number
      */
     public CompletableFuture<Long> put(int part, long dueMs, Optional<String> half, NewMessage message) {
+        dialect.checkSize(List.of(message));
         Putting putting = new Putting(part, dueMs, half, message, new CompletableFuture<>());
         boolean asks;
         synchronized (this) {
@@ -86,15 +90,23 @@ public final class WaitingMessages {
     private void work() {
         List<Putting> batch = next();
         if (!batch.isEmpty()) {
-            store(batch);
-            askForTurn();
+            try {
+                store(batch);
+            } finally {
+                askForTurn();
+            }
         }
     }
 
     private synchronized List<Putting> next() {
         List<Putting> batch = new ArrayList<>();
         long bytes = 0;
+        long encodedBytes = 0;
         while (!puttings.isEmpty() && batch.size() < BATCH_COUNT_MAX && bytes < BATCH_BYTES_MAX) {
+            encodedBytes += puttings.element().message().encodedBytesMax();
+            if (encodedBytes > dialect.statementBytesMax() && !batch.isEmpty()) {
+                break;
+            }
             Putting next = puttings.remove();
             bytes += next.message().sizeBytes();
             batch.add(next);
@@ -111,6 +123,10 @@ public final class WaitingMessages {
             }
         } catch (TernMQException e) {
             batch.forEach(each -> each.seq().completeExceptionally(e));
+        } catch (RuntimeException | Error e) { // the session reports it
+            TernMQException failure = new OutcomeUnknownException("storing the message failed: " + e, e);
+            batch.forEach(each -> each.seq().completeExceptionally(failure));
+            throw e;
         }
     }
 
@@ -171,8 +187,32 @@ public final class WaitingMessages {
                     seqs.add(keys.getLong(1));
                 }
             }
-            return seqs;
+            return seqs.size() == batch.size() ? seqs : keysFrom(connection, seqs.get(0), batch);
         }
+    }
+
+    /**
+     * Looks up the keys of a multi-row INSERT, of which MariaDB's driver returns only the first. A row that another process has moved
+     * meanwhile gets that first key: statements match the id as well, so they find it gone.
+     */
+    private List<Long> keysFrom(Connection connection, long first, List<Putting> batch) throws SQLException {
+        String select = dialect.sql(
+                "SELECT id, seq FROM tern_waiting WHERE seq >= ? AND id IN (?" + ", ?".repeat(batch.size() - 1) + ")");
+        Map<String, Long> seqs = new HashMap<>();
+        try (PreparedStatement statement = connection.prepareStatement(select)) {
+            statement.setLong(1, first);
+            for (int i = 0; i < batch.size(); i++) {
+                statement.setString(i + 2, batch.get(i).message().id());
+            }
+            try (ResultSet rows = statement.executeQuery()) {
+                while (rows.next()) {
+                    seqs.put(rows.getString(1), rows.getLong(2));
+                }
+            }
+        }
+        return batch.stream()
+                .map(each -> seqs.getOrDefault(each.message().id(), first))
+                .toList();
     }
 
     /**
@@ -184,6 +224,7 @@ public final class WaitingMessages {
      * @param message    the message
      */
     public void join(Connection connection, int part, long delayMs, NewMessage message) {
+        dialect.checkSize(List.of(message));
         String insert = dialect.sql(
                 "INSERT INTO tern_waiting (part, due, id, sent_at, props, body) VALUES (?, $now + ?, ?, ?, ?, ?)");
         try (PreparedStatement statement = connection.prepareStatement(insert)) {
@@ -217,6 +258,7 @@ public final class WaitingMessages {
      * @return what a recall needs
      */
     public JoinedRow joinDelayed(Connection connection, int part, long dueMs, NewMessage message) {
+        dialect.checkSize(List.of(message));
         try {
             Putting row = new Putting(part, dueMs, Optional.empty(), message, new CompletableFuture<>());
             long seq = insert(connection, List.of(row)).get(0);

@@ -2,13 +2,14 @@ package io.ternmq.jdbc.sql;
 
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
 /**
- * What differs between databases. Each of these is one transaction that does not wait for this process. Immutable.
+ * What differs between databases. Each of these is one transaction that does not wait for this process. Thread-safe.
  */
 public interface Dialect {
 
@@ -17,6 +18,9 @@ public interface Dialect {
 
     /** What the names of all tables begin with in the sources, whatever they begin with in the database. */
     String PREFIX = "tern_";
+
+    /** The primary key of {@code tern_once}. */
+    List<String> ONCE_KEY = List.of("grp", "part", "pos");
 
     /**
      * Which schema scripts are for it.
@@ -65,6 +69,49 @@ public interface Dialect {
      * @throws SQLException when it is broken
      */
     void afterFailure(Connection connection) throws SQLException;
+
+    /**
+     * Rejects a server configuration that cannot work. Called once, at startup.
+     *
+     * @param connection in auto-commit mode
+     * @throws SQLException with a message that names the setting
+     */
+    default void checkServer(Connection connection) throws SQLException {}
+
+    /**
+     * The limit of a batch.
+     *
+     * @return the largest sum of {@link NewMessage#encodedBytesMax} that certainly fits in one statement
+     */
+    default long statementBytesMax() {
+        return Long.MAX_VALUE;
+    }
+
+    /**
+     * Rejects messages that the server would not accept in one statement.
+     *
+     * @param messages that must be stored together
+     * @throws io.ternmq.InvalidRequestException naming the server's limit
+     */
+    default void checkSize(List<NewMessage> messages) {}
+
+    /**
+     * Deletes rows without waiting for any transaction of the application. Rows that one has locked are left.
+     *
+     * @param connection in auto-commit mode
+     * @param table      its name with the default prefix
+     * @param key        the columns of its primary key, all integers
+     * @param condition  selects the rows; as for {@link #sql}
+     * @throws SQLException as the driver throws it; some rows may be deleted by then
+     */
+    default void deleteUnlocked(Connection connection, String table, List<String> key, String condition)
+            throws SQLException {
+        String columns = String.join(", ", key);
+        try (Statement statement = connection.createStatement()) {
+            statement.executeUpdate(sql("DELETE FROM " + table + " WHERE (" + columns + ") IN (SELECT " + columns
+                    + " FROM " + table + " WHERE " + condition + " FOR UPDATE SKIP LOCKED)"));
+        }
+    }
 
     /**
      * Appends messages.

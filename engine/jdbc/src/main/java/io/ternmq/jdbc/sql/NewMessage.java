@@ -22,4 +22,13 @@ public record NewMessage(String id, long sentMs, String props, byte[] body) {
     public long sizeBytes() {
         return (long) ROW_BYTES + props.length() + body.length;
     }
+
+    /**
+     * An upper bound of its size in a statement, where a character takes up to three bytes and a driver may double every byte.
+     *
+     * @return bytes
+     */
+    public long encodedBytesMax() {
+        return 2 * (2L * ROW_BYTES + 3L * props.length() + body.length);
+    }
 }

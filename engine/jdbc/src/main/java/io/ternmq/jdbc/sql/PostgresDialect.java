@@ -167,12 +167,8 @@ public final class PostgresDialect implements Dialect {
     @Override
     public void truncate(Connection connection, String table) throws SQLException {
         try (Statement statement = connection.createStatement()) {
-            statement.execute("SET lock_timeout = '1s'");
-            try {
-                statement.execute(sql("TRUNCATE " + table));
-            } finally {
-                statement.execute("RESET lock_timeout");
-            }
+            // One transaction, so that the timeout applies to the TRUNCATE and does not stay on the connection.
+            statement.execute(sql("DO $$ BEGIN SET LOCAL lock_timeout = '1s'; TRUNCATE " + table + "; END $$"));
         }
     }
 

@@ -17,8 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One connection and the thread that uses it. The connection is opened when something is first asked, and anew after it broke. Any
- * thread may ask; {@link #now} is for the session's own thread.
+ * A thread that runs database work in order. It takes a connection for each unit of work. Any thread may call {@link #ask}; {@link #now}
+ * is for the session's own thread.
  */
 public final class Session implements AutoCloseable {
 
@@ -28,24 +28,13 @@ public final class Session implements AutoCloseable {
     private static final int TRIES_MAX = 5;
     private static final Duration CLOSE_TIME = Duration.ofSeconds(10);
 
-    /** A pool wants its connections back now and then. */
-    private static final long LENT_NANOS = Duration.ofMinutes(30).toNanos();
-
-    /** So long after the database could not be reached nobody tries anew. */
-    private static final long REST_NANOS = Duration.ofMillis(200).toNanos();
-
-    /** An answer that takes longer never comes. */
-    private static final int ANSWER_MS_MAX = 30_000;
-
     private final String name;
-    private final ConnectionSource source;
+    private final Connections connections;
     private final Dialect dialect;
+    private final BackgroundFailures failures;
     private final LongSupplier nanoTime;
     private final ThreadPoolExecutor thread;
-    private @Nullable Connection connection;
-    private long openedNanos;
-    private @Nullable SQLException refused;
-    private long refusedNanos;
+    private @Nullable Loan loan;
     private volatile boolean closed;
 
     /**
@@ -75,8 +64,28 @@ public final class Session implements AutoCloseable {
      * @param nanoTime measures time
      */
     public Session(String name, ConnectionSource source, Dialect dialect, LongSupplier nanoTime) {
+        this(
+                name,
+                new DedicatedConnection(() -> Loan.of(source.open()).with(dialect), nanoTime),
+                dialect,
+                new BackgroundFailures(nanoTime),
+                nanoTime);
+    }
+
+    /**
+     * Creates a session whose connections may be shared with others.
+     *
+     * @param name        of the thread
+     * @param connections supplies connections
+     * @param dialect     of the database
+     * @param failures    records unexpected exceptions
+     * @param nanoTime    a monotonic clock
+     */
+    public Session(
+            String name, Connections connections, Dialect dialect, BackgroundFailures failures, LongSupplier nanoTime) {
         this.name = name;
-        this.source = source;
+        this.connections = connections;
+        this.failures = failures;
         this.dialect = dialect;
         this.nanoTime = nanoTime;
         this.thread =
@@ -102,6 +111,9 @@ public final class Session implements AutoCloseable {
                 try {
                     result.complete(now(what, work));
                 } catch (RuntimeException | Error e) { // the top of the thread: somebody waits for the future
+                    if (!(e instanceof TernMQException)) {
+                        failures.record(e);
+                    }
                     result.completeExceptionally(e);
                 }
             });
@@ -114,11 +126,11 @@ public final class Session implements AutoCloseable {
     /**
      * Runs something on the session's thread.
      *
-     * @param task must not throw
+     * @param task what it throws is logged, and reported by the health check
      */
     public void execute(Runnable task) {
         try {
-            thread.execute(task);
+            thread.execute(() -> failures.guard(task));
         } catch (RejectedExecutionException e) {
             throw refusal(name, e);
         }
@@ -139,15 +151,21 @@ public final class Session implements AutoCloseable {
      * @return what it yields
      */
     public <T> T now(String what, Work<T> work) {
+        boolean hasReconnected = false;
         for (int tries = 1; ; tries++) {
-            boolean isFresh = connection == null;
+            try {
+                Connection unused = opened();
+            } catch (SQLException e) {
+                throw SqlFailures.of(what, e);
+            }
             try {
                 return once(work);
             } catch (SQLException e) {
-                boolean again = SqlFailures.isWorthRepeating(e) || (SqlFailures.endsConnection(e) && !isFresh);
-                if (!again || tries == TRIES_MAX) {
+                boolean isLost = SqlFailures.endsConnection(e);
+                if (!(isLost ? !hasReconnected : SqlFailures.isWorthRepeating(e)) || tries == TRIES_MAX) {
                     throw SqlFailures.of(what, e);
                 }
+                hasReconnected |= isLost;
                 LOG.debug("{}: again after {}", what, e.toString());
             }
         }
@@ -162,85 +180,65 @@ public final class Session implements AutoCloseable {
      * @throws SQLException as the driver throws it; what became of the work is not known where {@link SqlFailures#endsConnection}
      */
     public <T> T once(Work<T> work) throws SQLException {
-        Connection open = opened();
+        Loan taken = loan != null ? loan : connections.take();
+        loan = null;
+        boolean isUsable = false;
         try {
-            return work.with(open);
+            T result = work.with(taken.connection());
+            isUsable = true;
+            return result;
         } catch (SQLException e) {
-            afterFailure(open, e);
+            isUsable = recovers(taken.connection(), e);
+            throw e;
+        } catch (TernMQException e) {
+            isUsable = true;
             throw e;
         } finally {
-            if (nanoTime.getAsLong() - openedNanos > LENT_NANOS) {
-                letGo();
+            if (isUsable) {
+                connections.release(taken);
+            } else {
+                connections.discard(taken);
             }
         }
     }
 
     /**
-     * Opens the connection, unless it is open.
+     * Takes the connection for the next call of {@link #once}, which must follow. A failure here means that nothing was sent.
      *
      * @return the connection
      * @throws SQLException when there is none
      */
     public Connection opened() throws SQLException {
-        Connection known = connection;
-        if (known != null) {
-            return known;
+        if (loan == null) {
+            loan = connections.take();
         }
-        SQLException last = refused;
-        if (last != null && nanoTime.getAsLong() - refusedNanos < REST_NANOS) {
-            throw last;
+        return loan.connection();
+    }
+
+    private boolean recovers(Connection connection, SQLException e) {
+        if (SqlFailures.endsConnection(e)) {
+            return false;
         }
         try {
-            Connection made = source.open();
-            try {
-                made.setNetworkTimeout(Runnable::run, ANSWER_MS_MAX);
-                made.setAutoCommit(true);
-                made.setTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED);
-                dialect.begin(made);
-            } catch (SQLException e) {
-                made.close();
-                throw e;
-            }
-            connection = made;
-            openedNanos = nanoTime.getAsLong();
-            refused = null;
-            return made;
-        } catch (SQLException e) {
-            refused = e;
-            refusedNanos = nanoTime.getAsLong();
-            throw e;
+            dialect.afterFailure(connection);
+            return true;
+        } catch (SQLException alsoBroken) {
+            return false;
         }
     }
 
-    private void afterFailure(Connection open, SQLException e) {
-        boolean isOver = SqlFailures.endsConnection(e);
-        if (!isOver) {
-            try {
-                dialect.afterFailure(open);
-            } catch (SQLException alsoBroken) {
-                isOver = true;
-            }
-        }
-        if (isOver) {
-            letGo();
-        }
-    }
-
-    private void letGo() {
-        Connection open = connection;
-        connection = null;
-        if (open != null) {
-            try (open) {
-                dialect.end(open);
-            } catch (SQLException e) {
-                LOG.debug("{}: a connection could not be closed: {}", name, e.toString());
-            }
-        }
-    }
-
-    /** Closes the connection until something is asked again. On the session's own thread. */
+    /** Closes a connection that this session has to itself, until it is needed again. On the session's own thread. */
     public void disconnect() {
-        letGo();
+        connections.disconnect();
+    }
+
+    /**
+     * Tells long-running work to stop.
+     *
+     * @return true once closing has begun
+     */
+    public boolean isClosed() {
+        return closed;
     }
 
     /** Does what was asked before, and closes the connection. */
@@ -271,14 +269,14 @@ public final class Session implements AutoCloseable {
         }
         closed = true;
         try {
-            thread.execute(this::letGo); // not here: a database that does not answer holds this up as well
+            thread.execute(this::disconnect); // not here: a database that does not answer holds this up as well
         } catch (RejectedExecutionException full) {
             LOG.debug("{}: {} requests wait; the connection is closed after them", name, WAITING_MAX);
         }
         thread.shutdown();
         try {
             if (thread.awaitTermination(time.toNanos(), TimeUnit.NANOSECONDS)) {
-                letGo(); // unless that is done
+                disconnect(); // unless that is done
             } else {
                 LOG.warn("{}: the database does not answer, and is not waited for any longer", name);
                 thread.shutdownNow();

@@ -1,5 +1,6 @@
 package io.ternmq.jdbc.sql;
 
+import io.ternmq.InvalidRequestException;
 import io.ternmq.TernMQException;
 import io.ternmq.UnavailableException;
 import java.sql.SQLException;
@@ -23,8 +24,8 @@ public final class SqlFailures {
     /** MySQL and MariaDB: read-only server, or transaction; shutting down; connection killed. */
     private static final Set<Integer> AWAY_CODES = Set.of(1290, 1792, 1836, 1053, 1927, 3169);
 
-    /** MySQL and MariaDB: this user may not do that in a table, a database, or at all. */
-    private static final Set<Integer> FORBIDDEN_CODES = Set.of(1142, 1044, 1227);
+    /** MySQL and MariaDB: access denied to a table, a database, an operation or a procedure. */
+    private static final Set<Integer> FORBIDDEN_CODES = Set.of(1142, 1044, 1227, 1370);
 
     private SqlFailures() {}
 
@@ -36,6 +37,26 @@ public final class SqlFailures {
      */
     public static boolean isForbidden(SQLException e) {
         return state(e).equals("42501") || FORBIDDEN_CODES.contains(e.getErrorCode());
+    }
+
+    /**
+     * Whether a table does not exist. MySQL reports that as a missing privilege to a user without privileges on it.
+     *
+     * @param e the driver's exception
+     * @return true if the user sees no such table
+     */
+    public static boolean isMissingTable(SQLException e) {
+        return state(e).equals("42P01") || e.getErrorCode() == 1146 || e.getErrorCode() == 1142;
+    }
+
+    /**
+     * Whether a statement was larger than MySQL's {@code max_allowed_packet}.
+     *
+     * @param e the driver's exception
+     * @return true if the server or Connector/J said so; the statement was not executed
+     */
+    public static boolean isTooLarge(SQLException e) {
+        return e.getErrorCode() == 1153 || e.getClass().getSimpleName().equals("PacketTooBigException");
     }
 
     /**
@@ -82,6 +103,10 @@ public final class SqlFailures {
      * @return to be thrown
      */
     public static TernMQException of(String what, SQLException e) {
+        if (isTooLarge(e)) {
+            return new InvalidRequestException(
+                    what + ": larger than the database's max_allowed_packet (" + e.getMessage() + ")", e);
+        }
         return new UnavailableException(what + ": the database says '" + e.getMessage() + "' (" + state(e) + ")", e);
     }
 

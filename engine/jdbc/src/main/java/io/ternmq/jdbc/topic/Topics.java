@@ -14,6 +14,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Topics and groups by name. Those that are used are remembered, and looked at again at each beat. Thread-safe. */
@@ -155,18 +157,10 @@ public final class Topics {
     }
 
     private Topic put(Connection connection, String name, int count) throws SQLException {
-        update(connection, dialect.insertNew("INSERT INTO tern_topic (name, partitions) VALUES (?, ?)"), name, count);
-        String part = dialect.family().equals("mysql")
-                ? "INSERT INTO tern_part (topic, no, log, first, earlier, next) SELECT t.id, ?, l.number, 0, '', 0"
-                : "INSERT INTO tern_part (topic, no, log, first, earlier) SELECT t.id, ?, l.number, 0, ''";
-        for (int no = 0; no < count; no++) {
-            update(
-                    connection,
-                    dialect.insertNew(
-                            part + " FROM tern_topic t CROSS JOIN (SELECT max(number) AS number FROM tern_logs) l"
-                                    + " WHERE t.name = ?"),
-                    no,
-                    name);
+        Topic existing = load(connection, name);
+        if (existing == null
+                || existing.parts().size() < count) { // an ignored INSERT still uses up ids, which have 31 bits
+            insert(connection, name, count);
         }
         update(connection, dialect.sql("UPDATE tern_topic SET partitions = ? WHERE name = ?"), count, name);
         Topic topic = load(connection, name);
@@ -174,6 +168,25 @@ public final class Topics {
             throw new InvalidRequestException("topic: '" + name + "' was deleted while it was made");
         }
         return topic;
+    }
+
+    private void insert(Connection connection, String name, int count) throws SQLException {
+        update(connection, dialect.insertNew("INSERT INTO tern_topic (name, partitions) VALUES (?, ?)"), name, count);
+        // One statement: a process that saw only some of the partitions would send a key to another one than the others
+        // do.
+        String part = dialect.family().equals("mysql")
+                ? "INSERT INTO tern_part (topic, no, log, first, earlier, next) SELECT t.id, n.no, l.number, 0, '', 0"
+                : "INSERT INTO tern_part (topic, no, log, first, earlier) SELECT t.id, n.no, l.number, 0, ''";
+        String numbers = dialect.family().equals("mysql")
+                ? IntStream.range(0, count)
+                        .mapToObj(no -> "SELECT " + no + " AS no")
+                        .collect(Collectors.joining(" UNION ALL "))
+                : "SELECT generate_series(0, " + (count - 1) + ") AS no";
+        update(
+                connection,
+                dialect.insertNew(part + " FROM tern_topic t CROSS JOIN (SELECT max(number) AS number FROM tern_logs) l"
+                        + " CROSS JOIN (" + numbers + ") n WHERE t.name = ? ORDER BY n.no"),
+                name);
     }
 
     /**
@@ -191,7 +204,7 @@ public final class Topics {
             boolean deleted = update(connection, dialect.sql("DELETE FROM tern_topic WHERE id = ?"), topic.id()) == 1;
             for (Part part : topic.parts()) {
                 update(connection, dialect.sql("DELETE FROM tern_part WHERE id = ?"), part.id());
-                update(connection, dialect.sql("DELETE FROM tern_waiting WHERE part = ?"), part.id());
+                dialect.deleteUnlocked(connection, "tern_waiting", List.of("seq"), "part = " + part.id());
                 forgetProgress(connection, "part", part.id());
             }
             forget(name);
@@ -392,7 +405,8 @@ public final class Topics {
 
     /** @param column says whose number it is */
     private void forgetProgress(Connection connection, String column, int number) throws SQLException {
-        List<String> tables = new ArrayList<>(List.of("tern_claim", "tern_answered", "tern_once"));
+        dialect.deleteUnlocked(connection, "tern_once", Dialect.ONCE_KEY, column + " = " + number);
+        List<String> tables = new ArrayList<>(List.of("tern_claim", "tern_answered"));
         if (dialect.appendsNotes()) {
             tables.add("tern_note");
         }

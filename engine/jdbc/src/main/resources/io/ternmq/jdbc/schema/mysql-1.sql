@@ -1,4 +1,4 @@
--- TernMQ on MariaDB and MySQL, version 1. Statements with ${n} are there for each of the eight log tables, 0 to 7.
+-- TernMQ on MariaDB and MySQL, version 1.
 -- Times are milliseconds since 1970 by the clock of the database.
 
 CREATE TABLE IF NOT EXISTS tern_version (number int PRIMARY KEY, since bigint NOT NULL) ENGINE=InnoDB;

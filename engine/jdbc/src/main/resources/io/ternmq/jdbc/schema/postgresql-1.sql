@@ -1,4 +1,4 @@
--- TernMQ on PostgreSQL, version 1. Statements with ${n} are there for each of the eight log tables, 0 to 7.
+-- TernMQ on PostgreSQL, version 1.
 -- Times are milliseconds since 1970 by the clock of the database.
 
 CREATE TABLE tern_version (number integer PRIMARY KEY, since bigint NOT NULL);

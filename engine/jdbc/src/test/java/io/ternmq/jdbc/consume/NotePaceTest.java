@@ -11,12 +11,11 @@ class NotePaceTest {
     private final NotePace pace = new NotePace();
     private long nowMs = 1_000_000;
 
-    private double note(long afterMs, long costMs) {
+    private void note(long afterMs, long costMs) {
         nowMs += afterMs;
-        double times = pace.begin(nowMs);
+        pace.begin(nowMs);
         nowMs += costMs;
         pace.end(nowMs);
-        return times;
     }
 
     @Test
@@ -30,16 +29,11 @@ class NotePaceTest {
     @Test
     void slowNotesComeLessOften() {
         note(1_000, 40);
-        assertThat(note(1_000, 40)).isOne();
+        note(1_000, 40);
         assertThat(pace.pause()).isEqualTo(Duration.ofSeconds(2));
-        assertThat(note(960, 400)).isEqualTo(2);
+        assertThat(pace.aheadMs()).isEqualTo(1_000);
+        note(960, 400);
         note(2_000, 400);
         assertThat(pace.pause()).as("at most").isEqualTo(Duration.ofSeconds(5));
-    }
-
-    @Test
-    void whatIsNotedTwiceAtOnceDoesNotPromiseAllThatThereIs() {
-        note(1_000, 0);
-        assertThat(note(0, 0)).isEqualTo(4);
     }
 }

@@ -8,6 +8,9 @@ import io.ternmq.protocol.message.PropertyNames;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
+import net.jqwik.api.ForAll;
+import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
 
 class ProgressTest {
@@ -92,6 +95,60 @@ class ProgressTest {
     }
 
     @Test
+    void messagesThatArriveAfterACrashDoNotWaitForALease() {
+        Progress crashed = begun(2);
+        assertThat(crashed.take(2, nowMs, LEASE_MS, ProgressTest::all, false)).isEmpty();
+        ClaimNote last = note(crashed);
+        assertThat(crashed.take(2, nowMs, LEASE_MS, ProgressTest::all, false)).hasSize(2);
+
+        Progress next = new Progress(last, 0, 100, nowMs);
+        assertThat(next.wanted(100)).isEqualTo(2);
+        assertThat(next.missing(nowMs + LEASE_MS - 1, 10, false)).isEmpty();
+        assertThat(next.missing(nowMs + LEASE_MS, 10, false)).hasSize(2);
+    }
+
+    @Test
+    void theMarkOfABusyPartitionRunsAheadUntilTheTrafficStops() {
+        Progress progress = noted(200);
+        progress.take(200, nowMs, LEASE_MS, ProgressTest::all, false);
+        nowMs += 1_000;
+        assertThat(note(progress).mark()).isEqualTo(300);
+        nowMs += 1_000;
+        assertThat(note(progress).mark()).isEqualTo(200);
+        assertThat(progress.toNote(nowMs, 500)).isNull();
+    }
+
+    @Property(tries = 100, seed = "30")
+    void nothingIsDeliveredBeyondTheStoredMark(@ForAll long seed) {
+        Random random = new Random(seed);
+        Progress progress = begun(0);
+        Progress.Noting storing = null;
+        long storedMark = 0;
+        for (int step = 0; step < 200; step++) {
+            nowMs += random.nextInt(300);
+            long from = progress.wanted(512);
+            if (from >= 0 && random.nextInt(4) == 0) {
+                progress.read(from, rows(from, new String[1 + random.nextInt(60)]));
+            }
+            if (storing == null) {
+                storing = progress.toNote(nowMs, 500);
+                storedMark = storing == null
+                        ? storedMark
+                        : Math.min(storedMark, storing.note().mark());
+            } else if (random.nextBoolean()) {
+                storedMark = storing.note().mark();
+                progress.noted(storing);
+                storing = null;
+            }
+            for (Progress.Taken each : progress.take(random.nextInt(30), nowMs, LEASE_MS, ProgressTest::all, false)) {
+                assertThat(each.row().pos()).isLessThan(storedMark);
+                progress.done(each.row().pos());
+            }
+        }
+        assertThat(progress.done()).isPositive();
+    }
+
+    @Test
     void whoIsGivenAPartitionGoesOnAtOnce() {
         Progress giving = noted(6);
         List<Progress.Taken> taken = giving.take(3, nowMs, LEASE_MS, ProgressTest::all, false);
@@ -146,8 +203,8 @@ class ProgressTest {
         return progress;
     }
 
-    private static ClaimNote note(Progress progress) {
-        Progress.Noting noting = progress.toNote(1);
+    private ClaimNote note(Progress progress) {
+        Progress.Noting noting = progress.toNote(nowMs, 500);
         progress.noted(noting);
         return noting.note();
     }

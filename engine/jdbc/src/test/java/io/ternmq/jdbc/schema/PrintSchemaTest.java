@@ -38,9 +38,9 @@ class PrintSchemaTest {
     void theClientOfMySqlReadsTheProcedureAsOneStatement() {
         assertThat(PrintSchema.script("schema", "mysql"))
                 .contains("DELIMITER $$\n")
-                .contains("END$$\nDELIMITER ;")
+                .contains("$$\nDELIMITER ;")
                 .contains("tern_log_7 (")
-                .doesNotContain("tern_log_${n}");
+                .doesNotContain("${");
     }
 
     @Test

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -475,6 +476,74 @@ public final class DatabaseServer implements AutoCloseable {
      */
     public void execute(String... statements) {
         executeAt(url(), statements);
+    }
+
+    /**
+     * Runs a script with the database's own command-line client, as the administrator.
+     *
+     * @param database its name
+     * @param script   the client's input; its first error ends it
+     */
+    public void runClient(String database, String script) {
+        List<String> command = kind == DatabaseKind.POSTGRESQL
+                ? List.of(
+                        program("psql"),
+                        "-X",
+                        "-v",
+                        "ON_ERROR_STOP=1",
+                        "-h",
+                        "127.0.0.1",
+                        "-p",
+                        Integer.toString(port),
+                        "-U",
+                        "postgres",
+                        database)
+                : mySqlCommand(kind == DatabaseKind.MYSQL ? program("mysql") : "mariadb", database);
+        try {
+            Path input = Files.writeString(Files.createTempFile(folder, "script", ".sql"), script);
+            Process client = new ProcessBuilder(command)
+                    .redirectInput(input.toFile())
+                    .redirectErrorStream(true)
+                    .start();
+            String output = new String(client.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+            if (client.onExit().join().exitValue() != 0) {
+                throw new IllegalStateException(command.get(0) + " failed: " + output);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /**
+     * Starts {@code mysqldump}, or MariaDB's equivalent, as the administrator.
+     *
+     * @param arguments its options and the database
+     * @return the running process; the dump is its output
+     * @throws IOException when the program is missing
+     */
+    public Process startDump(String... arguments) throws IOException {
+        return new ProcessBuilder(
+                        mySqlCommand(kind == DatabaseKind.MYSQL ? program("mysqldump") : "mariadb-dump", arguments))
+                .redirectError(ProcessBuilder.Redirect.appendTo(log().toFile()))
+                .start();
+    }
+
+    private List<String> mySqlCommand(String program, String... arguments) {
+        List<String> command = new ArrayList<>(List.of(
+                program, "--no-defaults", "--default-character-set=utf8mb4", "-h127.0.0.1", "-P" + port, "-uroot"));
+        command.addAll(List.of(arguments));
+        return command;
+    }
+
+    /**
+     * Creates an empty database.
+     *
+     * @param name in lower case
+     * @return its URL, for the administrator
+     */
+    public String createDatabase(String name) {
+        execute("CREATE DATABASE " + name);
+        return url().replaceFirst("/(postgres|mysql)\\?", "/" + name + "?");
     }
 
     private static void executeAt(String url, String... statements) {

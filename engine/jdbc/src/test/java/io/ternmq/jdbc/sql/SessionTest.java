@@ -56,7 +56,12 @@ class SessionTest {
                         closing.countDown();
                         waitForEver();
                     }
-                    return null;
+                    return switch (method.getName()) {
+                        case "getNetworkTimeout" -> 0;
+                        case "getTransactionIsolation" -> Connection.TRANSACTION_READ_COMMITTED;
+                        case "getAutoCommit" -> true;
+                        default -> null;
+                    };
                 });
     }
 

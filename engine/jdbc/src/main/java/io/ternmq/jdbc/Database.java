@@ -1,0 +1,117 @@
+package io.ternmq.jdbc;
+
+import io.ternmq.UnavailableException;
+import io.ternmq.jdbc.schema.Schema;
+import io.ternmq.jdbc.sql.ConnectionSource;
+import io.ternmq.jdbc.sql.Dialect;
+import io.ternmq.jdbc.sql.Loan;
+import io.ternmq.jdbc.sql.MySqlDialect;
+import io.ternmq.jdbc.sql.PostgresDialect;
+import io.ternmq.jdbc.sql.PostgresDriver;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.Locale;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+
+/**
+ * A database that has passed the startup checks and has the schema.
+ *
+ * @param source   opens connections that are configured for the engine
+ * @param isPooled whether they come from a pool, to which idle ones are returned
+ * @param dialect  for its product and schema version
+ * @param timeMs   its clock at startup
+ */
+record Database(Loan.Source source, boolean isPooled, Dialect dialect, long timeMs) {
+
+    private static final int NEWEST = Integer.MAX_VALUE;
+
+    /** Checks the setup, and creates or upgrades the schema if the settings allow it. */
+    static Database open(DatabaseAddress address, JdbcSettings settings) throws SQLException {
+        if (!address.mayBeInTransaction()) {
+            return prepare(address, settings);
+        }
+        // A transaction-aware DataSource gives this thread the connection of its transaction, which must not be
+        // committed.
+        FutureTask<Database> opening = new FutureTask<>(() -> prepare(address, settings));
+        Thread thread = new Thread(opening, "ternmq-startup");
+        thread.setDaemon(true);
+        thread.start();
+        try {
+            return opening.get();
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof SQLException cause) {
+                throw cause;
+            }
+            throw e.getCause() instanceof RuntimeException cause ? cause : new IllegalStateException(e.getCause());
+        } catch (InterruptedException e) {
+            opening.cancel(true);
+            Thread.currentThread().interrupt();
+            throw new UnavailableException("interrupted while opening the queue", e);
+        }
+    }
+
+    private static Database prepare(DatabaseAddress address, JdbcSettings settings) throws SQLException {
+        Dialect dialect;
+        boolean isPooled;
+        boolean isUnnamed;
+        boolean needsMultiQueries;
+        try (Loan loan = Loan.of(address.connect(false)).withUnnamedStatements()) {
+            Connection connection = loan.connection();
+            isPooled = address.checkPool(connection);
+            String product = connection.getMetaData().getDatabaseProductName();
+            Dialect newest = dialect(product, settings.prefix(), NEWEST);
+            newest.checkServer(connection);
+            boolean isBehindPooler = PostgresDriver.isBehindPooler(connection);
+            if (isBehindPooler) {
+                requireReadCommitted(connection);
+            }
+            isUnnamed = isBehindPooler && !connection.getMetaData().getURL().contains("prepareThreshold=");
+            loan.with(newest);
+            ConnectionSource plain = () -> address.connect(false);
+            int version = new Schema(plain, newest, settings.prefix()).prepare(connection, settings.makesSchema());
+            dialect = dialect(product, settings.prefix(), version);
+            needsMultiQueries = dialect.family().equals("mysql") && version == 1;
+        }
+        Loan.Source source = () -> {
+            Loan loan = Loan.of(address.connect(needsMultiQueries));
+            return (isUnnamed ? loan.withUnnamedStatements() : loan).with(dialect);
+        };
+        try (Loan loan = source.open()) {
+            return new Database(source, isPooled, dialect, timeMs(loan.connection(), dialect));
+        }
+    }
+
+    private static Dialect dialect(String product, String prefix, int version) {
+        return switch (product.toLowerCase(Locale.ROOT)) {
+            case "postgresql" -> new PostgresDialect(prefix, version);
+            case "mariadb", "mysql" -> new MySqlDialect(prefix, version);
+            default ->
+                throw new IllegalArgumentException(
+                        "database: " + product + " (expected: PostgreSQL, MariaDB or MySQL)");
+        };
+    }
+
+    /** A session's isolation level would stay on a server connection that the pooler gives to other clients. */
+    private static void requireReadCommitted(Connection connection) throws SQLException {
+        try (Statement statement = connection.createStatement();
+                ResultSet row = statement.executeQuery("SHOW default_transaction_isolation")) {
+            row.next();
+            if (!row.getString(1).equals("read committed")) {
+                throw new UnavailableException("default_transaction_isolation: '" + row.getString(1)
+                        + "' behind a connection pooler (expected: 'read committed' for the queue's user, or a direct"
+                        + " connection)");
+            }
+        }
+    }
+
+    private static long timeMs(Connection connection, Dialect dialect) throws SQLException {
+        try (Statement statement = connection.createStatement();
+                ResultSet row = statement.executeQuery(dialect.sql("SELECT $now"))) {
+            row.next();
+            return row.getLong(1);
+        }
+    }
+}

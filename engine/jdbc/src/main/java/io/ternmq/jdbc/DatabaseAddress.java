@@ -1,0 +1,167 @@
+package io.ternmq.jdbc;
+
+import io.ternmq.UnavailableException;
+import io.ternmq.spi.Address;
+import io.ternmq.spi.OpenOptions;
+import java.sql.Connection;
+import java.sql.Driver;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import javax.sql.DataSource;
+
+/** Where connections come from: a JDBC URL, or the application's {@link DataSource}. Thread-safe. */
+sealed interface DatabaseAddress {
+
+    /** @param multiQueries whether to ask MySQL's drivers for multi-statement strings; a DataSource has its own settings */
+    Connection connect(boolean multiQueries) throws SQLException;
+
+    /**
+     * Returns whether connections are pooled.
+     *
+     * @param held a connection from {@link #connect}
+     * @throws UnavailableException when the pool has no other
+     */
+    boolean checkPool(Connection held);
+
+    /** Returns whether a connection that the calling thread gets could be that of its current transaction. */
+    boolean mayBeInTransaction() throws SQLException;
+
+    /** @throws IllegalArgumentException when the address and the options do not name exactly one database */
+    static DatabaseAddress of(Address address, OpenOptions options) {
+        Optional<Object> resource = options.resource();
+        if (resource.isPresent()) {
+            if (!(resource.get() instanceof DataSource data)) {
+                throw new IllegalArgumentException(
+                        "using: a " + resource.get().getClass().getName() + " (expected: a javax.sql.DataSource)");
+            }
+            if (!address.rest().isEmpty()) {
+                throw new IllegalArgumentException(
+                        "address: a JDBC URL and a DataSource (expected: one of them; jdbc: alone with a DataSource)");
+            }
+            return new OfDataSource(data);
+        }
+        if (address.rest().isEmpty()) {
+            throw new IllegalArgumentException("address: 'jdbc:' (expected: a JDBC URL such as"
+                    + " jdbc:postgresql://localhost/shop, or a DataSource by TernMQ.at(\"jdbc:\").using(dataSource))");
+        }
+        return new OfUrl(address.toString(), options);
+    }
+
+    /** Connects through the {@link DriverManager}. */
+    final class OfUrl implements DatabaseAddress {
+        private final String url;
+        private final OpenOptions options;
+
+        OfUrl(String url, OpenOptions options) {
+            this.url = url;
+            this.options = options;
+            try {
+                Driver unused = DriverManager.getDriver(url);
+            } catch (SQLException missing) { // its message shows the URL, perhaps with a password
+                throw new IllegalArgumentException("address: no driver for jdbc:" + url.split(":", 3)[1]
+                        + " (expected: the database's JDBC driver on the class path)");
+            }
+        }
+
+        @Override
+        public Connection connect(boolean multiQueries) throws SQLException {
+            Properties properties = new Properties();
+            options.credentials().ifPresent(credentials -> {
+                properties.setProperty("user", credentials.accessKey());
+                properties.setProperty("password", credentials.secretKey());
+            });
+            if (url.startsWith("jdbc:postgresql")) {
+                // Bodies are then transferred in binary from the first use on. The URL may override it.
+                properties.setProperty("prepareThreshold", "1");
+            } else if (multiQueries) {
+                properties.setProperty("allowMultiQueries", "true");
+            }
+            return DriverManager.getConnection(url, properties);
+        }
+
+        @Override
+        public boolean checkPool(Connection held) {
+            return false;
+        }
+
+        @Override
+        public boolean mayBeInTransaction() {
+            return false;
+        }
+    }
+
+    /** Borrows from the application. */
+    final class OfDataSource implements DatabaseAddress {
+
+        /** Longer than the default timeout of common pools; some have none. */
+        private static final Duration BORROW_TIMEOUT = Duration.ofSeconds(35);
+
+        private static final List<String> DRIVER_CLASSES = List.of(
+                "org.postgresql.jdbc.PgConnection", "com.mysql.cj.jdbc.ConnectionImpl", "org.mariadb.jdbc.Connection");
+
+        private final DataSource source;
+
+        OfDataSource(DataSource source) {
+            this.source = source;
+        }
+
+        @Override
+        public Connection connect(boolean multiQueries) throws SQLException {
+            return source.getConnection();
+        }
+
+        @Override
+        public boolean mayBeInTransaction() throws SQLException {
+            try (Connection connection = source.getConnection()) {
+                return !connection.getAutoCommit();
+            }
+        }
+
+        /** A pool wraps the driver's connections, except for the one that comes with MariaDB's driver. */
+        @Override
+        public boolean checkPool(Connection held) {
+            requireSecondConnection(held);
+            return !DRIVER_CLASSES.contains(held.getClass().getName())
+                    || source.getClass().getSimpleName().contains("Pool");
+        }
+
+        @SuppressWarnings("ReferenceEquality") // a source of a single connection returns the same object
+        private void requireSecondConnection(Connection held) {
+            FutureTask<Boolean> borrowing = new FutureTask<>(() -> {
+                try (Connection second = source.getConnection()) {
+                    return second.getMetaData() != null && second != held; // a lazy proxy borrows on first use
+                }
+            });
+            Thread thread = new Thread(borrowing, "ternmq-pool-check");
+            thread.setDaemon(true);
+            thread.start();
+            try {
+                if (!borrowing.get(BORROW_TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
+                    throw tooSmall("it returns the same connection each time");
+                }
+            } catch (ExecutionException e) {
+                throw tooSmall(String.valueOf(e.getCause()));
+            } catch (TimeoutException e) {
+                throw tooSmall("none within " + BORROW_TIMEOUT.toSeconds() + " s");
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw new UnavailableException("interrupted while waiting for the DataSource", e);
+            } finally {
+                borrowing.cancel(true);
+            }
+        }
+
+        private static UnavailableException tooSmall(String reason) {
+            return new UnavailableException("pool size: the DataSource has no second connection (expected: a pool of at"
+                    + " least 2, because the queue holds one): " + reason);
+        }
+    }
+}

@@ -1,0 +1,128 @@
+package io.ternmq.jdbc.sql;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** A connection that is configured for the engine. Closing it restores its settings first, for the next user of a pool. Not thread-safe. */
+public final class Loan implements AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Loan.class);
+
+    /** Detects a database that has gone without closing its sockets. */
+    private static final int NETWORK_TIMEOUT_MS = 30_000;
+
+    private final Connection connection;
+    private final Deque<Step> restoring = new ArrayDeque<>();
+
+    @FunctionalInterface
+    private interface Step {
+        void run() throws SQLException;
+    }
+
+    /** Opens configured connections. Thread-safe. */
+    @FunctionalInterface
+    public interface Source {
+
+        /**
+         * Opens one; blocks as long as the driver or the pool does.
+         *
+         * @return to be closed by the caller
+         * @throws SQLException when there is no connection
+         */
+        Loan open() throws SQLException;
+    }
+
+    private Loan(Connection connection) {
+        this.connection = connection;
+    }
+
+    /**
+     * Takes over a connection and puts it in auto-commit mode.
+     *
+     * @param connection closed if this fails
+     * @return to be closed by the caller
+     * @throws SQLException when the connection is broken
+     */
+    public static Loan of(Connection connection) throws SQLException {
+        Loan loan = new Loan(connection);
+        return loan.change(() -> {
+            int timeoutMs = connection.getNetworkTimeout();
+            connection.setNetworkTimeout(Runnable::run, NETWORK_TIMEOUT_MS);
+            loan.restoring.push(() -> connection.setNetworkTimeout(Runnable::run, timeoutMs));
+            if (!connection.getAutoCommit()) {
+                connection.setAutoCommit(true);
+                loan.restoring.push(() -> connection.setAutoCommit(false));
+            }
+        });
+    }
+
+    /**
+     * Keeps PostgreSQL's driver from naming prepared statements, which do not survive a pooler in transaction mode.
+     *
+     * @return this; closed if it fails
+     * @throws SQLException when the connection is broken
+     */
+    public Loan withUnnamedStatements() throws SQLException {
+        return change(() -> {
+            PostgresDriver driver = PostgresDriver.of(connection);
+            if (driver != null) {
+                int threshold = driver.prepareThreshold();
+                driver.setPrepareThreshold(0);
+                restoring.push(() -> driver.setPrepareThreshold(threshold));
+            }
+        });
+    }
+
+    /**
+     * Sets READ COMMITTED, unless it is set, and whatever the dialect needs.
+     *
+     * @param dialect of the database
+     * @return this; closed if it fails
+     * @throws SQLException when the connection is broken or unsuitable
+     */
+    public Loan with(Dialect dialect) throws SQLException {
+        return change(() -> {
+            int isolation = connection.getTransactionIsolation();
+            if (isolation != Connection.TRANSACTION_READ_COMMITTED) {
+                connection.setTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED);
+                restoring.push(() -> connection.setTransactionIsolation(isolation));
+            }
+            dialect.begin(connection);
+            restoring.push(() -> dialect.end(connection));
+        });
+    }
+
+    private Loan change(Step step) throws SQLException {
+        try {
+            step.run();
+            return this;
+        } catch (SQLException | RuntimeException e) {
+            close();
+            throw e;
+        }
+    }
+
+    /**
+     * The connection.
+     *
+     * @return valid until this is closed
+     */
+    public Connection connection() {
+        return connection;
+    }
+
+    @Override
+    public void close() {
+        try (connection) {
+            while (!restoring.isEmpty()) {
+                restoring.pop().run();
+            }
+        } catch (SQLException | RuntimeException e) {
+            LOG.debug("A connection could not be restored or closed: {}", e.toString());
+        }
+    }
+}

@@ -1,0 +1,79 @@
+package io.ternmq.jdbc.sql;
+
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.StringJoiner;
+
+/**
+ * Implements {@link Dialect#deleteUnlocked} for InnoDB, where a DELETE waits at every locked row that it scans, matching or not. The keys
+ * are read first, a page at a time, and then joined to the table so that only those rows are touched.
+ */
+final class MySqlKeyedDelete {
+
+    private static final int PAGE_ROWS = 500;
+
+    private MySqlKeyedDelete() {}
+
+    static void run(Connection connection, String table, List<String> key, String condition) throws SQLException {
+        String columns = String.join(", ", key);
+        String after = "";
+        try (Statement statement = connection.createStatement()) {
+            while (true) {
+                List<long[]> page = keys(
+                        statement,
+                        "SELECT " + columns + " FROM " + table + " WHERE (" + condition + ")" + after + " ORDER BY "
+                                + columns + " LIMIT " + PAGE_ROWS + " FOR UPDATE SKIP LOCKED",
+                        key.size());
+                if (!page.isEmpty()) {
+                    statement.executeUpdate(delete(table, key, page));
+                }
+                if (page.size() < PAGE_ROWS) {
+                    return;
+                }
+                after = " AND " + greater(key, page.get(PAGE_ROWS - 1), 0);
+            }
+        }
+    }
+
+    private static List<long[]> keys(Statement statement, String select, int columns) throws SQLException {
+        List<long[]> keys = new ArrayList<>();
+        try (ResultSet rows = statement.executeQuery(select)) {
+            while (rows.next()) {
+                long[] values = new long[columns];
+                for (int i = 0; i < columns; i++) {
+                    values[i] = rows.getLong(i + 1);
+                }
+                keys.add(values);
+            }
+        }
+        return keys;
+    }
+
+    private static String delete(String table, List<String> key, List<long[]> page) {
+        StringJoiner rows = new StringJoiner(" UNION ALL ");
+        for (long[] values : page) {
+            StringJoiner row = new StringJoiner(", ", "SELECT ", "");
+            for (int i = 0; i < values.length; i++) {
+                row.add(values[i] + " AS " + key.get(i));
+            }
+            rows.add(row.toString());
+        }
+        return "DELETE t FROM (" + rows + ") k STRAIGHT_JOIN " + table + " t FORCE INDEX (PRIMARY) ON "
+                + String.join(
+                        " AND ",
+                        key.stream().map(name -> "t." + name + " = k." + name).toList());
+    }
+
+    /** Spells out a row comparison, for which MySQL would use no index range. */
+    private static String greater(List<String> key, long[] values, int index) {
+        String greater = key.get(index) + " > " + values[index];
+        return index == key.size() - 1
+                ? greater
+                : "(" + greater + " OR " + key.get(index) + " = " + values[index] + " AND "
+                        + greater(key, values, index + 1) + ")";
+    }
+}

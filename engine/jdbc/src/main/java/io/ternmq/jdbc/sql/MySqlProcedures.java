@@ -1,0 +1,127 @@
+package io.ternmq.jdbc.sql;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.ByteArrayOutputStream;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.ToIntFunction;
+import java.util.function.UnaryOperator;
+
+/**
+ * Writes to the log through the stored procedures of schema version 2; {@code mysql-2.sql} describes their arguments. A procedure
+ * commits or rolls back before it responds, so a stalled process holds no lock. Immutable.
+ */
+final class MySqlProcedures implements MySqlLogWriter {
+
+    private static final int NUMBER_DIGITS = 10;
+    private static final int OFFSET_DIGITS = 20;
+
+    private final UnaryOperator<String> sql;
+
+    MySqlProcedures(UnaryOperator<String> sql) {
+        this.sql = sql;
+    }
+
+    /** The partitions of a batch in ascending order, which is the order in which every process locks them. */
+    private static final class Partitions {
+        private final Map<Integer, Integer> slots = new TreeMap<>();
+        private final int[] counts;
+
+        <T> Partitions(List<T> messages, ToIntFunction<T> part) {
+            messages.forEach(each -> slots.put(part.applyAsInt(each), 0));
+            int slot = 0;
+            for (Map.Entry<Integer, Integer> each : slots.entrySet()) {
+                each.setValue(slot++);
+            }
+            counts = new int[slot];
+        }
+
+        /** Begins the JSON array of a message with its partition, the slot of that, and its index among the messages there. */
+        StringBuilder add(StringBuilder json, int part) {
+            int slot = slots.getOrDefault(part, 0);
+            json.append(json.isEmpty() ? "[[" : ",[").append(part).append(',');
+            return json.append(slot).append(',').append(counts[slot]++);
+        }
+
+        byte[] argument() {
+            StringBuilder text = new StringBuilder();
+            slots.forEach((part, slot) -> text.append(padded(part)).append(padded(counts[slot])));
+            return text.toString().getBytes(US_ASCII);
+        }
+
+        private static String padded(int number) {
+            String digits = Integer.toString(number);
+            return "0".repeat(NUMBER_DIGITS - digits.length()) + digits;
+        }
+    }
+
+    @Override
+    public Map<Integer, Placed> append(Connection connection, long log, List<PartMessage> messages)
+            throws SQLException {
+        Partitions partitions = new Partitions(messages, PartMessage::part);
+        StringBuilder json = new StringBuilder();
+        ByteArrayOutputStream data = new ByteArrayOutputStream(Math.toIntExact(
+                messages.stream().mapToLong(each -> each.message().sizeBytes()).sum()));
+        for (PartMessage each : messages) {
+            NewMessage message = each.message();
+            partitions.add(json, each.part()).append(',').append(message.sentMs());
+            json.append(',').append(data.size() + 1);
+            data.writeBytes(message.id().getBytes(UTF_8));
+            json.append(',').append(data.size() + 1);
+            data.writeBytes(message.props().getBytes(UTF_8));
+            json.append(',').append(data.size() + 1);
+            data.writeBytes(message.body());
+            json.append(',').append(message.body().length).append(']');
+        }
+        try (PreparedStatement statement = connection.prepareStatement(call("append", log))) {
+            statement.setLong(1, log);
+            statement.setBytes(2, partitions.argument());
+            statement.setString(3, json.append(']').toString());
+            statement.setBytes(4, data.toByteArray());
+            try (ResultSet row = statement.executeQuery()) {
+                row.next();
+                long storedMs = row.getLong(1);
+                byte[] firsts = row.getBytes(2);
+                Map<Integer, Placed> placed = new HashMap<>();
+                if (firsts != null) {
+                    partitions.slots.forEach((part, slot) -> {
+                        String first = new String(firsts, slot * OFFSET_DIGITS, OFFSET_DIGITS, US_ASCII);
+                        placed.put(part, new Placed(Long.parseLong(first), storedMs));
+                    });
+                }
+                return placed;
+            }
+        }
+    }
+
+    @Override
+    public int move(Connection connection, long log, List<DueMessage> messages) throws SQLException {
+        Partitions partitions = new Partitions(messages, DueMessage::part);
+        StringBuilder json = new StringBuilder();
+        for (DueMessage each : messages) {
+            partitions.add(json, each.part()).append(',').append(each.seq()).append(']');
+        }
+        try (PreparedStatement statement = connection.prepareStatement(call("move", log))) {
+            statement.setLong(1, log);
+            statement.setBytes(2, partitions.argument());
+            statement.setString(3, json.append(']').toString());
+            statement.setInt(4, MySqlDialect.CLOCK_SLACK_MS);
+            try (ResultSet row = statement.executeQuery()) {
+                row.next();
+                return row.getInt(1);
+            }
+        }
+    }
+
+    private String call(String procedure, long log) {
+        return sql.apply("CALL tern_" + procedure + '_' + log % Dialect.LOG_TABLES + "(?, ?, ?, ?)");
+    }
+}

@@ -1,0 +1,63 @@
+package io.ternmq.jdbc.sql;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.ternmq.InvalidRequestException;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.List;
+
+/** MySQL's {@code max_allowed_packet}. The server closes a connection that exceeds it, so sizes are checked first. Thread-safe. */
+final class PacketLimit {
+
+    /** Room for the text of a statement, and for that of each message in it. */
+    private static final int STATEMENT_BYTES = 2_048;
+
+    private static final int MESSAGE_BYTES = 192;
+
+    private volatile long limit = Long.MAX_VALUE;
+
+    /** Reads the limit, which a connection takes from the global variable when it is opened. */
+    void read(Connection connection) throws SQLException {
+        try (Statement statement = connection.createStatement();
+                ResultSet row = statement.executeQuery("SELECT @@max_allowed_packet")) {
+            row.next();
+            limit = row.getLong(1);
+        }
+    }
+
+    long payloadBytesMax() {
+        return limit - STATEMENT_BYTES;
+    }
+
+    /** Counts as MariaDB's driver encodes. Connector/J may need more, but rejects such a statement itself without sending it. */
+    void check(List<NewMessage> messages) {
+        long bound = 0;
+        for (NewMessage each : messages) {
+            bound += each.encodedBytesMax();
+        }
+        if (bound <= payloadBytesMax()) {
+            return;
+        }
+        long bytes = STATEMENT_BYTES;
+        for (NewMessage each : messages) {
+            bytes += MESSAGE_BYTES + escapedLength(each.props().getBytes(UTF_8)) + escapedLength(each.body());
+        }
+        if (bytes > limit) {
+            throw new InvalidRequestException((messages.size() == 1 ? "message: " : "messages: ") + bytes
+                    + " bytes when encoded for the database (expected: at most " + limit + ", its max_allowed_packet)");
+        }
+    }
+
+    private static long escapedLength(byte[] bytes) {
+        long length = bytes.length;
+        for (byte each : bytes) {
+            if (each == 0 || each == '\'' || each == '"' || each == '\\') {
+                length++;
+            }
+        }
+        return length;
+    }
+}

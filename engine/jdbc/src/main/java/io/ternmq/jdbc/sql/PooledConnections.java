@@ -1,0 +1,211 @@
+package io.ternmq.jdbc.sql;
+
+import java.sql.SQLException;
+import java.sql.SQLTransientConnectionException;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Shares connections from the application's pool among all sessions.
+ *
+ * <p>One connection is always held back. Otherwise application threads that hold every connection of the pool while they wait for a send
+ * would deadlock with the engine. That one is exchanged for another every second, so that the pool can retire it and reports no leak.
+ * Further connections are borrowed while sessions wait, and returned within about {@link #EXTRA_LOAN}.
+ *
+ * <p>Thread-safe. Only the threads of this class wait for the pool; sessions take whichever connection is free first, in FIFO order.
+ */
+public final class PooledConnections implements Connections, AutoCloseable {
+
+    private static final Duration EXTRA_LOAN = Duration.ofMillis(50);
+    private static final Duration RESERVE_LOAN = Duration.ofSeconds(1);
+    private static final Duration RECONNECT_PAUSE = Duration.ofMillis(200);
+    private static final Duration WAIT_MAX = Duration.ofSeconds(40);
+    private static final Duration CLOSE_TIME = Duration.ofSeconds(2);
+
+    private final Loan.Source source;
+    private final LongSupplier nanoTime;
+
+    /** One thread may be blocked in the pool while the other returns connections to it. */
+    private final ScheduledThreadPoolExecutor threads = new ScheduledThreadPoolExecutor(2, task -> {
+        Thread thread = new Thread(task, "ternmq-pool");
+        thread.setDaemon(true);
+        return thread;
+    });
+
+    private final Map<Loan, Long> borrowedNanos = new HashMap<>();
+    private final Deque<Loan> idle = new ArrayDeque<>();
+    private final Deque<Thread> waiting = new ArrayDeque<>();
+    private @Nullable Future<?> borrowing;
+    private @Nullable SQLException failure;
+    private long failedNanos;
+    private boolean closed;
+
+    /**
+     * Borrows on first use.
+     *
+     * @param source   borrows from the pool
+     * @param nanoTime a monotonic clock
+     */
+    public PooledConnections(Loan.Source source, LongSupplier nanoTime) {
+        this.source = source;
+        this.nanoTime = nanoTime;
+        long periodMs = EXTRA_LOAN.toMillis();
+        Future<?> unused = threads.scheduleWithFixedDelay(this::maintain, periodMs, periodMs, TimeUnit.MILLISECONDS);
+    }
+
+    @Override
+    public synchronized Loan take() throws SQLException {
+        Thread self = Thread.currentThread();
+        long beganNanos = nanoTime.getAsLong();
+        waiting.add(self);
+        try {
+            while (idle.isEmpty() || !self.equals(waiting.peek())) {
+                if (borrowedNanos.isEmpty() && failure != null && !hasPassed(RECONNECT_PAUSE, failedNanos)) {
+                    throw failure;
+                }
+                if (closed || hasPassed(WAIT_MAX, beganNanos)) {
+                    throw new SQLTransientConnectionException(
+                            closed ? "the queue is closed" : "no connection within " + WAIT_MAX.toSeconds() + " s");
+                }
+                if (waiting.size() > idle.size()) {
+                    requestAnother();
+                }
+                wait(EXTRA_LOAN.toMillis());
+            }
+            return idle.pop();
+        } catch (InterruptedException e) {
+            self.interrupt();
+            throw new SQLTransientConnectionException("interrupted while waiting for a connection", e);
+        } finally {
+            waiting.remove(self);
+            notifyAll();
+        }
+    }
+
+    private boolean hasPassed(Duration time, long sinceNanos) {
+        return nanoTime.getAsLong() - sinceNanos >= time.toNanos();
+    }
+
+    private void requestAnother() {
+        if (borrowing == null && !closed && (failure == null || hasPassed(RECONNECT_PAUSE, failedNanos))) {
+            borrowing = threads.submit(this::borrow);
+        }
+    }
+
+    private void borrow() {
+        Loan loan = null;
+        SQLException failed = null;
+        try {
+            loan = source.open();
+        } catch (SQLException e) {
+            failed = e;
+        } catch (RuntimeException | Error e) { // the top of the thread: sessions wait for the result
+            failed = new SQLException("the DataSource failed: " + e, e);
+        }
+        synchronized (this) {
+            borrowing = null;
+            failure = failed;
+            failedNanos = nanoTime.getAsLong();
+            if (loan != null) {
+                borrowedNanos.put(loan, nanoTime.getAsLong());
+            }
+            notifyAll();
+        }
+        if (loan != null) {
+            release(loan);
+        }
+    }
+
+    @Override
+    public void release(Loan loan) {
+        synchronized (this) {
+            if (!closed && !isSurplus(loan)) {
+                idle.push(loan);
+                notifyAll();
+                return;
+            }
+            borrowedNanos.remove(loan);
+        }
+        loan.close();
+    }
+
+    private boolean isSurplus(Loan loan) {
+        return borrowedNanos.size() > 1 && hasPassed(EXTRA_LOAN, borrowedNanos.getOrDefault(loan, 0L));
+    }
+
+    /** The idle connections go too: they lead to the same server. */
+    @Override
+    public void discard(Loan loan) {
+        synchronized (this) {
+            borrowedNanos.remove(loan);
+        }
+        loan.close();
+        returnIdle();
+    }
+
+    private void returnIdle() {
+        List<Loan> returned;
+        synchronized (this) {
+            returned = List.copyOf(idle);
+            idle.clear();
+            returned.forEach(borrowedNanos::remove);
+            notifyAll();
+        }
+        returned.forEach(Loan::close);
+    }
+
+    private void maintain() {
+        List<Loan> returned = new ArrayList<>();
+        synchronized (this) {
+            List<Loan> oldestFirst = new ArrayList<>(idle);
+            oldestFirst.sort(Comparator.comparingLong(each -> borrowedNanos.getOrDefault(each, 0L)));
+            for (Loan each : oldestFirst) {
+                if (isSurplus(each)) {
+                    idle.remove(each);
+                    borrowedNanos.remove(each);
+                    returned.add(each);
+                }
+            }
+            if (borrowedNanos.size() == 1
+                    && hasPassed(RESERVE_LOAN, borrowedNanos.values().iterator().next())) {
+                requestAnother();
+            }
+        }
+        returned.forEach(Loan::close);
+    }
+
+    /** Returns all connections to the pool, without waiting long for a database that does not respond. */
+    @Override
+    public void close() {
+        synchronized (this) {
+            if (closed) {
+                return;
+            }
+            closed = true;
+            if (borrowing != null) {
+                borrowing.cancel(true);
+            }
+            notifyAll();
+        }
+        threads.execute(this::returnIdle);
+        threads.shutdown();
+        try {
+            if (!threads.awaitTermination(CLOSE_TIME.toNanos(), TimeUnit.NANOSECONDS)) {
+                threads.shutdownNow();
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

@@ -1,0 +1,13 @@
+package io.ternmq.contract;
+
+import io.ternmq.TernMQBuilder;
+import io.ternmq.jdbc.server.DatabaseKind;
+
+/** A queue in PostgreSQL behind PgBouncer. */
+class PgBouncerTest extends MessagingContract {
+
+    @Override
+    TernMQBuilder queue() {
+        return DatabaseQueue.of(DatabaseKind.PGBOUNCER, "messaging_");
+    }
+}
