@@ -3,7 +3,7 @@
  * {@link io.ternmq.jdbc.JdbcProvider}.
  *
  * <pre>
- *   application threads      one thread and connection each          the database
+ *   application threads      one thread each                         the database
  *   send               ──►   append: what waits, in one batch   ──►  log tables, which only grow
  *   take, ack          ◄─►   in memory: who has what
  *                      ◄──   read: new messages for all         ◄──
