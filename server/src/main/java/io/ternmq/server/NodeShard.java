@@ -56,8 +56,8 @@ final class NodeShard implements ShardHost, FirstShard, AutoCloseable {
     private final EpochClock clock;
     private final NanoClock nanoClock;
     private final MemoryBudget memory;
-    private final RecentSends recentSends =
-            RecentSends.inHeapOf(Runtime.getRuntime().maxMemory());
+    private final RecentSends recentSends = RecentSends.inHeapOf(
+            Math.min(Runtime.getRuntime().maxMemory(), Long.getLong("tern.preallocateForBytes", Long.MAX_VALUE)));
     private volatile @Nullable ClusterNode node;
     private CommittedReplies replies = new CommittedReplies();
     private volatile @Nullable TernServer serving;

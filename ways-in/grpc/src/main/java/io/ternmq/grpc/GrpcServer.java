@@ -13,6 +13,9 @@ import io.ternmq.broker.access.Broker;
 import io.ternmq.broker.access.CannotListenException;
 import io.ternmq.broker.access.RateLimitedLog;
 import io.ternmq.broker.account.Authentication;
+import io.ternmq.broker.memory.Charge;
+import io.ternmq.broker.memory.MemoryAccount;
+import io.ternmq.broker.memory.MemoryUse;
 import io.ternmq.broker.request.MemoryLimit;
 import io.ternmq.broker.traffic.ClientThrottles;
 import io.ternmq.grpc.call.CallConnection;
@@ -43,6 +46,10 @@ public final class GrpcServer implements AutoCloseable {
     private static final long PING_ANSWER_MS_MAX = 20_000;
     private static final long CLOSE_MS_MAX = 2_000;
     private static final int BACKLOG = 1_024;
+
+    /** The heap estimate of an idle HTTP/2 connection with its header tables, and with TLS. */
+    private static final int CONNECTION_BYTES = 24 * 1024;
+
     /** No client of RocketMQ's compresses calls, and what a compressed one needs shows only when it is there. */
     private static final DecompressorRegistry UNCOMPRESSED =
             DecompressorRegistry.emptyInstance().with(Codec.Identity.NONE, false);
@@ -55,6 +62,7 @@ public final class GrpcServer implements AutoCloseable {
     private volatile boolean isOver;
     private final GrpcSettings settings;
     private final MemoryLimit memory;
+    private final MemoryAccount account;
     private final EpochClock clock;
     private final Authentication authentication;
     private final TlsOrPlain negotiator;
@@ -63,7 +71,8 @@ public final class GrpcServer implements AutoCloseable {
     private GrpcServer(GrpcSettings settings, Broker broker) {
         this.settings = settings;
         this.memory = new MemoryLimit(
-                settings.limits().outboundBytesMax(), settings.limits().outboundBytesMax());
+                settings.limits().outboundBytesMax(), settings.limits().outboundBytesMax(), broker.memory());
+        this.account = broker.memory();
         this.clock = broker.clock();
         this.authentication = broker.authentication();
         RateLimitedLog complaints = new RateLimitedLog(LOG, broker::timeMs);
@@ -84,8 +93,8 @@ public final class GrpcServer implements AutoCloseable {
                 broker.readers()::runAside,
                 this::arrived);
         GrpcLimits limits = settings.limits();
-        InboundBytes inbound = new InboundBytes(limits.inboundBytesMax(), limits.busyBytesMax());
-        CallCount calls = new CallCount(limits.callsMax());
+        InboundBytes inbound = new InboundBytes(limits.inboundBytesMax(), limits.busyBytesMax(), account);
+        CallCount calls = new CallCount(limits.callsMax(), account);
         this.server = NettyServerBuilder.forAddress(new InetSocketAddress(settings.host(), settings.port()))
                 .bossEventLoopGroup(transport.group())
                 .workerEventLoopGroup(transport.group())
@@ -160,6 +169,11 @@ public final class GrpcServer implements AutoCloseable {
         ClientThrottles throttles = new ClientThrottles(settings.sendRate(), clock.time());
         CallConnection connection = new CallConnection(channel, loop, throttles, memory.newShare(), authentication);
         connections.put(connection, true);
+        Charge charge = account.newCharge(MemoryUse.CONNECTIONS);
+        if (!charge.tryAdd(CONNECTION_BYTES)) {
+            String unused = account.reportRejection(MemoryUse.CONNECTIONS);
+            connection.close();
+        }
         if (connectionCount.incrementAndGet() > settings.limits().connectionsMax() || isOver) {
             connection.close();
         }
@@ -167,6 +181,7 @@ public final class GrpcServer implements AutoCloseable {
             connections.remove(connection);
             connection.memory().close();
             connectionCount.decrementAndGet();
+            charge.resize(0);
         });
         return Attributes.newBuilder().set(CallConnection.KEY, connection).build();
     }

@@ -60,7 +60,7 @@ public final class RemotingServer implements AutoCloseable {
         management = access.management();
         broker.questions().askThrough(new RemotingCourier(settings.brokerName()));
         broker.consumerQuestions().askThrough(new RemotingConsumers(settings.brokerName()));
-        Admission admission = new Admission(settings.limits());
+        Admission admission = new Admission(settings.limits(), broker.memory());
         NameCache names = new NameCache();
         for (EventExecutor executor : transport.group()) {
             EventLoop loop = (EventLoop) executor;

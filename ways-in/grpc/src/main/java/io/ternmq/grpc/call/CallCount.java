@@ -1,11 +1,14 @@
 package io.ternmq.grpc.call;
 
+import io.grpc.InternalMetadata;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerStreamTracer;
 import io.grpc.Status;
+import io.ternmq.broker.memory.MemoryAccount;
+import io.ternmq.broker.memory.MemoryUse;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
@@ -13,30 +16,65 @@ import java.util.concurrent.atomic.AtomicInteger;
  * what a connection may have is more than all together can. Thread-safe.
  */
 public final class CallCount extends ServerStreamTracer.Factory implements ServerInterceptor {
+    /** The heap estimate of a call, without its headers. */
+    private static final int CALL_BYTES = 2 * 1024;
+
+    private static final int HEADER_PART_BYTES = 24;
+
     private final AtomicInteger count = new AtomicInteger();
     private final int countMax;
+    private final MemoryAccount memory;
 
-    /** @param countMax so many calls at most */
-    public CallCount(int countMax) {
+    /**
+     * @param countMax so many calls at most
+     * @param memory is charged for each call
+     */
+    public CallCount(int countMax, MemoryAccount memory) {
+        this.memory = memory;
         this.countMax = countMax;
     }
 
     @Override
     public ServerStreamTracer newServerStreamTracer(String fullMethodName, Metadata headers) {
         count.incrementAndGet();
+        MemoryUse use = useOf(fullMethodName);
+        long bytes = heapBytes(headers);
+        memory.charge(use, bytes);
         return new ServerStreamTracer() {
             @Override
             public void streamClosed(Status status) {
                 count.decrementAndGet();
+                memory.release(use, bytes);
             }
         };
+    }
+
+    /** Calls that stay open are charged apart from short ones, so that they cannot keep sends and acknowledgements out. */
+    private static MemoryUse useOf(String fullMethodName) {
+        if (fullMethodName.endsWith("/Telemetry")) {
+            return MemoryUse.CONNECTIONS;
+        }
+        return fullMethodName.endsWith("/ReceiveMessage") || fullMethodName.endsWith("/PullMessage")
+                ? MemoryUse.WAITING
+                : MemoryUse.REQUESTS;
+    }
+
+    private static long heapBytes(Metadata headers) {
+        long bytes = CALL_BYTES;
+        for (byte[] nameOrValue : InternalMetadata.serialize(headers)) {
+            bytes += HEADER_PART_BYTES + nameOrValue.length;
+        }
+        return bytes;
     }
 
     @Override
     public <Q, R> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
-        if (count.get() > countMax) {
-            call.close(Status.RESOURCE_EXHAUSTED.withDescription("too many calls"), new Metadata());
+        MemoryUse use = useOf(call.getMethodDescriptor().getFullMethodName());
+        boolean isTooMany = count.get() > countMax;
+        if (isTooMany || !memory.hasRoom(use, 1)) {
+            String reason = isTooMany ? "too many calls" : memory.reportRejection(use);
+            call.close(Status.RESOURCE_EXHAUSTED.withDescription(reason), new Metadata());
             return new ServerCall.Listener<>() {};
         }
         return next.startCall(call, headers);

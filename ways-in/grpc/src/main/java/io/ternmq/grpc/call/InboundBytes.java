@@ -3,6 +3,8 @@ package io.ternmq.grpc.call;
 import io.grpc.Metadata;
 import io.grpc.ServerStreamTracer;
 import io.grpc.Status;
+import io.ternmq.broker.memory.MemoryAccount;
+import io.ternmq.broker.memory.MemoryUse;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -11,21 +13,31 @@ import org.jspecify.annotations.Nullable;
  * goes beyond the limit is closed: otherwise many calls that never end their request could fill the memory. Thread-safe.
  */
 public final class InboundBytes extends ServerStreamTracer.Factory {
+    /** Up to this size a request does not cost its connection when the memory budget is used up. */
+    private static final int SMALL_REQUEST_BYTES = 4 * 1024;
+
     private final AtomicLong bytes = new AtomicLong();
     private final long bytesMax;
     private final long busyBytesMax;
+    private final MemoryAccount memory;
 
     /**
      * @param bytesMax above it connections are closed
      * @param busyBytesMax above it sends should be refused
+     * @param memory is charged as well: a request that has arrived is parsed onto the heap
      */
-    public InboundBytes(long bytesMax, long busyBytesMax) {
+    public InboundBytes(long bytesMax, long busyBytesMax, MemoryAccount memory) {
+        this.memory = memory;
         this.bytesMax = bytesMax;
         this.busyBytesMax = busyBytesMax;
     }
 
     /** @return whether more should not be begun */
     public boolean isBusy() {
+        if (!memory.hasRoom(MemoryUse.REQUESTS, 1)) {
+            String unused = memory.reportRejection(MemoryUse.REQUESTS);
+            return true;
+        }
         return bytes.get() > busyBytesMax;
     }
 
@@ -49,7 +61,12 @@ public final class InboundBytes extends ServerStreamTracer.Factory {
         @Override
         public void inboundWireSize(long size) {
             held += size;
-            if (bytes.addAndGet(size) > bytesMax && connection != null) {
+            boolean fits = held <= SMALL_REQUEST_BYTES || memory.hasHeadroom(MemoryUse.REQUESTS, size);
+            memory.charge(MemoryUse.REQUESTS, size);
+            if (!fits) {
+                String unused = memory.reportRejection(MemoryUse.REQUESTS);
+            }
+            if ((bytes.addAndGet(size) > bytesMax || !fits) && connection != null) {
                 connection.close();
             }
         }
@@ -68,6 +85,7 @@ public final class InboundBytes extends ServerStreamTracer.Factory {
 
         private void release() {
             bytes.addAndGet(-held);
+            memory.release(MemoryUse.REQUESTS, held);
             held = 0;
         }
     }

@@ -23,6 +23,9 @@ import java.util.stream.Collectors;
  * @param subscriptions what it wants of the group's messages
  */
 record ClientRole(ClientType type, Set<String> topics, Optional<String> group, List<Subscription> subscriptions) {
+    private static final long TOPIC_BYTES = 64;
+    private static final int MEMBERSHIP_BYTES = 1_024;
+
     /**
      * Reads and checks settings.
      *
@@ -45,6 +48,18 @@ record ClientRole(ClientType type, Set<String> topics, Optional<String> group, L
             chars += subscription.topic().length() + subscription.expression().length();
         }
         return chars;
+    }
+
+    /** @return the heap estimate of its own copy of what it names, in bytes */
+    long heapBytes() {
+        long bytes =
+                topics.stream().mapToLong(topic -> TOPIC_BYTES + topic.length()).sum();
+        return bytes + subscriptions.stream().mapToLong(Subscription::heldBytes).sum();
+    }
+
+    /** @return an upper bound of {@link #heapBytes} together with what its groups keep for it */
+    long heapBytesWithMemberships() {
+        return 2 * heapBytes() + (long) MEMBERSHIP_BYTES * (topics.size() + 1);
     }
 
     private static ClientRole producer(Settings settings) {

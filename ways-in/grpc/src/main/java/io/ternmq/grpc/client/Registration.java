@@ -6,6 +6,7 @@ import io.ternmq.broker.catalog.GroupConfig;
 import io.ternmq.broker.member.ConsumerJoin;
 import io.ternmq.broker.member.ConsumerKind;
 import io.ternmq.broker.member.Membership;
+import io.ternmq.broker.memory.MemoryUse;
 
 /** Has clients join and leave the groups that they belong to by what they say and do. Thread-safe. */
 final class Registration {
@@ -41,6 +42,10 @@ final class Registration {
 
     /** The client sends transactions to a topic, and so may be asked about them. */
     void sendsTransactions(ClientSession session, String topic) {
+        if (!session.isProducerOf(topic) && !broker.memory().hasRoom(MemoryUse.SUBSCRIPTIONS, 1)) {
+            String unused = broker.memory().reportRejection(MemoryUse.SUBSCRIPTIONS);
+            return; // other producers of the topic are asked instead
+        }
         session.sendsTransactions(topic).ifPresent(forgotten -> leaveProducers(session, forgotten));
         broker.membership().joinProducers(session.member(), topic);
         leaveIfGone(session);

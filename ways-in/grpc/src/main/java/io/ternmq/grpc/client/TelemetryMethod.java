@@ -13,6 +13,8 @@ import io.ternmq.broker.access.GroupFounder;
 import io.ternmq.broker.account.Principal;
 import io.ternmq.broker.catalog.GroupConfig;
 import io.ternmq.broker.command.RefusedException;
+import io.ternmq.broker.memory.Charge;
+import io.ternmq.broker.memory.MemoryUse;
 import io.ternmq.grpc.call.CallConnection;
 import io.ternmq.grpc.call.CallRefused;
 import io.ternmq.grpc.call.ClientHeaders;
@@ -57,6 +59,7 @@ public final class TelemetryMethod implements ServerCallHandler<TelemetryCommand
         private final ClientHeaders headers;
         private @Nullable ClientSession session;
         private long roleChars;
+        private final Charge roleCharge = broker.memory().newCharge(MemoryUse.SUBSCRIPTIONS);
         private Principal principal = Principal.STRANGER;
 
         Listener(TelemetryStream stream, ClientHeaders headers) {
@@ -127,6 +130,12 @@ public final class TelemetryMethod implements ServerCallHandler<TelemetryCommand
                 stream.end(Status.RESOURCE_EXHAUSTED.withDescription("too many clients"));
                 return;
             }
+            long knownBytes = session == null ? 0 : session.role().heapBytesWithMemberships();
+            if (!broker.memory().hasRoom(MemoryUse.SUBSCRIPTIONS, role.heapBytesWithMemberships() - knownBytes)) {
+                stream.end(Status.RESOURCE_EXHAUSTED.withDescription(
+                        broker.memory().reportRejection(MemoryUse.SUBSCRIPTIONS)));
+                return;
+            }
             List<String> groups = role.group().stream().toList();
             groups.forEach(principal::toReceive);
             founder.found(stream.connection().loop().replies(), groups, () -> begin(role, settings));
@@ -148,6 +157,7 @@ public final class TelemetryMethod implements ServerCallHandler<TelemetryCommand
         private void join(ClientRole role) {
             sessions.named(role.chars() - roleChars);
             roleChars = role.chars();
+            roleCharge.resize(role.heapBytes());
             if (session != null && session.isOpen()) {
                 registration.becomes(session, role);
                 return;
@@ -183,6 +193,7 @@ public final class TelemetryMethod implements ServerCallHandler<TelemetryCommand
             stream.ended();
             sessions.named(-roleChars);
             roleChars = 0;
+            roleCharge.resize(0);
             if (session != null) {
                 sessions.remove(session);
                 registration.leave(session);

@@ -215,11 +215,11 @@ public final class Subscribing {
             boolean isQueued = isQueued(subscriber.options());
             long bytes = (long) Delivery.HEAP_BYTES * topics.size()
                     + (isQueued ? (long) NOTE_HEAP_BYTES * Math.min(topics.size(), NOTES_PER_BUNDLE) : 0);
-            boolean fits =
-                    isQueued ? retainedReserve.tryAdd(bytes) : context.account().hasRoom(MemoryUse.DELIVERIES, bytes);
-            if (!fits) {
+            // With the headroom, a server that is full of retained messages can still deliver all of them.
+            if (!context.account().hasHeadroom(MemoryUse.DELIVERIES, bytes)) {
                 throw RefusedException.overBudget(context.account(), MemoryUse.DELIVERIES);
             }
+            retainedReserve.add(isQueued ? bytes : 0);
             return topics;
         }
 

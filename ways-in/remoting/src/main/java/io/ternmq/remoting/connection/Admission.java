@@ -1,22 +1,30 @@
 package io.ternmq.remoting.connection;
 
+import io.ternmq.broker.memory.MemoryAccount;
+import io.ternmq.broker.memory.MemoryUse;
 import io.ternmq.broker.request.MemoryLimit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /** What all connections together hold, against the limits. Thread-safe. */
 public final class Admission {
     /** One client that takes nothing leaves the others most of the memory for answers. */
     private static final int SHARES = 4;
 
+    /** The heap estimate of an idle connection, with TLS. */
+    private static final int CONNECTION_BYTES = 6 * 1024;
+
     private final ConnectionLimits limits;
     private final AtomicInteger connections = new AtomicInteger();
     private final AtomicLong bytesInFlight = new AtomicLong();
     private final AtomicLong unparsedBytes = new AtomicLong();
     private final MemoryLimit outbound;
+    private final MemoryAccount memory;
 
-    /** @param limits the bounds */
-    public Admission(ConnectionLimits limits) {
+    /** @param memory is charged for each connection */
+    public Admission(ConnectionLimits limits, MemoryAccount memory) {
+        this.memory = memory;
         this.limits = limits;
         this.outbound = new MemoryLimit(limits.outboundBytesMax(), Math.max(1, limits.outboundBytesMax() / SHARES));
     }
@@ -26,16 +34,22 @@ public final class Admission {
         return limits;
     }
 
-    /** @return whether one more connection is allowed; then it counts until it is released */
-    boolean admitConnection() {
+    /** @return why no more connections are allowed; null when this one is, and counts until it is released */
+    @Nullable
+    String admitConnection() {
         if (connections.incrementAndGet() > limits.connectionsMax()) {
-            connections.decrementAndGet();
-            return false;
+            return "there are " + connections.decrementAndGet() + " connections (expected: at most "
+                    + limits.connectionsMax() + ")";
         }
-        return true;
+        if (!memory.tryCharge(MemoryUse.CONNECTIONS, CONNECTION_BYTES)) {
+            connections.decrementAndGet();
+            return memory.reportRejection(MemoryUse.CONNECTIONS);
+        }
+        return null;
     }
 
     void releaseConnection() {
+        memory.release(MemoryUse.CONNECTIONS, CONNECTION_BYTES);
         connections.decrementAndGet();
     }
 

@@ -47,12 +47,9 @@ public final class ConnectionHandler extends ChannelInboundHandlerAdapter {
     @Override
     public void channelActive(ChannelHandlerContext ctx) {
         HostAddress peer = HostAddress.of((InetSocketAddress) ctx.channel().remoteAddress());
-        if (!loop.admission().admitConnection()) {
-            complaints.warn(
-                    "too many connections",
-                    "Refused " + peer + ": there are " + loop.admission().connections()
-                            + " connections (expected: at most "
-                            + loop.admission().limits().connectionsMax() + ")");
+        String obstacle = loop.admission().admitConnection();
+        if (obstacle != null) {
+            complaints.warn("too many connections", "Refused " + peer + ": " + obstacle);
             ctx.close();
             return;
         }

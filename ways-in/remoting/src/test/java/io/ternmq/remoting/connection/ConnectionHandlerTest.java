@@ -12,6 +12,7 @@ import io.ternmq.broker.account.Authentication;
 import io.ternmq.broker.catalog.Catalog;
 import io.ternmq.broker.catalog.Rate;
 import io.ternmq.broker.member.Membership;
+import io.ternmq.broker.memory.MemoryBudget;
 import io.ternmq.broker.request.ClientLoop;
 import io.ternmq.broker.request.CommittedReplies;
 import io.ternmq.log.TurnedClock;
@@ -43,7 +44,8 @@ class ConnectionHandlerTest {
 
     private final List<Exchange> held = new ArrayList<>();
     private final CommittedReplies replies = new CommittedReplies();
-    private final Admission admission = new Admission(limits());
+    private final Admission admission =
+            new Admission(limits(), MemoryBudget.ofHeap().open(() -> 0));
     private final EmbeddedChannel channel = connect();
 
     @Test

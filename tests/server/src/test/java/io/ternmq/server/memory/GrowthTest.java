@@ -1,0 +1,130 @@
+package io.ternmq.server.memory;
+
+import static io.ternmq.server.memory.MqttSocket.NONE;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Pushes everything that a client can make grow until it is rejected, on a server with 128 MB of heap. The server must
+ * live, serve the clients it has, and start again.
+ */
+class GrowthTest {
+    static final String PROBE = "probe";
+    static final String EMPTY = "empty";
+    static final String WIDE = "wide";
+    static final String ONCE = "once";
+
+    /** Each of these can use up the memory for stored state alone. */
+    private static final List<Dimension> STORED = List.of(
+            MqttGrowth.TOPICS,
+            MqttGrowth.SESSIONS,
+            MqttGrowth.STORED_SUBSCRIPTIONS,
+            MqttGrowth.RETAINED,
+            RemotingGrowth.GROUPS,
+            RemotingGrowth.OFFSETS,
+            RemotingGrowth.SETTINGS,
+            HttpGrowth.PARTITIONS);
+
+    private static SmallServer shared;
+
+    @BeforeAll
+    static void start(@TempDir Path folder) throws Exception {
+        shared = prepared(folder);
+    }
+
+    @AfterAll
+    static void stop() throws IOException {
+        shared.close();
+    }
+
+    static List<Dimension> stored() {
+        return STORED;
+    }
+
+    @ParameterizedTest
+    @MethodSource("stored")
+    void storedStateIsRejectedAndFitsAtTheNextStart(Dimension dimension, @TempDir Path folder) throws Exception {
+        try (SmallServer server = prepared(folder)) {
+            push(server, dimension);
+            assertThat(server.log()).contains("memory.budget-size");
+
+            server.restart();
+
+            assertServes(server, server.mqtt("bystander", NONE).subscribed(1, PROBE + "/bystander"));
+        }
+    }
+
+    /** The stored dimensions come last and stay, so the restart finds every use of the budget at its limit. */
+    @TestFactory
+    Stream<DynamicTest> oneServerSurvivesEveryDimensionInTurn() {
+        Stream<Dimension> dimensions = Stream.of(
+                        MqttGrowth.TRANSIENT,
+                        RemotingGrowth.TRANSIENT,
+                        GrpcGrowth.TRANSIENT,
+                        HttpGrowth.TRANSIENT,
+                        List.of(
+                                MqttGrowth.SHARED_GROUPS,
+                                RemotingGrowth.LEASES,
+                                HttpGrowth.DEDUPLICATION_IDS,
+                                RemotingGrowth.TRANSACTIONS),
+                        STORED)
+                .flatMap(List::stream);
+        DynamicTest restart = DynamicTest.dynamicTest("restart", () -> {
+            shared.restart();
+            assertServes(shared, shared.mqtt("bystander", NONE).subscribed(1, PROBE + "/bystander"));
+        });
+        return Stream.concat(
+                dimensions.map(each -> DynamicTest.dynamicTest(each.name(), () -> push(shared, each))),
+                Stream.of(restart));
+    }
+
+    private static SmallServer prepared(Path folder) throws Exception {
+        SmallServer server = new SmallServer(folder);
+        assertThat(server.http("PUT", "topics/" + PROBE, "{\"partitions\":1}")).isNull();
+        assertThat(server.http("PUT", "topics/" + EMPTY, "{\"partitions\":1}")).isNull();
+        assertThat(server.http("PUT", "topics/" + WIDE, "{\"partitions\":100}")).isNull();
+        assertThat(server.http("PUT", "topics/" + ONCE, "{\"attributes\":{\"deduplication.window\":\"1h\"}}"))
+                .isNull();
+        assertThat(server.http("PUT", "groups/" + PROBE, "{}")).isNull();
+        return server;
+    }
+
+    private static void push(SmallServer server, Dimension dimension) throws Exception {
+
+        try {
+            MqttSocket bystander = await().atMost(SmallServer.PATIENCE)
+                    .pollDelay(Duration.ZERO)
+                    .ignoreExceptionsInstanceOf(AssertionError.class)
+                    .until(() -> server.mqtt("bystander", NONE).subscribed(1, PROBE + "/bystander"), Objects::nonNull);
+
+            assertThat(dimension.push().untilRejected(server)).containsPattern("(?s)" + dimension.expected());
+
+            assertServes(server, bystander);
+        } finally {
+            server.closeClients();
+            server.assertHealthy();
+        }
+    }
+
+    /** A client that was connected before still sends and receives. */
+    private static void assertServes(SmallServer server, MqttSocket bystander) throws Exception {
+        bystander.publish(PROBE + "/bystander", "mqtt".getBytes(UTF_8), 0, false);
+        assertThat(bystander.take().payload()).asString(UTF_8).isEqualTo("mqtt");
+        server.assertHealthy();
+    }
+}
