@@ -39,7 +39,7 @@ public final class Audit {
      */
     public void note(String action, String subject, byte[] line) {
         if (shard.catalog().topic(TOPIC) == null) {
-            Topic unused = shard.ask(outcome -> StateCommands.putTopicIfAbsent(TopicConfig.of(TOPIC, 1), outcome));
+            Topic unused = shard.ask(outcome -> StateCommands.putOwnTopicIfAbsent(TopicConfig.of(TOPIC, 1), outcome));
         }
         Map<String, String> properties = new HashMap<>(Map.of(PropertyNames.TAGS, action.replace(' ', '-')));
         if (!subject.isEmpty()) {

@@ -28,6 +28,9 @@ public final class StateCommands {
     /** What an offset takes in a record at most, and what is forgotten with it. */
     private static final int OFFSET_BYTES = 1_024;
 
+    /** Of the settings by which the server keeps alerts and redrives going. */
+    private static final String OWN_NAMESPACE_PREFIX = "TERN_";
+
     private StateCommands() {}
 
     /** Makes the topic or changes its settings; answers with the topic as it then is. */
@@ -42,6 +45,19 @@ public final class StateCommands {
                 d -> {
                     Topic known = d.state().topics().get(config.name());
                     return known == null ? putTopic(d, config) : known;
+                },
+                outcome);
+    }
+
+    /** As {@link #putTopicIfAbsent}, for one of the server's few own topics, which the memory budget never rejects. */
+    public static Command putOwnTopicIfAbsent(TopicConfig config, Outcome<Topic> outcome) {
+        return new StateCommand<>(
+                true,
+                d -> {
+                    if (d.state().topics().get(config.name()) == null) {
+                        d.state().topics().decidePut(config).ifPresent(record -> append(d, record));
+                    }
+                    return Objects.requireNonNull(d.state().topics().get(config.name()));
                 },
                 outcome);
     }
@@ -187,7 +203,11 @@ public final class StateCommands {
                     if (problem != null) {
                         throw new RefusedException(Refusal.BUSY, problem);
                     }
-                    d.requireMemory(MemoryUse.METADATA, settings.growthBytes(key, value));
+                    if (key.namespace().startsWith(OWN_NAMESPACE_PREFIX)) {
+                        d.requireHeadroom(MemoryUse.METADATA, settings.growthBytes(key, value));
+                    } else {
+                        d.requireMemory(MemoryUse.METADATA, settings.growthBytes(key, value));
+                    }
                     settings.decidePut(key, value).ifPresent(record -> append(d, record));
                     return value;
                 },

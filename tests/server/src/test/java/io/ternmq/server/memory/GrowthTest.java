@@ -66,6 +66,7 @@ class GrowthTest {
             server.restart();
 
             assertServes(server, server.mqtt("bystander", NONE).subscribed(1, PROBE + "/bystander"));
+            assertThat(server.http("DELETE", "topics/" + WIDE, "")).isNull();
         }
     }
 

@@ -229,7 +229,7 @@ class MqttDeliveryTest {
         try (var server =
                 ServerFixture.start(data, "flush.mode=async", "grpc.enabled=false", "memory.budget-size=8MiB")) {
             int small = port(server);
-            MqttSocket sender = client(small, "sender", NONE);
+            MqttSocket sender = client(small, "sender", PERSISTENT);
             int[] retainedCount = {0};
             assertThat(Dimension.repeat(i -> {
                         retainedCount[0] = i;
@@ -249,6 +249,11 @@ class MqttDeliveryTest {
             assertThat(text(reader.take())).isEqualTo("will");
             assertThat(take(reader.subscribed(1, "state/old/#"), retainedCount[0]))
                     .containsOnly("1");
+            assertThat(Dimension.repeat(i -> sender.publish("state/unreleased", NONE, 2, false)
+                            .read()
+                            .rejection()))
+                    .as("QoS 2 without PUBREL")
+                    .contains("0x97", "memory.budget-size");
         }
     }
 
