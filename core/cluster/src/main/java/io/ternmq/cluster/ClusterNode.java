@@ -17,10 +17,8 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.EnumMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.BooleanSupplier;
@@ -33,7 +31,6 @@ import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
-import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -49,7 +46,7 @@ public final class ClusterNode implements AutoCloseable {
 
     private static final long ROUND_MS = 100;
     private static final long KEY_MS_MAX = 2_000;
-    private static final long ANNOUNCE_MS_MAX = 500;
+
     /** So many election timeouts a leader may store nothing, and a follower get nothing, before something is done about it. */
     static final long STALLED_TIMEOUTS_MAX = 5;
 
@@ -69,6 +66,7 @@ public final class ClusterNode implements AutoCloseable {
     private final OtherLeader otherLeader;
     private final ClockWatch clockWatch;
     private final LeaderLog leaderLog;
+    private final LeadershipTransfer transfer;
     private final LeaderBalance balance;
     private final DiskWatch diskWatch;
     private final Spectators spectators;
@@ -81,8 +79,7 @@ public final class ClusterNode implements AutoCloseable {
     private final Thread thread = new Thread(this::run, "tern-replica");
     private final CountDownLatch ended = new CountDownLatch(1);
     private volatile boolean closing;
-    /** Whether another node led when this one last gave the lead away. */
-    private volatile boolean handedOver;
+
     /** Ratis could not write, and will not try again before it is started anew. */
     private volatile boolean orderFailed;
 
@@ -121,20 +118,22 @@ public final class ClusterNode implements AutoCloseable {
                 LeaderLease.below(settings.electionTimeoutMs() / 2, nanoClock),
                 diskWatch::hasRoom,
                 RatisSettings.PART_BYTES_MAX);
+        this.leaderLog = new LeaderLog(clock, settings.shard());
+        this.transfer = new LeadershipTransfer(ratis, replica, membership, leaderLog, settings.identity());
         this.spectators = new Spectators(clock);
         this.reads = new ShardReads(replica::log, replica::catalog, replica::isLeading);
         this.peerService = new PeerService(
                 replica::log,
                 this::status,
                 settings.shardFolder(),
-                this::beginHandOver,
+                transfer::begin,
                 new CatalogPages(replica::catalog, spectators),
                 reads);
         this.membershipWatch = new MembershipWatch(
                 settings, this::nodesIfFollowing, () -> marks.written().index(), host::replaced);
         this.moves = new ReplicaMoves(settings, host::placement, this::layout, clock);
         this.copy = new ReplicaCopy(settings, new CopyActions());
-        this.leaderLog = new LeaderLog(clock, settings.shard());
+
         this.otherLeader = new OtherLeader(ratis, clock, settings.identity());
         this.leaderWatch = new LeaderWatch(this::watchLeader, host::servedBy, this::heard, clock, settings.identity());
         this.clockWatch = new ClockWatch(this::nodesToAsk, clock, settings.identity());
@@ -432,7 +431,7 @@ public final class ClusterNode implements AutoCloseable {
                     storeMembers();
                 }
             }
-            handOverTo(null);
+            transfer.to(null);
             replica.close();
         } catch (IOException | RuntimeException | Error e) {
             if (closing) {
@@ -474,7 +473,7 @@ public final class ClusterNode implements AutoCloseable {
     /** A clock may have been set while this node leads. */
     private void leaveLeadWithWrongClock() throws IOException {
         if (clockWatch.isOff() && replica.isLeading()) {
-            handOverTo(null);
+            transfer.to(null);
         }
     }
 
@@ -489,7 +488,7 @@ public final class ClusterNode implements AutoCloseable {
                     successor,
                     settings.shard().number());
             RaftPeerId id = Peers.find(ratis.nodes(), successor);
-            handOverTo(id);
+            transfer.to(id);
         }
     }
 
@@ -500,35 +499,6 @@ public final class ClusterNode implements AutoCloseable {
             RaftPeerId id = Peers.find(group, node);
             return id != null && peers.hasMore(id, DiskWatch.MORE_BYTES);
         }
-    }
-
-    /** @param to null for the node that has most of the log */
-    private void handOverTo(@Nullable RaftPeerId to) throws IOException {
-        Set<Address> down = replica.isLeading() ? announceTransfer() : Set.of(); // while clients are still served
-        replica.handOver(() -> handedOver = ratis.transfer(to, down));
-    }
-
-    /**
-     * Tells the followers, for their logs: Ratis does not say why the leader changed.
-     *
-     * @return those that reject the connection
-     */
-    private Set<Address> announceTransfer() {
-        RaftPeerId own = membership.get().id();
-        leaderLog.transferAnnounced(own);
-        Set<Address> down = new HashSet<>();
-        for (FollowerView follower : followers()) {
-            try {
-                String unused = NodeQuestion.TRANSFER.ask(
-                        follower.address(), settings.identity(), own.toString(), ANNOUNCE_MS_MAX);
-            } catch (IOException e) {
-                LOG.debug("{} was not told of the transfer", follower.address(), e);
-                if (Status.fromThrowable(e).getCode() == Status.Code.UNAVAILABLE) {
-                    down.add(follower.address());
-                }
-            }
-        }
-        return down;
     }
 
     /** Gives batches to Ratis. */
@@ -554,7 +524,7 @@ public final class ClusterNode implements AutoCloseable {
             fsyncVote(); // its vote for itself, before it writes anything in this term
             boolean isOff = clockWatch.isOff();
             if (isOff) {
-                handedOver = ratis.transfer(null, announceTransfer());
+                transfer.beforeServing();
             }
             return isOff;
         }
@@ -656,16 +626,7 @@ public final class ClusterNode implements AutoCloseable {
     }
 
     private void transferToNodeWithSpace(long roomBytes) throws IOException {
-        RaftServer.Division division = ratis.division();
-        try (var peers = new Peers(division.getGroup(), settings.identity())) {
-            for (RaftPeer other : Peers.others(division.getGroup(), division.getId())) {
-                if (peers.hasMore(other.getId(), roomBytes)) {
-                    LOG.warn("The disk is full, and {} has room: it shall lead", other.getId());
-                    boolean unused = beginHandOver(other.getId().toString());
-                    return;
-                }
-            }
-        }
+        transfer.toNodeWithSpace(roomBytes);
     }
 
     /**
@@ -685,20 +646,6 @@ public final class ClusterNode implements AutoCloseable {
     }
 
     // ---- for operators and other nodes
-
-    private boolean beginHandOver(String to) {
-        if (!replica.isLeading()) {
-            return false;
-        }
-        replica.execute(() -> {
-            try {
-                handOverTo(RaftPeerId.valueOf(to));
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
-        });
-        return true;
-    }
 
     private NodeStatus status() {
         CommitLog log = replica.log();
@@ -864,7 +811,7 @@ public final class ClusterNode implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-        return handedOver;
+        return transfer.hasSucceeded();
     }
 
     /** Hands over when this node leads, and stores what it has. */

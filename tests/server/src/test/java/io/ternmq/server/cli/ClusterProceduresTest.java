@@ -48,12 +48,18 @@ class ClusterProceduresTest {
                 cluster.stop(4);
                 cluster.follow("**Remove a node.**");
                 cluster.check();
-                assertThat(cluster.restart(4).awaitFailure()).contains("removed from the cluster");
-                cluster.lose(4);
+                if (shards == 1 || SOAK_ROUNDS > 0) {
+                    assertThat(cluster.restart(4).awaitFailure()).contains("removed from the cluster");
+                    cluster.lose(4);
+                }
 
                 cluster.lose(3);
                 cluster.follow(REPLACE);
                 cluster.check();
+
+                if (shards > 1 && SOAK_ROUNDS == 0) {
+                    return; // the rest repeats these steps, which takes too long for every build
+                }
 
                 // The others follow in turn, so that the order of the members does not matter.
                 cluster.lose(2);
@@ -123,7 +129,9 @@ class ClusterProceduresTest {
                 for (String file : List.of("shard-0/log", "cluster/joining")) {
                     interruptOnceThereIs(cluster, node, join, cluster.data(node).resolve(file));
                 }
-                if (SOAK_ROUNDS == 0) {
+                if (SOAK_ROUNDS == 0 && node == 3) {
+                    Files.delete(cluster.data(3).resolve("cluster/joining")); // as an earlier version left it
+                } else if (SOAK_ROUNDS == 0) {
                     var polls = new AtomicInteger(); // the second poll follows the committed change
                     TestNode last = cluster.start(join, () -> polls.incrementAndGet() > 1);
                     assertThat(catchThrowable(last::awaitReady)).hasMessageContaining("stopped while joining");

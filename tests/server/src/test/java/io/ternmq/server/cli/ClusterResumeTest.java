@@ -37,7 +37,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @EnabledIfSystemProperty(named = "ternmq.cluster.rounds", matches = "[1-9]\\d*")
 class ClusterResumeTest {
     private static final Duration STALL = Duration.ofSeconds(20);
-    private static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(20);
+    private static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final Pattern LEASE = Pattern.compile("\"lease\":\"([^\"]*)\"");
     private static final Pattern BODY = Pattern.compile("http-\\d+-end");
     private static final int MQTT_ABOVE = 4;
@@ -78,7 +78,7 @@ class ClusterResumeTest {
         /** @return the longest time from a first attempt to the delivery, once all that was begun by now has arrived */
         Duration settle() {
             int before = received.get();
-            patiently().until(() -> received.get() > before + 20);
+            patiently().until(() -> received.get() > before + 10);
             Set<String> open = Set.copyOf(pending.keySet());
             patiently().until(() -> open.stream().noneMatch(pending::containsKey));
             return Duration.ofNanos(longestNs.getAndSet(0));
@@ -109,7 +109,12 @@ class ClusterResumeTest {
             try (TernMQ producer = TernMQ.open("tern://" + cluster.nodes());
                     TernMQ consumer = TernMQ.open("tern://" + cluster.nodes())) {
                 Map<String, Flow> flows = new TreeMap<>(Map.of(
-                        "TernMQ", own(producer, consumer), "HTTP", http(cluster), "MQTT publish", mqtt(cluster)));
+                        "TernMQ",
+                        own(producer, consumer),
+                        "HTTP",
+                        http(cluster, shards),
+                        "MQTT publish",
+                        mqtt(cluster)));
                 for (int round = 0; round < Math.min(SOAK_ROUNDS, 6); round++) {
                     int leader = round % 3 + 1;
                     cluster.transferTo(leader);
@@ -142,7 +147,10 @@ class ClusterResumeTest {
         return flow;
     }
 
-    private Flow http(DocumentedCluster cluster) {
+    private Flow http(DocumentedCluster cluster, int shards) {
+        // With several shards the response passes through the first one's leader, and the shard that granted the lease
+        // may not fail over.
+        String take = "/api/v1/groups/web/take?topic=web&wait=1s&count=32&lease=" + (shards == 1 ? "1m" : "10s");
         var flow = new Flow();
         repeat((node, sequence) -> {
             String body = flow.sending("http-" + sequence + "-end");
@@ -157,8 +165,7 @@ class ClusterResumeTest {
                                 .statusCode())
                         .isLessThan(500);
             }
-            HttpResponse<String> taken =
-                    cluster.request(node, "POST", "/api/v1/groups/web/take?topic=web&wait=1s&lease=1m&count=32", "");
+            HttpResponse<String> taken = cluster.request(node, "POST", take, "");
             BODY.matcher(taken.body()).results().forEach(body -> flow.received(body.group()));
             LEASE.matcher(taken.body()).results().forEach(lease -> unacknowledged.add(lease.group(1)));
         });

@@ -1,0 +1,115 @@
+package io.ternmq.cluster;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.HashSet;
+import java.util.Set;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.thirdparty.io.grpc.Status;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Transfers leadership from this node to another one. Replica thread, except where noted. */
+final class LeadershipTransfer {
+    private static final Logger LOG = LoggerFactory.getLogger(LeadershipTransfer.class);
+    private static final long ANNOUNCE_MS_MAX = 500;
+
+    private final RatisNode ratis;
+    private final Replica replica;
+    private final LocalMembership membership;
+    private final LeaderLog leaderLog;
+    private final @Nullable NodeIdentity identity;
+    private volatile boolean succeeded;
+
+    LeadershipTransfer(
+            RatisNode ratis,
+            Replica replica,
+            LocalMembership membership,
+            LeaderLog leaderLog,
+            @Nullable NodeIdentity identity) {
+        this.ratis = ratis;
+        this.replica = replica;
+        this.membership = membership;
+        this.leaderLog = leaderLog;
+        this.identity = identity;
+    }
+
+    /** @return whether another node became leader in the last transfer. Any thread */
+    boolean hasSucceeded() {
+        return succeeded;
+    }
+
+    /**
+     * Finishes the requests in progress, then transfers. Does nothing on a follower.
+     *
+     * @param target null for the most up-to-date follower
+     */
+    void to(@Nullable RaftPeerId target) throws IOException {
+        Set<Address> down = replica.isLeading() ? announce() : Set.of(); // while clients are still served
+        replica.handOver(() -> succeeded = ratis.transfer(target, down));
+    }
+
+    /** For a node that was elected and must not serve. */
+    void beforeServing() {
+        succeeded = ratis.transfer(null, announce());
+    }
+
+    /**
+     * Schedules a transfer. Any thread; does not block.
+     *
+     * @return false when this node is not the leader
+     */
+    boolean begin(String targetId) {
+        if (!replica.isLeading()) {
+            return false;
+        }
+        replica.execute(() -> {
+            try {
+                to(RaftPeerId.valueOf(targetId));
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        });
+        return true;
+    }
+
+    /** Schedules a transfer to a node with more free disk space than that, if there is one. */
+    void toNodeWithSpace(long freeBytes) throws IOException {
+        RaftServer.Division division = ratis.division();
+        try (var peers = new Peers(division.getGroup(), identity)) {
+            for (RaftPeer other : Peers.others(division.getGroup(), division.getId())) {
+                if (peers.hasMore(other.getId(), freeBytes)) {
+                    LOG.warn("The disk is full, and {} has room: it shall lead", other.getId());
+                    boolean unused = begin(other.getId().toString());
+                    return;
+                }
+            }
+        }
+    }
+
+    /**
+     * Tells the followers, for their logs: Ratis does not say why the leader changed.
+     *
+     * @return those that reject the connection
+     */
+    private Set<Address> announce() {
+        RaftPeerId own = membership.get().id();
+        leaderLog.transferAnnounced(own);
+        Set<Address> down = new HashSet<>();
+        for (FollowerView follower : ratis.followers(replica::behindMs)) {
+            try {
+                String unused =
+                        NodeQuestion.TRANSFER.ask(follower.address(), identity, own.toString(), ANNOUNCE_MS_MAX);
+            } catch (IOException e) {
+                LOG.debug("{} was not told of the transfer", follower.address(), e);
+                if (Status.fromThrowable(e).getCode() == Status.Code.UNAVAILABLE) {
+                    down.add(follower.address());
+                }
+            }
+        }
+        return down;
+    }
+}
