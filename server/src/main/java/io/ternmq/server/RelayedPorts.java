@@ -51,6 +51,7 @@ final class RelayedPorts implements AutoCloseable {
 
     private volatile @Nullable ServingNode leader;
     private volatile long leaderLostNs;
+    private boolean closed;
 
     private enum State {
         /** This node does not belong to the cluster yet. */
@@ -138,7 +139,7 @@ final class RelayedPorts implements AutoCloseable {
 
     /** Listens while that is of use to clients. */
     private synchronized void update() {
-        if (state != State.RELAYED) {
+        if (state != State.RELAYED || closed) {
             return;
         }
         try {
@@ -243,6 +244,9 @@ final class RelayedPorts implements AutoCloseable {
     /** Ends all that is relayed, and frees the ports. */
     @Override
     public void close() {
+        synchronized (this) {
+            closed = true; // a late leader change must not bind the ports again
+        }
         forEachRelay(Relay::close);
     }
 }
