@@ -18,6 +18,10 @@ final class RatisSettings {
 
     private static final SizeInBytes ENTRY_MAX = SizeInBytes.valueOf(PART_BYTES_MAX + 64 * 1024);
 
+    private static final long SEGMENT_BYTES_MIN = ENTRY_MAX.getSize() + 64 * 1024;
+    private static final long SEGMENT_BYTES_MAX = 8L << 20;
+    private static final int SHARD_HEAP_PER_SEGMENT = 24;
+
     private static final SizeInBytes MESSAGE_MAX = SizeInBytes.valueOf("15MB");
 
     private static final TimeUnit MS = TimeUnit.MILLISECONDS;
@@ -39,13 +43,14 @@ final class RatisSettings {
 
     private RatisSettings() {}
 
-    static RaftProperties server(Path folder, Address listen, long electionTimeoutMs) {
+    /** @param shardHeapBytes the maximum heap, divided by the number of shards */
+    static RaftProperties server(Path folder, Address listen, long electionTimeoutMs, long shardHeapBytes) {
         RaftProperties properties = client();
         RaftServerConfigKeys.setStorageDir(properties, List.of(folder.toFile()));
         GrpcConfigKeys.Server.setHost(properties, listen.host());
         GrpcConfigKeys.Server.setPort(properties, listen.port());
         elections(properties, electionTimeoutMs);
-        log(properties);
+        log(properties, SizeInBytes.valueOf(segmentBytes(shardHeapBytes)));
         threads(properties);
         return properties;
     }
@@ -71,15 +76,19 @@ final class RatisSettings {
         RaftServerConfigKeys.setCloseThreshold(properties, TimeDuration.valueOf(365, TimeUnit.DAYS));
     }
 
-    private static void log(RaftProperties properties) {
-        // A torn tail must not keep the node from starting. Corruption is found before: see RaftSegmentCheck.
+    /** Ratis keeps the open segment and about one closed one on the heap, outside the memory budget. */
+    static long segmentBytes(long shardHeapBytes) {
+        return Math.max(SEGMENT_BYTES_MIN, Math.min(SEGMENT_BYTES_MAX, shardHeapBytes / SHARD_HEAP_PER_SEGMENT));
+    }
 
+    private static void log(RaftProperties properties, SizeInBytes segment) {
+        // A torn tail must not keep the node from starting. Corruption is found before: see RaftSegmentCheck.
         RaftServerConfigKeys.Log.setCorruptionPolicy(
                 properties, RaftServerConfigKeys.Log.CorruptionPolicy.WARN_AND_RETURN);
-        RaftServerConfigKeys.Log.setSegmentSizeMax(properties, SizeInBytes.valueOf("8MB"));
-        RaftServerConfigKeys.Log.setPreallocatedSize(properties, SizeInBytes.valueOf("4MB"));
+        RaftServerConfigKeys.Log.setSegmentSizeMax(properties, segment);
+        RaftServerConfigKeys.Log.setPreallocatedSize(properties, SizeInBytes.valueOf(segment.getSize() / 2));
         RaftServerConfigKeys.Log.setSegmentCacheNumMax(properties, 2);
-        RaftServerConfigKeys.Log.setSegmentCacheSizeMax(properties, SizeInBytes.valueOf("8MB"));
+        RaftServerConfigKeys.Log.setSegmentCacheSizeMax(properties, segment);
         RaftServerConfigKeys.Log.setWriteBufferSize(properties, SizeInBytes.valueOf(ENTRY_MAX.getSize() + Long.BYTES));
         RaftServerConfigKeys.Log.setLogMetadataEnabled(properties, false); // else a second entry follows each batch
         // A batch that comes again while it is still being written is answered with the first one, not from memory.

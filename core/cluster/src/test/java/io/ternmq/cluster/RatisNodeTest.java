@@ -56,7 +56,7 @@ class RatisNodeTest {
 
     @Test
     void aLongPauseDoesNotCloseRatis() {
-        RaftProperties properties = RatisSettings.server(directory, new Address("127.0.0.1", 1), SILENT_MS);
+        RaftProperties properties = RatisSettings.server(directory, new Address("127.0.0.1", 1), SILENT_MS, Long.MAX_VALUE);
         assertThat(RaftServerConfigKeys.closeThreshold(properties).toLong(TimeUnit.DAYS))
                 .isGreaterThan(100);
     }
@@ -86,7 +86,7 @@ class RatisNodeTest {
                         .setServerId(id)
                         .setParameters(parameters)
                         .setProperties(RatisSettings.server(
-                                folder.resolve(OrderFiles.FOLDER), address.betweenNodes(), SILENT_MS))
+                                folder.resolve(OrderFiles.FOLDER), address.betweenNodes(), SILENT_MS, Long.MAX_VALUE))
                         .setStateMachine(new BaseStateMachine())));
                 nodes.get(i).serve(RaftPeerId.valueOf("n" + i), group);
             }
