@@ -397,8 +397,11 @@ public final class ClusterNode implements AutoCloseable {
 
         server.setParameters(parameters);
         return server.setServerId(id)
-                .setProperties(
-                        RatisSettings.server(storage, settings.own().betweenNodes(), settings.electionTimeoutMs(), Runtime.getRuntime().maxMemory() / layout.shards()))
+                .setProperties(RatisSettings.server(
+                        storage,
+                        settings.own().betweenNodes(),
+                        settings.electionTimeoutMs(),
+                        Runtime.getRuntime().maxMemory() / layout.shards()))
                 .setStateMachineRegistry(
                         group -> new LogStateMachine(replica, marks, peerService, ratis.clientId(), new RatisEvents()));
     }

@@ -56,7 +56,8 @@ class RatisNodeTest {
 
     @Test
     void aLongPauseDoesNotCloseRatis() {
-        RaftProperties properties = RatisSettings.server(directory, new Address("127.0.0.1", 1), SILENT_MS, Long.MAX_VALUE);
+        RaftProperties properties =
+                RatisSettings.server(directory, new Address("127.0.0.1", 1), SILENT_MS, Long.MAX_VALUE);
         assertThat(RaftServerConfigKeys.closeThreshold(properties).toLong(TimeUnit.DAYS))
                 .isGreaterThan(100);
     }

@@ -51,6 +51,14 @@ final class HttpContract {
             List.of("POST", "definitions", "{\"version\":1,\"topics\":[{\"partitions\":4}]}", "name"),
             List.of("POST", "definitions", "{\"groups\":[{}]}", "name"),
             List.of("POST", "definitions", "{\"schedules\":[null]}", "schedules.[0]"),
+            List.of("PUT", "schedules/s", "{\"cron\":\"0 8 * * *\",\"start\":\"2030-06-01T00:00:00Z\"}", "start"),
+            List.of("PUT", "schedules/s", "{\"every\":\"1d\",\"timeZone\":\"Europe/Berlin\"}", "timeZone"),
+            List.of("PUT", "schedules/s", "{\"every\":\"1d\",\"name\":\"other\"}", "name"),
+            List.of(
+                    "PUT",
+                    "users/u",
+                    "{\"grants\":[{\"kind\":\"topic\",\"pattern\":\"a/#\",\"rights\":[\"send\"]}]}",
+                    "topic"),
             List.of("PUT", "groups/g", "{\"retryDelays\":[null]}", "retryDelays.[0]"));
 
     private final HttpApi api;

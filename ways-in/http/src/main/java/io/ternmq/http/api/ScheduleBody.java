@@ -77,6 +77,9 @@ public record ScheduleBody(
     }
 
     Schedule schedule(String givenName) {
+        if (name != null && !name.equals(givenName)) {
+            throw new ProblemException(Problem.wrongValue("name", name, "none, or " + givenName + " as in the path"));
+        }
         Map<String, String> all = new LinkedHashMap<>(Objects.requireNonNullElse(properties, Map.of()));
         put(all, PropertyNames.KEYS, key);
         put(all, PropertyNames.TAGS, tag);
@@ -94,16 +97,23 @@ public record ScheduleBody(
     private Timing timing() {
         if (every == null) {
             String expression = Problem.needed("cron", cron, "a cron expression, or every with a duration such as 10m");
+            requireAbsent("start", start, "cron");
             return ScheduleResource.calendar(expression, form, timeZone);
         }
-        if (cron != null) {
-            throw new ProblemException(Problem.wrongValue("every", every, "none, as cron is given"));
-        }
+        requireAbsent("every", cron == null ? null : every, "cron");
+        requireAbsent("form", form, "every");
+        requireAbsent("timeZone", timeZone, "every");
         Duration interval = TimeText.duration(every);
         if (interval == null) {
             throw new ProblemException(Problem.wrongValue("every", every, "a duration such as 10m or PT1H30M"));
         }
         return new Interval(interval.toMillis(), start == null ? 0 : start.toEpochMilli());
+    }
+
+    private static void requireAbsent(String field, @Nullable Object value, String given) {
+        if (value != null) {
+            throw new ProblemException(Problem.wrongValue(field, value.toString(), "none, as " + given + " is given"));
+        }
     }
 
     private static void put(Map<String, String> all, String name, @Nullable String value) {

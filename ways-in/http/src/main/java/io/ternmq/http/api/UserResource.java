@@ -4,6 +4,8 @@ import io.ternmq.broker.account.AccountChange;
 import io.ternmq.broker.account.Grant;
 import io.ternmq.broker.account.Right;
 import io.ternmq.broker.account.Role;
+import io.ternmq.broker.command.Refusal;
+import io.ternmq.broker.command.RefusedException;
 import io.ternmq.broker.manage.AccountView;
 import io.ternmq.broker.manage.Accounts;
 import io.ternmq.broker.manage.TokenView;
@@ -53,10 +55,14 @@ public final class UserResource {
             @Nullable String pattern,
             @Nullable List<Right> rights) {
         Grant grant() {
-            return new Grant(
-                    Problem.needed("kind", kind, KINDS),
-                    Problem.needed("pattern", pattern, PATTERNS),
-                    Set.copyOf(Problem.needed("rights", rights, "a list of send, receive or manage")));
+            try {
+                return new Grant(
+                        Problem.needed("kind", kind, KINDS),
+                        Problem.needed("pattern", pattern, PATTERNS),
+                        Set.copyOf(Problem.needed("rights", rights, "a list of send, receive or manage")));
+            } catch (IllegalArgumentException invalid) {
+                throw new RefusedException(Refusal.ILLEGAL, String.valueOf(invalid.getMessage()));
+            }
         }
     }
 
