@@ -45,6 +45,7 @@ final class Interpreter {
     private static final class Model {
         final State state;
         final List<String> pending = new ArrayList<>();
+        boolean isReadOnly;
         boolean isVetoed;
         boolean isCompleting;
 
@@ -126,13 +127,16 @@ final class Interpreter {
 
     private void scope(Step.Scope scope, Model outer) {
         Propagation propagation = scope.propagation();
-        if (propagation == Propagation.NESTED && (!hasSavepoints || outer.state == State.FINISHED)) {
+        // Connector/J rejects savepoints in a read-only transaction.
+        if (propagation == Propagation.NESTED
+                && (!hasSavepoints || outer.isReadOnly || outer.state == State.FINISHED)) {
             propagation = Propagation.REQUIRED;
         }
         if (propagation == Propagation.NOT_SUPPORTED) {
             execute(propagation, scope, scope.ending(), new Model(State.NONE));
         } else if (propagation == Propagation.REQUIRES_NEW || outer.state == State.NONE) {
             Model inner = new Model(State.LIVE);
+            inner.isReadOnly = scope.isReadOnly();
             execute(propagation, scope, scope.ending(), inner);
             if (scope.ending() == Step.Ending.COMMIT && !inner.isVetoed) {
                 expected.addAll(inner.pending);

@@ -1,4 +1,4 @@
-package io.ternmq.spring.scenario.modulith;
+package io.ternmq.spring.externalized;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -20,7 +20,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.modulith.events.Externalized;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** The forms of Spring Modulith's {@code @Externalized}. */
+/** The forms of Spring Modulith's {@code @Externalized}. Outside the other scenarios' package, which they scan for events. */
 class ExternalizedTest {
 
     @SpringBootConfiguration
