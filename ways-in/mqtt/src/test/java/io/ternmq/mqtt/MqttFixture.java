@@ -12,6 +12,7 @@ import io.ternmq.broker.access.ShardCopy;
 import io.ternmq.broker.catalog.SettingKey;
 import io.ternmq.broker.catalog.Topic;
 import io.ternmq.broker.catalog.TopicConfig;
+import io.ternmq.broker.command.Command;
 import io.ternmq.broker.command.Outcome;
 import io.ternmq.broker.command.Refusal;
 import io.ternmq.broker.command.StateCommands;
@@ -38,6 +39,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.eclipse.paho.mqttv5.common.MqttException;
 import org.jspecify.annotations.Nullable;
@@ -189,6 +191,22 @@ final class MqttFixture implements AutoCloseable {
                     public void refused(Refusal refusal, String detail) {}
                 })))
                 .isTrue();
+    }
+
+    /** Runs a command and waits until it is committed. */
+    <T> void commit(Function<Outcome<T>, Command> command) {
+        AtomicBoolean isCommitted = new AtomicBoolean();
+        assertThat(shard.submit(command.apply(new Outcome<>() {
+                    @Override
+                    public void committed(T result) {
+                        isCommitted.set(true);
+                    }
+
+                    @Override
+                    public void refused(Refusal refusal, String detail) {}
+                })))
+                .isTrue();
+        await().atMost(PATIENCE).untilTrue(isCommitted);
     }
 
     /** Has the log delete what it has stored until now. */

@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -117,14 +118,28 @@ public final class Bundle implements AppendRule {
         });
     }
 
-    /** Gives a setting the position of a message as its value, which was added before. */
-    public Bundle putPosition(SettingKey key, EncodedMessage message) {
-        return change(
-                RECORD_BYTES + key.key().length(),
-                decision -> decision.state()
-                        .settings()
-                        .decidePut(key, Long.toString(message.position()))
-                        .ifPresent(decision::append));
+    /**
+     * Sets a value that is only known when the bundle is stored, such as the position of a message added before.
+     *
+     * @param value gets the named topic as it is then, on the shard thread; not called if the topic does not exist
+     */
+    public Bundle putComputed(SettingKey key, String topicName, Function<Topic, String> value) {
+        return change(RECORD_BYTES + key.key().length(), decision -> {
+            Topic topic = decision.state().topics().get(topicName);
+            if (topic != null) {
+                decision.state().settings().decidePut(key, value.apply(topic)).ifPresent(decision::append);
+            }
+        });
+    }
+
+    /** Adds the changes of another bundle, which are applied only if the setting then still has the expected value. */
+    public Bundle ifUnchanged(SettingKey key, String expected, Bundle conditional) {
+        hasMessages |= conditional.hasMessages;
+        return change(conditional.bytes, decision -> {
+            if (expected.equals(decision.state().settings().get(key))) {
+                conditional.decide(decision);
+            }
+        });
     }
 
     /** Takes a setting away, if it is there. */

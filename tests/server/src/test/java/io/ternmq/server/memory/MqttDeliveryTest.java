@@ -310,6 +310,39 @@ class MqttDeliveryTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void retainedAndQueuedMessagesEndWithTheirTopic(boolean restarts, @TempDir Path data) throws Exception {
+        ServerFixture server = ServerFixture.start(data, "flush.mode=async", "grpc.enabled=false");
+        try {
+            MqttSocket away = client(port(server), "away", PERSISTENT).subscribed(1, "#");
+            away.send(0xE0).read();
+            MqttSocket watcher = client(port(server), "watcher", PERSISTENT).subscribed(1, "#");
+            MqttSocket sender = client(port(server), "sender", NONE);
+            for (String topic : List.of("tenant/wifi", "tenant/door", "gone/key", "other/key")) {
+                retain(sender, topic, topic);
+                watcher.take(); // queued for both sessions in one step
+            }
+            assertThat(http(server, "DELETE", "topics/tenant", "").statusCode()).isLessThan(300);
+            assertThat(http(server, "DELETE", "topics/gone", "").statusCode()).isLessThan(300);
+            assertThat(http(server, "PUT", "topics/tenant", "{}").statusCode()).isLessThan(300);
+            retain(sender, "tenant/door", "new");
+            if (restarts) {
+                server.close();
+                server = ServerFixture.start(data, "flush.mode=async", "grpc.enabled=false");
+            }
+
+            MqttSocket later = client(port(server), "later", NONE).subscribed(1, "#");
+            client(port(server), "last", NONE).store("other/end", bytes("end"));
+
+            assertThat(takeUntil(client(port(server), "away", PERSISTENT), "end", "new"))
+                    .containsExactlyInAnyOrder("other/key", "new", "end");
+            assertThat(takeUntil(later, "end")).containsOnly("other/key", "new", "end");
+        } finally {
+            server.close();
+        }
+    }
+
     private MqttSocket login(ServerFixture server, String user, String clientId, int flags) throws IOException {
         MqttSocket client = new MqttSocket(port(server));
         clients.add(client);
@@ -343,6 +376,19 @@ class MqttDeliveryTest {
             bodies.add(text(client.take()));
         }
         return bodies;
+    }
+
+    private static List<String> takeUntil(MqttSocket client, String... awaited) throws IOException {
+        List<String> bodies = new ArrayList<>();
+        while (!bodies.containsAll(List.of(awaited))) {
+            bodies.add(text(client.take()));
+        }
+        return bodies;
+    }
+
+    private static void retain(MqttSocket sender, String topic, String body) throws IOException {
+        assertThat(sender.publish(topic, bytes(body), 1, true).read().rejection())
+                .isNull();
     }
 
     private static List<String> numbered(String prefix, int count) {

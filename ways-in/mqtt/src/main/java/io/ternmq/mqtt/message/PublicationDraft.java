@@ -93,6 +93,11 @@ public final class PublicationDraft implements Draft {
         return kept.add(RETAINED.name(), payload, TopicName.SEPARATOR + name, named);
     }
 
+    /** Adds an empty record for the MQTT topic, so that compaction removes its retained message from the log. */
+    public static void addTombstone(Bundle bundle, String name) {
+        EncodedMessage unused = bundle.add(RETAINED.name(), new byte[0], TopicName.SEPARATOR + name, Map.of());
+    }
+
     @Override
     public String topic() {
         return place.topic();

@@ -9,8 +9,10 @@ import org.jspecify.annotations.Nullable;
  * a persistent session's queue it is stored as:
  *
  * <pre>
- *   place of the message 8 | quality of service and flags 1 | subscription identifiers 4 each
+ *   place of the message 8 | quality of service and flags 1 | topic id 4 | subscription identifiers 4 each
  * </pre>
+ *
+ * Earlier versions stored no topic id; a flag says whether there is one.
  */
 public final class Delivery {
     /** It is not in a session's queue. */
@@ -21,9 +23,11 @@ public final class Delivery {
 
     private static final int QOS_BITS = 3;
     private static final int RETAINED = 4;
+    private static final int HAS_TOPIC_ID = 8;
     private static final int[] NO_IDENTIFIERS = {};
 
     private final long place;
+    private final int topicId;
     private final int qos;
     private final boolean retained;
     private final int[] identifiers;
@@ -39,8 +43,9 @@ public final class Delivery {
         void settle(boolean isDone);
     }
 
-    private Delivery(long place, int qos, boolean retained, int[] identifiers, long offset) {
+    private Delivery(long place, int topicId, int qos, boolean retained, int[] identifiers, long offset) {
         this.place = place;
+        this.topicId = topicId;
         this.qos = qos;
         this.retained = retained;
         this.identifiers = identifiers.length == 0 ? NO_IDENTIFIERS : identifiers;
@@ -48,23 +53,28 @@ public final class Delivery {
     }
 
     /**
+     * @param topicId see {@link TopicIds}
      * @param qos 0 to 2
      * @param retained the RETAIN flag that the client sees
      * @param identifiers of the matching subscriptions; not changed any more
      */
-    static Delivery of(long place, int qos, boolean retained, int... identifiers) {
-        return new Delivery(place, qos, retained, identifiers, NO_OFFSET);
+    static Delivery of(long place, int topicId, int qos, boolean retained, int... identifiers) {
+        return new Delivery(place, topicId, qos, retained, identifiers, NO_OFFSET);
     }
 
     /** @return a retained message for a new subscription */
-    static Delivery ofRetained(long place, SessionRows.Options options) {
-        return of(place, options.qos(), true, identifiers(options));
+    static Delivery ofRetained(Retained.Entry entry, SessionRows.Options options) {
+        return of(entry.position(), entry.topicId(), options.qos(), true, identifiers(options));
     }
 
     /** @return a message for one member of a shared subscription */
-    static Delivery ofShared(Publication message, SessionRows.Options options, Lease lease) {
-        Delivery shared =
-                of(message.place(), Math.min(Math.min(1, options.qos()), message.qos()), false, identifiers(options));
+    static Delivery ofShared(Publication message, int topicId, SessionRows.Options options, Lease lease) {
+        Delivery shared = of(
+                message.place(),
+                topicId,
+                Math.min(Math.min(1, options.qos()), message.qos()),
+                false,
+                identifiers(options));
         shared.lease = lease;
         return shared;
     }
@@ -90,12 +100,14 @@ public final class Delivery {
 
     /** @return the same, which is now in the session's queue */
     Delivery at(long newOffset) {
-        return new Delivery(place, qos, retained, identifiers, newOffset);
+        return new Delivery(place, topicId, qos, retained, identifiers, newOffset);
     }
 
     byte[] note() {
-        ByteBuffer note = ByteBuffer.allocate(Long.BYTES + 1 + Integer.BYTES * identifiers.length);
-        note.putLong(place).put((byte) (qos | (retained ? RETAINED : 0)));
+        ByteBuffer note = ByteBuffer.allocate(Long.BYTES + 1 + Integer.BYTES * (1 + identifiers.length));
+        note.putLong(place)
+                .put((byte) (qos | (retained ? RETAINED : 0) | HAS_TOPIC_ID))
+                .putInt(topicId);
         for (int identifier : identifiers) {
             note.putInt(identifier);
         }
@@ -106,16 +118,22 @@ public final class Delivery {
         ByteBuffer fields = ByteBuffer.wrap(note);
         long place = fields.getLong();
         int flags = fields.get();
+        int topicId = (flags & HAS_TOPIC_ID) == 0 ? TopicIds.LEGACY : fields.getInt();
         int[] identifiers = new int[fields.remaining() / Integer.BYTES];
         for (int i = 0; i < identifiers.length; i++) {
             identifiers[i] = fields.getInt();
         }
-        return new Delivery(place, flags & QOS_BITS, (flags & RETAINED) != 0, identifiers, offset);
+        return new Delivery(place, topicId, flags & QOS_BITS, (flags & RETAINED) != 0, identifiers, offset);
     }
 
     /** @return where the message is stored, see {@link io.ternmq.mqtt.message.Place} */
     long place() {
         return place;
+    }
+
+    /** @return see {@link TopicIds} */
+    int topicId() {
+        return topicId;
     }
 
     /** @return 0 to 2; the message is sent with the lower of this and its own */

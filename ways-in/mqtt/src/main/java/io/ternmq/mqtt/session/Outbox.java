@@ -57,7 +57,7 @@ final class Outbox implements PublicationCache.Loader {
     private enum Outcome {
         /** The client has to acknowledge it. */
         IN_FLIGHT,
-        /** It was sent with QoS 0, has expired, or is larger than the client accepts. */
+        /** It was sent with QoS 0, has expired, belongs to a deleted topic, or is larger than the client accepts. */
         FINISHED,
         /** The client has no right to it. */
         DENIED
@@ -175,6 +175,9 @@ final class Outbox implements PublicationCache.Loader {
 
     /** The one way out: live, retained, queued, resent, shared and will messages are authorized by today's rights. */
     private Outcome send(Delivery delivery, Publication message, int packetId, boolean isRepeated) {
+        if (context.topicIds().isDeleted(message.queueTopic(), delivery.topicId(), delivery.place())) {
+            return Outcome.FINISHED;
+        }
         Authorizer authorizer = context.access().broker().authorizer();
         String group = delivery.group();
         boolean isAuthorized = group == null

@@ -13,6 +13,7 @@ import io.ternmq.broker.send.SendAnswer;
 import io.ternmq.broker.send.StoredMessages;
 import io.ternmq.mqtt.access.Access;
 import io.ternmq.mqtt.message.PublicationDraft;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -100,14 +101,14 @@ public final class Publishing {
         }
         PublicationDraft draft =
                 new PublicationDraft(access.broker().catalog(), content, session.clientId(), access.nowMs(), bundle);
-        EncodedMessage kept = retains ? retain(draft, content, bundle) : null;
+        Runnable updateRetained = retains ? retain(draft, content, bundle) : () -> {};
         access.sending().send(from, draft, new SendAnswer() {
             @Override
             public void done(StoredMessages stored) {
                 if (packetId > 0) {
                     sessions.received(session, packetId);
                 }
-                retained(content, kept);
+                updateRetained.run();
                 answer.done(true);
             }
 
@@ -123,27 +124,30 @@ public final class Publishing {
         });
     }
 
-    /** An empty one takes the place of the one before in the log as well, which would be kept for ever otherwise. */
-    private @Nullable EncodedMessage retain(PublicationDraft draft, PublicationDraft.Content content, Bundle bundle) {
+    /**
+     * An empty message replaces the previous one in the log too, which would otherwise be kept forever.
+     *
+     * @return to be run once the bundle is stored
+     */
+    private Runnable retain(PublicationDraft draft, PublicationDraft.Content content, Bundle bundle) {
+        String topic = content.topic();
         boolean isEmpty = content.payload().length == 0;
-        if (isEmpty && !sessions.retained().has(content.topic())) {
-            return null;
+        if (isEmpty && !sessions.retained().has(topic)) {
+            return () -> {};
         }
         EncodedMessage kept = draft.keepIn(bundle);
         if (isEmpty) {
-            sessions.rows().removeRetained(bundle, content.topic());
-        } else {
-            sessions.rows().putRetained(bundle, content.topic(), kept);
+            sessions.rows().removeRetained(bundle, topic);
+            return () -> sessions.retained().remove(topic);
         }
-        return kept;
-    }
-
-    private void retained(PublicationDraft.Content content, @Nullable EncodedMessage kept) {
-        if (kept != null && content.payload().length > 0) {
-            sessions.retained().put(content.topic(), kept.position());
-        } else if (kept != null) {
-            sessions.retained().remove(content.topic());
-        }
+        AtomicReference<Retained.@Nullable Entry> stored = new AtomicReference<>();
+        sessions.rows().putRetained(bundle, topic, kept, stored::set);
+        return () -> {
+            Retained.Entry entry = stored.get();
+            if (entry != null) {
+                sessions.retain(topic, entry);
+            }
+        };
     }
 
     /**

@@ -7,16 +7,28 @@ import io.ternmq.mqtt.topic.TopicFilter;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** The log position of the retained message of each MQTT topic. Bodies stay on disk. Event loop only. */
 final class Retained {
-    /** No message is retained for the topic. */
-    static final long NONE = -1;
-
     private static final int ENTRY_BYTES = 100;
 
-    private final Map<String, Long> positions = new HashMap<>();
+    private final Map<String, Entry> entries = new HashMap<>();
     private final Charge charge;
+
+    /** @param topicId see {@link TopicIds} */
+    record Entry(long position, int topicId) {
+        static Entry parse(String text) {
+            int blank = text.indexOf(' ');
+            return blank < 0
+                    ? new Entry(Long.parseLong(text), TopicIds.LEGACY)
+                    : new Entry(Long.parseLong(text.substring(0, blank)), Integer.parseInt(text.substring(blank + 1)));
+        }
+
+        String text() {
+            return topicId == TopicIds.LEGACY ? Long.toString(position) : position + " " + topicId;
+        }
+    }
 
     Retained(MemoryAccount memory) {
         this.charge = memory.newCharge(MemoryUse.METADATA);
@@ -27,29 +39,34 @@ final class Retained {
         return ENTRY_BYTES + (long) Character.BYTES * topic.length();
     }
 
-    void put(String topic, long position) {
-        if (positions.put(topic, position) == null) {
+    void put(String topic, Entry entry) {
+        if (entries.put(topic, entry) == null) {
             charge.add(heapBytes(topic));
         }
     }
 
     void remove(String topic) {
-        if (positions.remove(topic) != null) {
+        if (entries.remove(topic) != null) {
             charge.add(-heapBytes(topic));
         }
     }
 
     boolean has(String topic) {
-        return positions.containsKey(topic);
+        return entries.containsKey(topic);
     }
 
-    /** @return the position, or {@link #NONE} */
-    long position(String topic) {
-        return positions.getOrDefault(topic, NONE);
+    @Nullable
+    Entry get(String topic) {
+        return entries.get(topic);
+    }
+
+    /** @return a live view, by MQTT topic; not to be changed */
+    Iterable<Map.Entry<String, Entry>> entries() {
+        return entries.entrySet();
     }
 
     int count() {
-        return positions.size();
+        return entries.size();
     }
 
     /** @return the topics with a retained message that the filter matches */
@@ -57,6 +74,6 @@ final class Retained {
         if (filter.isExact()) {
             return has(filter.toString()) ? List.of(filter.toString()) : List.of();
         }
-        return positions.keySet().stream().filter(filter::matches).toList();
+        return entries.keySet().stream().filter(filter::matches).toList();
     }
 }

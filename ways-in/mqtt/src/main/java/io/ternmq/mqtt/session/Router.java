@@ -59,9 +59,10 @@ final class Router implements Arrivals {
             }
         }
 
-        Delivery delivery(Publication message) {
+        Delivery delivery(Publication message, int topicId) {
             return Delivery.of(
                     message.place(),
+                    topicId,
                     Math.min(qos, message.qos()),
                     isRetainAsPublished && message.isRetained(),
                     identifiers.stream().mapToInt(Integer::intValue).toArray());
@@ -73,13 +74,15 @@ final class Router implements Arrivals {
 
     @Override
     public void arrived(Source from, List<Publication> messages, Runnable next) {
-        route(from, messages, 0, next);
+        // Routing may pause, and a topic may be deleted and recreated meanwhile.
+        int[] topicIds = messages.stream().mapToInt(context.topicIds()::of).toArray();
+        route(from, messages, topicIds, 0, next);
     }
 
-    private void route(Source from, List<Publication> messages, int begin, Runnable next) {
+    private void route(Source from, List<Publication> messages, int[] topicIds, int begin, Runnable next) {
         if (context.memory().isTight()
                 || (noteBytes > 0 && !context.account().hasRoom(MemoryUse.DELIVERIES, NOTES_BYTES_MAX))) {
-            access.own().later(DeliveryMemory.RETRY_MS, () -> route(from, messages, begin, next));
+            access.own().later(DeliveryMemory.RETRY_MS, () -> route(from, messages, topicIds, begin, next));
             return;
         }
         List<Note> notes = new ArrayList<>();
@@ -89,11 +92,12 @@ final class Router implements Arrivals {
         long newNoteBytes = 0;
         int at = begin;
         while (at < messages.size() && bytes < TURN_BYTES_MAX && newNoteBytes < NOTES_BYTES_MAX) {
+            int topicId = topicIds[at];
             Publication message = messages.get(at++);
             long bytesBefore = bytes;
             for (Map.Entry<Session, Match> match : matches(message).entrySet()) {
                 Session session = match.getKey();
-                Delivery delivery = match.getValue().delivery(message);
+                Delivery delivery = match.getValue().delivery(message, topicId);
                 if (delivery.qos() > 0 && session.isKept()) {
                     notes.add(new Note(session, delivery, message));
                     newNoteBytes += NOTE_HEAP_BYTES + 2L * Integer.BYTES * delivery.identifiers().length;
@@ -110,8 +114,9 @@ final class Router implements Arrivals {
         }
         touched.forEach(Session::pump);
         int end = at;
-        Runnable goOn =
-                end == messages.size() ? next : () -> access.own().later(0, () -> route(from, messages, end, next));
+        Runnable goOn = end == messages.size()
+                ? next
+                : () -> access.own().later(0, () -> route(from, messages, topicIds, end, next));
         if (notes.isEmpty()) {
             goOn.run();
         } else {

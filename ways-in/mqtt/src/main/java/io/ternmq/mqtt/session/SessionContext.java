@@ -15,6 +15,7 @@ import io.ternmq.mqtt.memory.PublicationCache;
  * @param memory charges what is held for subscribers
  * @param cache has the bodies of messages being delivered
  * @param feeds bring shared subscriptions the messages of other shards
+ * @param topicIds detects messages of deleted topics
  */
 record SessionContext(
         Access access,
@@ -22,7 +23,8 @@ record SessionContext(
         SessionRows rows,
         DeliveryMemory memory,
         PublicationCache cache,
-        SharedFeeds feeds) {
+        SharedFeeds feeds,
+        TopicIds topicIds) {
     MemoryAccount account() {
         return access.broker().memory();
     }

@@ -5,9 +5,11 @@ import io.ternmq.broker.catalog.Catalog;
 import io.ternmq.broker.catalog.SettingKey;
 import io.ternmq.broker.command.EncodedMessage;
 import io.ternmq.broker.send.Bundle;
+import io.ternmq.mqtt.topic.TopicName;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,7 +18,8 @@ import org.jspecify.annotations.Nullable;
  *   session/CLIENT        how long it is kept, who its user is, which topic is its queue, its subscriptions
  *   flight/CLIENT         how far the client has come in the queue
  *   received/ID/QUEUE     the client of the session with that queue has published a message with that packet id, and not released it (QoS 2)
- *   retained/TOPIC        the newest message that was kept for those who come later, by its place in its own topic
+ *   retained/TOPIC        the log position of the retained message, and the id of its topic
+ *   legacy-topic-id       the highest topic id at the upgrade from a version that stored none, see {@link TopicIds}
  * </pre>
  */
 final class SessionRows {
@@ -24,6 +27,7 @@ final class SessionRows {
     static final String FLIGHT = "flight/";
     static final String RECEIVED = "received/";
     static final String RETAINED = "retained/";
+    private static final String LEGACY_TOPIC_ID = "legacy-topic-id";
 
     private static final int SUBSCRIPTION_FIELDS = 6;
     private static final int HEAD_FIELDS = 3;
@@ -130,8 +134,32 @@ final class SessionRows {
         received.forEach(packetId -> removeReceived(bundle, queue, packetId));
     }
 
-    void putRetained(Bundle bundle, String topic, EncodedMessage message) {
-        Bundle unused = bundle.putPosition(key(RETAINED + topic), message);
+    /** @param stored gets the entry when the bundle is applied, on the shard thread */
+    void putRetained(Bundle bundle, String topic, EncodedMessage message, Consumer<Retained.Entry> stored) {
+        Bundle unused =
+                bundle.putComputed(key(RETAINED + topic), TopicName.of(topic).topic(), home -> {
+                    Retained.Entry entry = new Retained.Entry(message.position(), TopicIds.of(home));
+                    stored.accept(entry);
+                    return entry.text();
+                });
+    }
+
+    /** Adds changes that are skipped if another message was retained for the topic meanwhile. */
+    void ifStillRetained(Bundle bundle, String topic, Retained.Entry entry, Bundle changes) {
+        Bundle unused = bundle.ifUnchanged(key(RETAINED + topic), entry.text(), changes);
+    }
+
+    /** @return the highest topic id that data without an id can belong to; added to the bundle if it is not stored yet */
+    int legacyTopicIdMax(Bundle bundle) {
+        String stored = catalog.setting(key(LEGACY_TOPIC_ID));
+        if (stored != null) {
+            return Integer.parseInt(stored);
+        }
+        int max = TopicIds.max(catalog);
+        if (catalog.settings().keySet().stream().anyMatch(key -> key.namespace().equals(SettingKey.MQTT))) {
+            Bundle unused = bundle.put(key(LEGACY_TOPIC_ID), Integer.toString(max));
+        }
+        return max;
     }
 
     void removeRetained(Bundle bundle, String topic) {

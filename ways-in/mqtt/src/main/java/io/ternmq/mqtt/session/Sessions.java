@@ -44,6 +44,7 @@ public final class Sessions {
     private final Subscriptions subscriptions;
     private final Followers followers;
     private final Retained retained;
+    private final RetainedCleaner cleaner;
     private final Charge keptCharge;
     private final Charge trackedByKept;
     private final Charge trackedByOthers;
@@ -57,20 +58,24 @@ public final class Sessions {
         this.rows = new SessionRows(access.broker().catalog());
         MemoryAccount account = access.broker().memory();
         DeliveryMemory memory = new DeliveryMemory(account);
+        Bundle upgrade = access.sending().bundle();
         this.context = new SessionContext(
                 access,
                 limits,
                 rows,
                 memory,
                 new PublicationCache(access, memory, limits.memoryBytesMax()),
-                new SharedFeeds(access));
+                new SharedFeeds(access),
+                new TopicIds(access.broker().catalog(), rows.legacyTopicIdMax(upgrade)));
+        store(upgrade, new Later<>("the topic ids of earlier sessions"));
         this.subscriptions = new Subscriptions(account);
         this.retained = new Retained(account);
+        this.cleaner = new RetainedCleaner(context, retained);
         this.keptCharge = account.newCharge(MemoryUse.METADATA);
         this.trackedByKept = account.newCharge(MemoryUse.METADATA);
         this.trackedByOthers = account.newCharge(MemoryUse.SUBSCRIPTIONS);
         this.followers = new Followers(access, new Router(context, subscriptions));
-        rows.forEach(SessionRows.RETAINED, (topic, position) -> retained.put(topic, Long.parseLong(position)));
+        rows.forEach(SessionRows.RETAINED, (topic, text) -> retained.put(topic, Retained.Entry.parse(text)));
         rows.forEach(SessionRows.SESSION, this::restore);
         restoreReceived();
     }
@@ -382,6 +387,7 @@ public final class Sessions {
         trackedByKept.resize(keptBytes);
         trackedByOthers.resize(otherBytes);
         followers.noteProgress();
+        cleaner.sweep();
         context.feeds().sweep();
         context.cache().clear();
     }
@@ -416,6 +422,12 @@ public final class Sessions {
     /** @return what is kept of messages for those who come later */
     Retained retained() {
         return retained;
+    }
+
+    /** A retained message is stored. */
+    void retain(String topic, Retained.Entry entry) {
+        retained.put(topic, entry);
+        cleaner.stored(topic, entry);
     }
 
     SessionRows rows() {

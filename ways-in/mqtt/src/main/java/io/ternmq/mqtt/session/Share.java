@@ -147,7 +147,7 @@ final class Share implements TakeGathering {
                     popTimeMs);
             Publication message = Publication.of(record);
             boolean unused = batch.add(message); // otherwise it is read again when its turn comes
-            gathered.add(Delivery.ofShared(message, options, new Held(handle)));
+            gathered.add(Delivery.ofShared(message, context.topicIds().of(message), options, new Held(handle)));
             bytes += lease.length();
             return TakenSink.Answer.TAKEN;
         };

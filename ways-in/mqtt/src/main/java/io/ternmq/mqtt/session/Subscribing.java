@@ -233,7 +233,10 @@ public final class Subscribing {
                 if (isQueued(options)) {
                     queuedMatches.add(new Match(topics.get(i), options));
                 } else {
-                    session.deliver(Delivery.ofRetained(sessions.retained().position(topics.get(i)), options), nowMs);
+                    session.deliver(
+                            Delivery.ofRetained(
+                                    Objects.requireNonNull(sessions.retained().get(topics.get(i))), options),
+                            nowMs);
                 }
             }
         }
@@ -260,9 +263,9 @@ public final class Subscribing {
         private void addNotes(int begin, Bundle bundle, Map<Delivery, EncodedMessage> notes) {
             String queue = Objects.requireNonNull(session.backlog()).topic();
             for (Match match : queuedMatches.subList(begin, Math.min(queuedMatches.size(), begin + NOTES_PER_BUNDLE))) {
-                long position = sessions.retained().position(match.topic);
-                if (position != Retained.NONE) {
-                    Delivery delivery = Delivery.ofRetained(position, match.options);
+                Retained.Entry entry = sessions.retained().get(match.topic);
+                if (entry != null) {
+                    Delivery delivery = Delivery.ofRetained(entry, match.options);
                     notes.put(delivery, bundle.add(queue, delivery.note(), "", Map.of()));
                 }
             }

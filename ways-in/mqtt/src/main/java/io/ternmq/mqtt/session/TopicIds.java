@@ -1,0 +1,57 @@
+package io.ternmq.mqtt.session;
+
+import io.ternmq.broker.catalog.Catalog;
+import io.ternmq.broker.catalog.Topic;
+import io.ternmq.mqtt.message.Place;
+import io.ternmq.mqtt.message.Publication;
+
+/**
+ * Distinguishes a topic from a deleted one of the same name. A topic's id is the number of its first queue in the first
+ * shard; these numbers rise and are never reused. Deliveries and retained messages carry the id of their topic.
+ */
+final class TopicIds {
+    /** Stored by a version without topic ids. */
+    static final int LEGACY = -2;
+
+    private static final int DELETED = -1;
+
+    /** The topic exists only in another shard, so its deletion cannot be seen here. */
+    private static final int UNTRACKED = Integer.MAX_VALUE;
+
+    private final Catalog catalog;
+    private final int legacyMax;
+
+    /** @param legacyMax the highest id that data without an id can belong to */
+    TopicIds(Catalog catalog, int legacyMax) {
+        this.catalog = catalog;
+        this.legacyMax = legacyMax;
+    }
+
+    static int of(Topic topic) {
+        return topic.queueNo(0);
+    }
+
+    /** @return the highest id of the existing topics */
+    static int max(Catalog catalog) {
+        return catalog.topics().stream().mapToInt(TopicIds::of).max().orElse(DELETED);
+    }
+
+    /** @return the id for a message that has just been read from its topic */
+    int of(Publication message) {
+        Topic topic = catalog.topic(message.queueTopic());
+        if (topic != null) {
+            return of(topic);
+        }
+        return Place.shard(message.place()) == 0 ? DELETED : UNTRACKED;
+    }
+
+    /** @return whether the topic of the message at that place was deleted, even if its name is in use again */
+    boolean isDeleted(String topicName, int id, long place) {
+        Topic topic = catalog.topic(topicName);
+        if (topic == null) {
+            return id != UNTRACKED && (id != LEGACY || Place.shard(place) == 0);
+        }
+        // A topic of another shard can reach the first shard later than the upgrade, without having been deleted.
+        return id == LEGACY ? Place.shard(place) == 0 && of(topic) > legacyMax : of(topic) > id;
+    }
+}
