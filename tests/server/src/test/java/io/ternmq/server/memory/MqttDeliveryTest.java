@@ -35,6 +35,9 @@ class MqttDeliveryTest {
     private static final int CLEAN_START = 0x02;
     private static final int LOGIN = 0xC0;
 
+    /** The CONNECT property for a Maximum Packet Size of 512. */
+    private static final byte[] SMALL_PACKETS = {0x27, 0, 0, 2, 0};
+
     private static ServerFixture shared;
     private static int port;
 
@@ -341,6 +344,36 @@ class MqttDeliveryTest {
         } finally {
             server.close();
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void aSharedMessageTooLargeForOneMemberGoesToAnother(int qos) throws Exception {
+        String topic = "oversize" + qos;
+        MqttSocket sender = client(port, topic + "-sender", NONE);
+        sender.store(topic, NONE);
+        MqttSocket small = client(port, topic + "-small", SMALL_PACKETS).subscribed(qos, "$share/w/" + topic);
+        sender.store(topic, new byte[2_000]);
+        sender.store(topic, bytes("fits"));
+        assertThat(text(small.take())).isEqualTo("fits");
+
+        MqttSocket large = client(port, topic + "-large", NONE).subscribed(qos, "$share/w/" + topic);
+
+        assertThat(large.take().payload()).hasSize(2_000);
+    }
+
+    @Test
+    void aSharedMessageTooLargeForAllMembersBecomesADeadLetter() throws Exception {
+        String group = "groups/w%7Cunfit";
+        client(port, "unfit-small", SMALL_PACKETS).subscribed(1, "$share/w/unfit");
+        assertThat(http(shared, "PUT", group, "{\"retriesMax\":1}").statusCode())
+                .isLessThan(300);
+
+        client(port, "unfit-sender", NONE).store("unfit", new byte[2_000]);
+
+        await().atMost(SmallServer.PATIENCE)
+                .untilAsserted(
+                        () -> assertThat(http(shared, "GET", group, "").body()).contains("\"deadLetters\":1"));
     }
 
     private MqttSocket login(ServerFixture server, String user, String clientId, int flags) throws IOException {

@@ -41,6 +41,9 @@ public final class Delivery {
 
         /** @param isDone false to return the message to the group */
         void settle(boolean isDone);
+
+        /** Returns the message to the group as a failed attempt, so that it ends as a dead letter if all attempts fail. */
+        void fail();
     }
 
     private Delivery(long place, int topicId, int qos, boolean retained, int[] identifiers, long offset) {
@@ -95,6 +98,15 @@ public final class Delivery {
         lease = null;
         if (held != null) {
             held.settle(isDone);
+        }
+    }
+
+    /** Ends its lease, if it still has one, as a failed attempt. */
+    void fail() {
+        Lease held = lease;
+        lease = null;
+        if (held != null) {
+            held.fail();
         }
     }
 

@@ -57,8 +57,10 @@ final class Outbox implements PublicationCache.Loader {
     private enum Outcome {
         /** The client has to acknowledge it. */
         IN_FLIGHT,
-        /** It was sent with QoS 0, has expired, belongs to a deleted topic, or is larger than the client accepts. */
+        /** It was sent with QoS 0, has expired, or belongs to a deleted topic. */
         FINISHED,
+        /** It exceeds the client's Maximum Packet Size. */
+        TOO_LARGE,
         /** The client has no right to it. */
         DENIED
     }
@@ -142,7 +144,9 @@ final class Outbox implements PublicationCache.Loader {
         waiting.remove();
         deliveryBytes -= next.heapBytes();
         Outcome outcome = send(next, message, Math.min(next.qos(), message.qos()) == 0 ? 0 : freePacketId(), false);
-        if (outcome != Outcome.IN_FLIGHT) {
+        if (outcome == Outcome.TOO_LARGE) {
+            next.fail();
+        } else if (outcome != Outcome.IN_FLIGHT) {
             next.settle(outcome == Outcome.FINISHED);
         }
         return true;
@@ -186,7 +190,10 @@ final class Outbox implements PublicationCache.Loader {
         if (!isAuthorized) {
             return Outcome.DENIED;
         }
-        if (!peer.publish(delivery, message, packetId, isRepeated) || packetId == 0) {
+        if (!peer.publish(delivery, message, packetId, isRepeated)) {
+            return message.secondsLeft(context.access().nowMs()) == 0 ? Outcome.FINISHED : Outcome.TOO_LARGE;
+        }
+        if (packetId == 0) {
             return Outcome.FINISHED;
         }
         awaitAcknowledgement(delivery, packetId, false);

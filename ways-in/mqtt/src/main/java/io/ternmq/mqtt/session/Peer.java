@@ -23,7 +23,7 @@ public interface Peer {
      * @param message of the delivery, as the cache has just returned it
      * @param packetId 0 for a message that is not acknowledged
      * @param isRepeated whether the client may have it already
-     * @return false when the client does not take messages of that size, so that it counts as delivered
+     * @return false when it was not written, because it has expired or exceeds the client's Maximum Packet Size
      */
     boolean publish(Delivery delivery, Publication message, int packetId, boolean isRepeated);
 

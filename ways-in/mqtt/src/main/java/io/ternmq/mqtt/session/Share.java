@@ -198,18 +198,21 @@ final class Share implements TakeGathering {
 
         @Override
         public void settle(boolean isDone) {
-            Share.this.settle(handle, isDone);
+            if (isDone) {
+                feed.done(handle.queue().topic());
+            }
+            Share.this.settle(handle, isDone ? Settlement.DONE : new Settlement.PutBack(0));
+        }
+
+        @Override
+        public void fail() {
+            Share.this.settle(handle, new Settlement.Retried(TRY_AGAIN_MS, 0));
         }
     }
 
-    private void settle(LeaseHandle lease, boolean isDone) {
+    private void settle(LeaseHandle lease, Settlement how) {
         heldCount--;
-        if (isDone) {
-            feed.done(lease.queue().topic());
-        }
-        access.receiving()
-                .settling()
-                .settle(access.own(), lease, isDone ? Settlement.DONE : new Settlement.PutBack(0), new Settled());
+        access.receiving().settling().settle(access.own(), lease, how, new Settled());
         take();
     }
 
