@@ -1,5 +1,6 @@
 package io.ternmq.server;
 
+import io.netty.util.internal.PlatformDependent;
 import io.ternmq.broker.ShardSettings;
 import io.ternmq.broker.access.CreationRules;
 import io.ternmq.broker.catalog.Rate;
@@ -67,7 +68,8 @@ final class EngineSettings {
     /** @return a new budget; the shards of a node must share one */
     static MemoryBudget memory(Settings settings) {
         long sizeBytes = settings.get(ServerSetting.MEMORY_BUDGET);
-        return sizeBytes == 0 ? MemoryBudget.ofHeap() : new MemoryBudget(sizeBytes);
+        MemoryBudget budget = sizeBytes == 0 ? MemoryBudget.ofHeap() : new MemoryBudget(sizeBytes);
+        return budget.withDirectMemory(PlatformDependent.maxDirectMemory());
     }
 
     private static TransactionSettings transactions(Settings settings) {

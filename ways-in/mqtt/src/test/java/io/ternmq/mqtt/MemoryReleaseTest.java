@@ -3,6 +3,9 @@ package io.ternmq.mqtt;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import java.util.ArrayList;
+import io.ternmq.mqtt.connection.ConnectionLimits;
+import io.ternmq.mqtt.session.SessionLimits;
 import io.ternmq.broker.catalog.SettingKey;
 import io.ternmq.broker.memory.MemoryBudget;
 import io.ternmq.broker.memory.MemoryUse;
@@ -29,6 +32,28 @@ class MemoryReleaseTest {
             }
 
             assertThat(awaitReleased(server, budget)).isLessThanOrEqualTo(storedBytes + 1_000);
+        }
+    }
+
+    @Test
+    void sessionsThatAreReplacedForEverAreRejectedBeforeTheirIndexRowsFillTheDirectMemory(@TempDir Path folder)
+            throws Exception {
+        MemoryBudget budget = MemoryBudget.ofHeap().withDirectMemory(2 * 40 * 20);
+        try (var server = new MqttFixture(folder, ConnectionLimits.DEFAULT, SessionLimits.DEFAULT, List.of(), budget)) {
+            List<Integer> reasonCodes = new ArrayList<>();
+            for (int i = 0; i < 21; i++) {
+                reasonCodes.add(connect(server, true, 60));
+            }
+
+            assertThat(reasonCodes).startsWith(0).endsWith(0x97).isSorted();
+            assertThat(connect(server, false, 60)).as("the existing session").isZero();
+            assertThat(connect(server, true, 0)).as("a client without a session").isZero();
+        }
+    }
+
+    private static int connect(MqttFixture server, boolean isCleanStart, int expiryS) throws IOException {
+        try (var client = new PacketClient(server.port())) {
+            return client.connect("device", isCleanStart, 0, expiryS).connackReason();
         }
     }
 

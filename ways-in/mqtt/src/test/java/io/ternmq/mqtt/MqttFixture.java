@@ -3,6 +3,7 @@ package io.ternmq.mqtt;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.ternmq.broker.memory.MemoryBudget;
 import io.ternmq.broker.Shard;
 import io.ternmq.broker.ShardListener;
 import io.ternmq.broker.ShardLog;
@@ -60,6 +61,7 @@ final class MqttFixture implements AutoCloseable {
     private final ConnectionLimits connections;
     private final SessionLimits limits;
     private final List<ShardCopy> copies;
+    private final MemoryBudget memory;
     private Shard shard;
     private Broker broker;
     private MqttServer server;
@@ -74,6 +76,11 @@ final class MqttFixture implements AutoCloseable {
 
     /** @param copies of other shards of its cluster */
     MqttFixture(Path folder, ConnectionLimits connections, SessionLimits limits, List<ShardCopy> copies) {
+        this(folder, connections, limits, copies, MemoryBudget.ofHeap());
+    }
+
+    MqttFixture(Path folder, ConnectionLimits connections, SessionLimits limits, List<ShardCopy> copies, MemoryBudget memory) {
+        this.memory = memory;
         this.copies = copies;
         this.folder = folder;
         this.connections = connections;
@@ -92,7 +99,7 @@ final class MqttFixture implements AutoCloseable {
 
     private Shard open() {
         try {
-            ShardSettings settings = ShardSettings.of(LOG, ShardSettings.Flush.ASYNC);
+            ShardSettings settings = ShardSettings.of(LOG, ShardSettings.Flush.ASYNC).withMemory(memory);
             ShardListener listener = new ShardListener() {
                 @Override
                 public void batchAnswered() {

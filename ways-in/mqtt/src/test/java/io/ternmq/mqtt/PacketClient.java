@@ -111,6 +111,12 @@ final class PacketClient implements AutoCloseable {
         return new Packet(type, hasPacketId ? fields.getShort() : 0, type == PUBLISH && (header & DUP) != 0);
     }
 
+    /** Reads a CONNACK and returns its reason code. */
+    int connackReason() throws IOException {
+        in.skipNBytes(1);
+        return in.readNBytes(in.readUnsignedByte())[1] & 0xFF;
+    }
+
     /** Waits until the server has closed the connection. */
     void untilClosed() throws IOException {
         while (in.read() >= 0) {

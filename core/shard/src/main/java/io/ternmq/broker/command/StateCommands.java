@@ -249,6 +249,10 @@ public final class StateCommands {
                 ? Names.groupOfRetryTopic(name)
                 : Names.isDeadLetterTopic(name) ? name.substring(Names.DEAD_LETTER_PREFIX.length()) : "";
         requireMemory(decision, group, bytes);
+        String problem = decision.memory().partitionsProblem(queueCount - (known == null ? 0 : known.queueCount()));
+        if (problem != null && decision.state().groups().get(group) == null) {
+            throw new RefusedException(Refusal.BUSY, problem);
+        }
     }
 
     private static void requireMemory(Decision decision, String group, long bytes) {

@@ -1,5 +1,6 @@
 package io.ternmq.broker.memory;
 
+import org.jspecify.annotations.Nullable;
 import java.util.concurrent.atomic.AtomicLongArray;
 import org.agrona.concurrent.EpochClock;
 import org.slf4j.Logger;
@@ -16,6 +17,7 @@ public final class MemoryAccount implements AutoCloseable {
     private static final int KIB = 1024;
 
     private final MemoryBudget budget;
+    private volatile int createdPartitionCount;
     private final EpochClock clock;
     private final AtomicLongArray charged = new AtomicLongArray(MemoryUse.values().length);
     private final AtomicLongArray nextLogMs = new AtomicLongArray(MemoryUse.values().length);
@@ -100,5 +102,22 @@ public final class MemoryAccount implements AutoCloseable {
     @Override
     public void close() {
         budget.close(this);
+    }
+
+    /** Records how many partitions the shard has ever created. Shard thread. */
+    public void partitionsCreated(int count) {
+        if (createdPartitionCount != count) {
+            createdPartitionCount = count;
+        }
+    }
+
+    /** @return why that many more partitions do not fit into the direct memory, or null if they do */
+    public @Nullable String partitionsProblem(int addedCount) {
+        long count = (long) createdPartitionCount + addedCount;
+        long countMax = budget.createdPartitionsMax();
+        return addedCount <= 0 || count <= countMax
+                ? null
+                : "partitions ever created: " + count + " (expected: at most " + countMax
+                        + "; the limit follows the direct memory, TERN_DIRECT)";
     }
 }

@@ -27,11 +27,20 @@ public final class MemoryBudget {
 
     private static final MemoryUse[] USES = MemoryUse.values();
 
+    /** The index keeps a row off the heap for every partition that was ever created; partition numbers are not reused. */
+    private static final int INDEX_ROW_BYTES = 40;
+
     private final long sizeBytes;
+    private final long directBytes;
     private final List<MemoryAccount> accounts = new CopyOnWriteArrayList<>();
 
     /** @param sizeBytes at least 100 */
     public MemoryBudget(long sizeBytes) {
+        this(sizeBytes, Runtime.getRuntime().maxMemory());
+    }
+
+    private MemoryBudget(long sizeBytes, long directBytes) {
+        this.directBytes = directBytes;
         if (sizeBytes < PERCENT) {
             throw new IllegalArgumentException("sizeBytes: " + sizeBytes + " (expected: at least " + PERCENT + ")");
         }
@@ -41,6 +50,16 @@ public final class MemoryBudget {
     /** @return a new budget of the default size for this JVM's maximum heap */
     public static MemoryBudget ofHeap() {
         return new MemoryBudget(Runtime.getRuntime().maxMemory() / PERCENT * HEAP_PERCENT);
+    }
+
+    /** @return a new budget of the same size for a JVM whose limit of direct memory is not its maximum heap */
+    public MemoryBudget withDirectMemory(long bytes) {
+        return new MemoryBudget(sizeBytes, bytes);
+    }
+
+    /** @return how many partitions a shard may create in its lifetime: their index rows get half of the direct memory */
+    long createdPartitionsMax() {
+        return directBytes / 2 / INDEX_ROW_BYTES / Math.max(1, accounts.size());
     }
 
     /**

@@ -45,6 +45,11 @@ public final class TopicTable {
         return compactedQueues.stream().toArray();
     }
 
+    /** @return how many queues were ever created, including those of deleted topics */
+    public int createdQueueCount() {
+        return nextQueueNo;
+    }
+
     /** @return how many topics there are */
     public int count() {
         return partitions.stream().mapToInt(Map::size).sum();

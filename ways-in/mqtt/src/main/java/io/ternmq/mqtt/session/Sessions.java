@@ -180,6 +180,12 @@ public final class Sessions {
                             + "' (expected: one whose session does not belong to another user)"));
             return;
         }
+        boolean resumes = known != null && isOwn && known.isKept() && !arrival.isNew();
+        String partitionsProblem = context.account().partitionsProblem(resumes || arrival.expiryS() == 0 ? 0 : 1);
+        if (partitionsProblem != null) {
+            answer.refused(new RefusedException(Refusal.BUSY, partitionsProblem));
+            return;
+        }
         Peer before = known == null ? null : known.peer();
         if (before != null && before.isDraining()) {
             access.own().later(WAIT_FOR_DRAIN_MS, () -> connect(arrival, answer));
