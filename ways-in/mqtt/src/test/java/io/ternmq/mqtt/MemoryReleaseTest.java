@@ -3,15 +3,15 @@ package io.ternmq.mqtt;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import java.util.ArrayList;
-import io.ternmq.mqtt.connection.ConnectionLimits;
-import io.ternmq.mqtt.session.SessionLimits;
 import io.ternmq.broker.catalog.SettingKey;
 import io.ternmq.broker.memory.MemoryBudget;
 import io.ternmq.broker.memory.MemoryUse;
+import io.ternmq.mqtt.connection.ConnectionLimits;
+import io.ternmq.mqtt.session.SessionLimits;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -47,7 +47,9 @@ class MemoryReleaseTest {
 
             assertThat(reasonCodes).startsWith(0).endsWith(0x97).isSorted();
             assertThat(connect(server, false, 60)).as("the existing session").isZero();
-            assertThat(connect(server, true, 0)).as("a client without a session").isZero();
+            assertThat(connect(server, true, 0))
+                    .as("a client without a session")
+                    .isZero();
         }
     }
 

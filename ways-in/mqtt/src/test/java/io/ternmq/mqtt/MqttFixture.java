@@ -3,7 +3,6 @@ package io.ternmq.mqtt;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.ternmq.broker.memory.MemoryBudget;
 import io.ternmq.broker.Shard;
 import io.ternmq.broker.ShardListener;
 import io.ternmq.broker.ShardLog;
@@ -18,6 +17,7 @@ import io.ternmq.broker.command.Outcome;
 import io.ternmq.broker.command.Refusal;
 import io.ternmq.broker.command.StateCommands;
 import io.ternmq.broker.member.Membership;
+import io.ternmq.broker.memory.MemoryBudget;
 import io.ternmq.broker.record.CommittedOffset;
 import io.ternmq.broker.request.CommittedReplies;
 import io.ternmq.broker.send.SendTerms;
@@ -79,7 +79,12 @@ final class MqttFixture implements AutoCloseable {
         this(folder, connections, limits, copies, MemoryBudget.ofHeap());
     }
 
-    MqttFixture(Path folder, ConnectionLimits connections, SessionLimits limits, List<ShardCopy> copies, MemoryBudget memory) {
+    MqttFixture(
+            Path folder,
+            ConnectionLimits connections,
+            SessionLimits limits,
+            List<ShardCopy> copies,
+            MemoryBudget memory) {
         this.memory = memory;
         this.copies = copies;
         this.folder = folder;
@@ -99,7 +104,8 @@ final class MqttFixture implements AutoCloseable {
 
     private Shard open() {
         try {
-            ShardSettings settings = ShardSettings.of(LOG, ShardSettings.Flush.ASYNC).withMemory(memory);
+            ShardSettings settings =
+                    ShardSettings.of(LOG, ShardSettings.Flush.ASYNC).withMemory(memory);
             ShardListener listener = new ShardListener() {
                 @Override
                 public void batchAnswered() {

@@ -1,8 +1,8 @@
 package io.ternmq.broker.memory;
 
-import org.jspecify.annotations.Nullable;
 import java.util.concurrent.atomic.AtomicLongArray;
 import org.agrona.concurrent.EpochClock;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
