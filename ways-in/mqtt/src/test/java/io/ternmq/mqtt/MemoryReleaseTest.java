@@ -38,10 +38,10 @@ class MemoryReleaseTest {
     @Test
     void sessionsThatAreReplacedForEverAreRejectedBeforeTheirIndexRowsFillTheDirectMemory(@TempDir Path folder)
             throws Exception {
-        MemoryBudget budget = MemoryBudget.ofHeap().withDirectMemory(2 * 40 * 20);
+        MemoryBudget budget = MemoryBudget.ofHeap().withDirectMemory(2 * 40 * 100);
         try (var server = new MqttFixture(folder, ConnectionLimits.DEFAULT, SessionLimits.DEFAULT, List.of(), budget)) {
             List<Integer> reasonCodes = new ArrayList<>();
-            for (int i = 0; i < 21; i++) {
+            for (int i = 0; i < 101; i++) {
                 reasonCodes.add(connect(server, true, 60));
             }
 
