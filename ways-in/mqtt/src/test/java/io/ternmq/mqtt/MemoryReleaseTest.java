@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.ternmq.broker.catalog.SettingKey;
+import io.ternmq.broker.catalog.SystemTopics;
+import io.ternmq.broker.catalog.TopicConfig;
 import io.ternmq.broker.memory.MemoryBudget;
 import io.ternmq.broker.memory.MemoryUse;
 import io.ternmq.mqtt.connection.ConnectionLimits;
@@ -38,10 +40,13 @@ class MemoryReleaseTest {
     @Test
     void sessionsThatAreReplacedForEverAreRejectedBeforeTheirIndexRowsFillTheDirectMemory(@TempDir Path folder)
             throws Exception {
-        MemoryBudget budget = MemoryBudget.ofHeap().withDirectMemory(2 * 40 * 100);
+        int ownCount = SystemTopics.configs().stream()
+                .mapToInt(TopicConfig::queueCount)
+                .sum();
+        MemoryBudget budget = MemoryBudget.ofHeap().withDirectMemory(2L * 40 * (ownCount + 20));
         try (var server = new MqttFixture(folder, ConnectionLimits.DEFAULT, SessionLimits.DEFAULT, List.of(), budget)) {
             List<Integer> reasonCodes = new ArrayList<>();
-            for (int i = 0; i < 101; i++) {
+            for (int i = 0; i < 21; i++) {
                 reasonCodes.add(connect(server, true, 60));
             }
 
