@@ -17,6 +17,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
@@ -374,6 +375,37 @@ class MqttDeliveryTest {
         await().atMost(SmallServer.PATIENCE)
                 .untilAsserted(
                         () -> assertThat(http(shared, "GET", group, "").body()).contains("\"deadLetters\":1"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void manySubscribersToManyRetainedMessagesLeaveRoomForOthers(boolean isPersistent, @TempDir Path data)
+            throws Exception {
+        int count = 5_000;
+        try (var server =
+                ServerFixture.start(data, "flush.mode=async", "grpc.enabled=false", "memory.budget-size=32MiB")) {
+            MqttSocket sender = client(port(server), "sender", NONE);
+            retain(sender, "config/1", "one");
+            for (String body : numbered("r", count)) {
+                retain(sender, "fleet/" + body, body);
+            }
+            List<MqttSocket> readers = new ArrayList<>();
+            for (String id : numbered("reader", 30)) {
+                readers.add(client(port(server), id, isPersistent ? PERSISTENT : NONE)
+                        .subscribed(1, "fleet/#"));
+            }
+
+            assertThat(text(client(port(server), "unrelated", NONE)
+                            .subscribed(1, "config/1")
+                            .take()))
+                    .isEqualTo("one");
+            sender.store("new-topic", NONE);
+            sender.store("fleet/r0", bytes("live"));
+            for (MqttSocket reader : List.of(readers.get(0), readers.get(29))) {
+                assertThat(new HashSet<>(take(reader, count))).isEqualTo(new HashSet<>(numbered("r", count)));
+                assertThat(text(reader.take())).isEqualTo("live");
+            }
+        }
     }
 
     private MqttSocket login(ServerFixture server, String user, String clientId, int flags) throws IOException {

@@ -21,6 +21,7 @@ public final class Delivery {
     /** The heap estimate of a queued or unacknowledged delivery, without subscription identifiers. */
     static final int HEAP_BYTES = 128;
 
+    private static final long NO_PLACE = -1;
     private static final int QOS_BITS = 3;
     private static final int RETAINED = 4;
     private static final int HAS_TOPIC_ID = 8;
@@ -33,6 +34,7 @@ public final class Delivery {
     private final int[] identifiers;
     private final long offset;
     private @Nullable Lease lease;
+    private @Nullable RetainedMatches matches;
     private long sinceMs;
 
     /** The lease of a message that a member of a shared subscription holds. */
@@ -68,6 +70,19 @@ public final class Delivery {
     /** @return a retained message for a new subscription */
     static Delivery ofRetained(Retained.Entry entry, SessionRows.Options options) {
         return of(entry.position(), entry.topicId(), options.qos(), true, identifiers(options));
+    }
+
+    /** @return a placeholder that keeps the turn of retained messages in an outbox, and is never sent itself */
+    static Delivery placeholder(RetainedMatches matches) {
+        Delivery placeholder = of(NO_PLACE, 0, matches.qos(), true);
+        placeholder.matches = matches;
+        return placeholder;
+    }
+
+    /** @return what a {@link #placeholder} stands for; null for other deliveries */
+    @Nullable
+    RetainedMatches matches() {
+        return matches;
     }
 
     /** @return a message for one member of a shared subscription */
@@ -169,7 +184,7 @@ public final class Delivery {
     }
 
     int heapBytes() {
-        return HEAP_BYTES + Integer.BYTES * identifiers.length;
+        return HEAP_BYTES + Integer.BYTES * identifiers.length + (matches == null ? 0 : matches.heapBytes());
     }
 
     /** @return since when it has been queued or, once sent, unacknowledged, in milliseconds since 1970 */

@@ -134,8 +134,30 @@ final class Outbox implements PublicationCache.Loader {
                 && (sent.size() < IN_FLIGHT_MAX_WHILE_TIGHT || !context.memory().isTight());
     }
 
+    /** Turns a portion of the retained matches at the head of the queue into deliveries. */
+    private void expandRetained() {
+        Delivery first = waiting.peek();
+        RetainedMatches matches = first == null ? null : first.matches();
+        if (first == null || matches == null) {
+            return;
+        }
+        Delivery[] portion = matches.take(LOADED_AT_ONCE);
+        long nowMs = context.access().nowMs();
+        first.sinceMs(nowMs); // a subscriber that makes progress does not lag
+        if (matches.isEmpty()) {
+            deliveryBytes -= waiting.remove().heapBytes();
+        }
+        for (int i = portion.length - 1; i >= 0; i--) {
+            portion[i].sinceMs(nowMs);
+            waiting.addFirst(portion[i]);
+            deliveryBytes += portion[i].heapBytes();
+        }
+        largestCount = Math.max(largestCount, waiting.size());
+    }
+
     /** @return whether there may be more */
     private boolean sendWaiting() {
+        expandRetained();
         Delivery next = waiting.peek();
         Publication message = next == null || (next.qos() > 0 && !hasRoom()) ? null : find(next);
         if (next == null || message == null) {
@@ -236,7 +258,9 @@ final class Outbox implements PublicationCache.Loader {
         boolean isBlocked = first != null && first.qos() > 0 && !hasRoom();
         Collection<Delivery> queued = backlog == null || isClosed ? List.of() : backlog.ahead();
         return Stream.concat(
-                        waiting.stream().limit(isBlocked ? 0 : LOADED_AT_ONCE),
+                        waiting.stream()
+                                .limit(isBlocked ? 0 : LOADED_AT_ONCE)
+                                .takeWhile(delivery -> delivery.matches() == null),
                         queued.stream().limit(LOADED_AT_ONCE))
                 .mapToLong(Delivery::place)
                 .filter(place -> context.cache().get(place) == null)

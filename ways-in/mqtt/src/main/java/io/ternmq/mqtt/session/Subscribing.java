@@ -13,11 +13,14 @@ import io.ternmq.broker.send.Bundle;
 import io.ternmq.mqtt.access.Access;
 import io.ternmq.mqtt.topic.SharedFilter;
 import io.ternmq.mqtt.topic.TopicName;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Queue;
 
 /** Adds subscriptions to sessions, and removes them. Event loop only. */
 public final class Subscribing {
@@ -27,7 +30,7 @@ public final class Subscribing {
     /** The filters of a persistent session are stored as one record. */
     private static final int FILTER_CHARS_PER_SESSION_MAX = 512 * 1024;
 
-    private static final int NOTES_PER_BUNDLE = 1_024;
+    private static final int NOTES_PER_BUNDLE = 512;
     private static final int NOTE_HEAP_BYTES = 512;
 
     /** A new group, its retry topic and its offsets in a topic of usual size. */
@@ -76,7 +79,7 @@ public final class Subscribing {
                 ? sessions.retained().count()
                 : 0;
         long bytesMax = context.account().budget().reservedBytes(MemoryUse.DELIVERIES) / 2;
-        return context.account().hasRoom(MemoryUse.DELIVERIES, Math.min(bytesMax, count * Delivery.HEAP_BYTES));
+        return context.account().hasRoom(MemoryUse.DELIVERIES, Math.min(bytesMax, count * RetainedMatches.MATCH_BYTES));
     }
 
     /** Removes subscriptions. The answer says for each filter, in order, whether it was there. */
@@ -94,8 +97,8 @@ public final class Subscribing {
         sessions.store(bundle, answer.after(stored -> answer.done(known)));
     }
 
-    /** A retained message that a new subscription is owed. */
-    private record Match(String topic, SessionRows.Options options) {}
+    /** The topics of the retained messages that have yet to be queued for a subscription. */
+    private record Matches(Iterator<String> topics, SessionRows.Options options) {}
 
     /** One SUBSCRIBE packet, until it is answered. */
     private final class Request implements Answer<Bundle> {
@@ -106,7 +109,7 @@ public final class Subscribing {
         private final List<String> rejections = new ArrayList<>();
         private final List<Subscriber> added = new ArrayList<>();
         private final Map<String, Subscriber> shared = new LinkedHashMap<>();
-        private final List<Match> queuedMatches = new ArrayList<>();
+        private final Queue<Matches> queuedMatches = new ArrayDeque<>();
         private final Bundle groups = access.sending().bundle();
         private long filterChars;
 
@@ -213,7 +216,7 @@ public final class Subscribing {
                             || user.mayReceiveAlone(TopicName.of(topic).topic()))
                     .toList();
             boolean isQueued = isQueued(subscriber.options());
-            long bytes = (long) Delivery.HEAP_BYTES * topics.size()
+            long bytes = (long) RetainedMatches.MATCH_BYTES * topics.size()
                     + (isQueued ? (long) NOTE_HEAP_BYTES * Math.min(topics.size(), NOTES_PER_BUNDLE) : 0);
             // With the headroom, a server that is full of retained messages can still deliver all of them.
             if (!context.account().hasHeadroom(MemoryUse.DELIVERIES, bytes)) {
@@ -228,16 +231,15 @@ public final class Subscribing {
         }
 
         private void deliverRetained(List<String> topics, SessionRows.Options options) {
-            long nowMs = access.nowMs();
-            for (int i = 0; i < topics.size() && sessions.has(session); i++) {
-                if (isQueued(options)) {
-                    queuedMatches.add(new Match(topics.get(i), options));
-                } else {
-                    session.deliver(
-                            Delivery.ofRetained(
-                                    Objects.requireNonNull(sessions.retained().get(topics.get(i))), options),
-                            nowMs);
-                }
+            if (topics.isEmpty()) {
+                return;
+            }
+            if (isQueued(options)) {
+                queuedMatches.add(new Matches(topics.iterator(), options));
+            } else {
+                session.deliver(
+                        Delivery.placeholder(new RetainedMatches(sessions.retained(), topics, options)),
+                        access.nowMs());
             }
         }
 
@@ -251,19 +253,23 @@ public final class Subscribing {
                     .storeProgress(
                             bundle -> {
                                 sessions.putRow(session, bundle);
-                                addNotes(0, bundle, notes);
+                                addNotes(bundle, notes);
                             },
                             after(stored -> {
                                 added.clear(); // they are stored, and stay whatever happens next
-                                notesStored(0, notes);
+                                notesStored(notes);
                             }));
         }
 
         /** Looks the positions up again, so that a later part never brings a message that was replaced meanwhile. */
-        private void addNotes(int begin, Bundle bundle, Map<Delivery, EncodedMessage> notes) {
+        private void addNotes(Bundle bundle, Map<Delivery, EncodedMessage> notes) {
             String queue = Objects.requireNonNull(session.backlog()).topic();
-            for (Match match : queuedMatches.subList(begin, Math.min(queuedMatches.size(), begin + NOTES_PER_BUNDLE))) {
-                Retained.Entry entry = sessions.retained().get(match.topic);
+            while (notes.size() < NOTES_PER_BUNDLE && !queuedMatches.isEmpty()) {
+                Matches match = queuedMatches.element();
+                Retained.Entry entry = sessions.retained().get(match.topics.next());
+                if (!match.topics.hasNext()) {
+                    queuedMatches.remove();
+                }
                 if (entry != null) {
                     Delivery delivery = Delivery.ofRetained(entry, match.options);
                     notes.put(delivery, bundle.add(queue, delivery.note(), "", Map.of()));
@@ -271,21 +277,20 @@ public final class Subscribing {
             }
         }
 
-        private void notesStored(int begin, Map<Delivery, EncodedMessage> notes) {
+        private void notesStored(Map<Delivery, EncodedMessage> notes) {
             notes.forEach((delivery, note) -> {
                 if (note.queueOffset() >= 0) {
                     session.stored(delivery.at(note.queueOffset()));
                 }
             });
-            int next = begin + NOTES_PER_BUNDLE;
-            if (next >= queuedMatches.size()) {
+            if (queuedMatches.isEmpty()) {
                 joinGroups();
                 return;
             }
             Bundle bundle = access.sending().bundle();
             Map<Delivery, EncodedMessage> nextNotes = new LinkedHashMap<>();
-            addNotes(next, bundle, nextNotes);
-            sessions.store(bundle, after(stored -> notesStored(next, nextNotes)));
+            addNotes(bundle, nextNotes);
+            sessions.store(bundle, after(stored -> notesStored(nextNotes)));
         }
 
         private void joinGroups() {
