@@ -121,7 +121,8 @@ final class Recalls {
             if (mayExist(handle) && delete(connection, handle)) {
                 return CompletableFuture.completedFuture(RecallResult.CANCELLED);
             }
-            if (!isVisible) {
+            // Under REPEATABLE READ, PostgreSQL hides a row that was committed after the caller's snapshot.
+            if (!isVisible || probe(handle) == Row.PRESENT) {
                 throw new BusyException("message " + handle.id() + ": sent by a transaction that this one cannot see"
                         + " (expected: a recall in a transaction that begins after the send has committed)");
             }
@@ -133,9 +134,11 @@ final class Recalls {
 
     /** Under REPEATABLE READ, InnoDB locks the gap of a missing key, which would block other senders until the commit. */
     private boolean mayExist(RecallHandle handle) {
-        return !dialect.family().equals("mysql")
-                || Awaiting.get(session.ask("finding message " + handle.id(), connection -> probe(connection, handle)))
-                        != Row.ABSENT;
+        return !dialect.family().equals("mysql") || probe(handle) != Row.ABSENT;
+    }
+
+    private Row probe(RecallHandle handle) {
+        return Awaiting.get(session.ask("finding message " + handle.id(), connection -> probe(connection, handle)));
     }
 
     /** PostgreSQL hides an uncommitted row even from locking reads, so it would look like one that was cancelled. */

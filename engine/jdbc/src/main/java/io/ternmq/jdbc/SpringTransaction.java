@@ -1,34 +1,67 @@
 package io.ternmq.jdbc;
 
+import static org.springframework.transaction.support.TransactionSynchronizationManager.getResource;
+import static org.springframework.transaction.support.TransactionSynchronizationManager.isActualTransactionActive;
+import static org.springframework.transaction.support.TransactionSynchronizationManager.isSynchronizationActive;
+
 import io.ternmq.InvalidRequestException;
 import java.sql.Connection;
+import java.util.function.BooleanSupplier;
 import javax.sql.DataSource;
 import org.springframework.jdbc.datasource.DataSourceUtils;
-import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /** Finds the connection of the transaction that Spring runs on this thread. Loaded only where Spring is. */
 final class SpringTransaction {
 
+    /** Bound by {@code ternmq-spring}; yields whether the transaction can still commit a write. */
+    private static final String SCOPE = "io.ternmq.spring.TransactionScope";
+
     private SpringTransaction() {}
 
-    /** @throws InvalidRequestException when none runs: any other connection would join nothing */
+    /**
+     * Spring also hands out connections that it will never commit: in the callbacks of a finished transaction, and under
+     * {@code SUPPORTS} and {@code NOT_SUPPORTED}.
+     *
+     * @throws InvalidRequestException unless a transaction is open on the data source
+     */
     static <T> T with(DataSource source, Joined.Use<T> use) {
-        // Spring still hands out the finished transaction's connection here, and nothing would commit the write.
-        if (TransactionSynchronizationManager.isActualTransactionActive()
-                && !TransactionSynchronizationManager.isSynchronizationActive()) {
+        if (isSynchronizationActive() && !isActualTransactionActive()) {
+            throw noTransaction();
+        }
+        if (hasCompleted()) {
             throw new InvalidRequestException("joining a DataSource: its transaction has completed (expected: a call"
                     + " before the commit, a REQUIRES_NEW transaction, or a send that does not join)");
         }
         Connection connection = DataSourceUtils.getConnection(source);
         try {
             if (!DataSourceUtils.isConnectionTransactional(connection, source)) {
-                throw new InvalidRequestException(
-                        "joining a DataSource: no transaction of Spring runs on it (expected: a"
-                                + " call within @Transactional, or within a TransactionTemplate)");
+                throw noTransaction();
             }
             return use.of(connection);
         } finally {
             DataSourceUtils.releaseConnection(connection, source);
         }
+    }
+
+    private static InvalidRequestException noTransaction() {
+        return new InvalidRequestException("joining a DataSource: no transaction of Spring runs on it (expected: a"
+                + " call within @Transactional, or within a TransactionTemplate)");
+    }
+
+    private static boolean hasCompleted() {
+        if (getResource(SCOPE) instanceof BooleanSupplier isOpen) {
+            return !isOpen.getAsBoolean();
+        }
+        return isActualTransactionActive() && (!isSynchronizationActive() || isCalledFromAfterCommit());
+    }
+
+    /** Spring has no API for this. The innermost frame of its transaction support tells. */
+    private static boolean isCalledFromAfterCommit() {
+        return StackWalker.getInstance()
+                .walk(frames -> frames.filter(
+                                frame -> frame.getClassName().startsWith("org.springframework.transaction."))
+                        .findFirst())
+                .filter(frame -> frame.getMethodName().equals("invokeAfterCommit"))
+                .isPresent();
     }
 }

@@ -9,6 +9,7 @@ import io.ternmq.TernMQ;
 import io.ternmq.TernMQException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -178,7 +179,7 @@ public final class TernTemplate {
      *     there, with a {@link NotSentAfterCommitException}
      */
     public void cancel(String token) {
-        CancellationToken parsed = CancellationToken.parse(token);
+        CancellationToken parsed = CancellationToken.parse(Objects.requireNonNull(token, "token"));
         if (!parsed.handle().isEmpty()) {
             sender.cancel(parsed);
         }

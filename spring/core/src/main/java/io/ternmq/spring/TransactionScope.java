@@ -11,6 +11,7 @@ import static org.springframework.transaction.support.TransactionSynchronization
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.Ordered;
 import org.springframework.transaction.support.TransactionSynchronization;
@@ -22,12 +23,13 @@ import org.springframework.transaction.support.TransactionSynchronization;
  * <p>It is the first synchronization of its transaction, so it knows about the commit before any callback of the
  * application runs, and no exception of such a callback can skip it.
  */
-final class TransactionScope implements TransactionSynchronization {
+final class TransactionScope implements TransactionSynchronization, BooleanSupplier {
 
     /** Bounds the memory of deferred messages, and the time for which they hold the connection after the commit. */
     static final int DEFERRED_COUNT_MAX = 10_000;
 
-    private static final Object KEY = TransactionScope.class;
+    /** The database engine reads this resource, as a {@link BooleanSupplier}, without depending on this module. */
+    private static final Object KEY = "io.ternmq.spring.TransactionScope";
 
     /** The resources that the transaction manager has bound; null if they are not known. */
     private final @Nullable List<Object> resources;
@@ -42,6 +44,11 @@ final class TransactionScope implements TransactionSynchronization {
 
     private @Nullable PendingReceipts receipts;
     private @Nullable AfterCommitFailures failures;
+
+    /** The completed transaction in whose callback this one began; bound again afterwards. */
+    private @Nullable TransactionScope completing;
+
+    private boolean unbindsLast;
     private int deferredCount;
     private boolean isCommitted;
 
@@ -81,7 +88,24 @@ final class TransactionScope implements TransactionSynchronization {
     /** Registers before it binds: a scope that is bound without being registered would never be unbound. */
     private void register() {
         registerSynchronization(this);
+        completing = getResource(KEY) instanceof TransactionScope outer && outer.unbindsLast ? outer : null;
         resume();
+    }
+
+    private void unbind() {
+        unbindsLast = false;
+        if (getResource(KEY) == this) {
+            suspend();
+            if (completing != null && completing.unbindsLast) {
+                completing.resume();
+            }
+        }
+    }
+
+    /** Returns whether a write on the transaction's connection can still be committed. */
+    @Override
+    public boolean getAsBoolean() {
+        return !isCommitted && !isCompleted && !(mayBeFinished && completing != null);
     }
 
     boolean mayBeFinished() {
@@ -160,6 +184,18 @@ final class TransactionScope implements TransactionSynchronization {
         operations.forEach(PendingOperation::beforeCommit);
     }
 
+    /** Stays bound, as completed, until the application's after-completion callbacks have run. */
+    @Override
+    public void beforeCompletion() {
+        registerSynchronization(new TransactionSynchronization() {
+            @Override
+            public void afterCompletion(int status) {
+                unbind();
+            }
+        });
+        unbindsLast = true;
+    }
+
     @Override
     public void afterCommit() {
         isCommitted = true;
@@ -172,7 +208,9 @@ final class TransactionScope implements TransactionSynchronization {
     @Override
     public void afterCompletion(int status) {
         isCompleted = true;
-        suspend();
+        if (!unbindsLast) {
+            unbind();
+        }
         try {
             // Spring reports STATUS_UNKNOWN to a method that has participated in a finished transaction.
             if (status == STATUS_COMMITTED || (status == STATUS_UNKNOWN && mayBeFinished)) {

@@ -32,6 +32,7 @@ final class ListenerResults {
             "io.vertx.core.Future",
             "kotlinx.coroutines.",
             "kotlin.sequences.",
+            "kotlin.Result",
             "scala.concurrent.",
             "org.springframework.web.context.request.async.");
 
@@ -93,14 +94,25 @@ final class ListenerResults {
             return !adapter.isNoValue() && !adapter.isMultiValue() && yieldsValue(type.getGeneric(0));
         }
         requireFinished(raw);
+        for (ResolvableType part : type.isArray() ? List.of(type.getComponentType()) : List.of(type.getGenerics())) {
+            if (Future.class.isAssignableFrom(part.toClass())
+                    || CompletionStage.class.isAssignableFrom(part.toClass())
+                    || IS_UNFINISHED_WORK.get(part.toClass())) {
+                throw cannotAwait(type.toString());
+            }
+        }
         return true;
     }
 
     private static void requireFinished(Class<?> type) {
         if (IS_UNFINISHED_WORK.get(type)) {
-            throw new IllegalArgumentException("return type: " + type.getName() + ", which cannot be awaited (expected:"
-                    + " void, a response body, Future, CompletionStage, Mono, Flux or a suspend function)");
+            throw cannotAwait(type.getName());
         }
+    }
+
+    private static IllegalArgumentException cannotAwait(String type) {
+        return new IllegalArgumentException("return type: " + type + ", whose outcome cannot be awaited (expected:"
+                + " void, a response body, one Future, CompletionStage, Mono or Flux, or a suspend function)");
     }
 
     /**

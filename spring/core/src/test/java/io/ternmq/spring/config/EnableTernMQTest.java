@@ -1,7 +1,6 @@
 package io.ternmq.spring.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.ternmq.spring.TernListener;
@@ -37,11 +36,17 @@ class EnableTernMQTest {
     @Configuration
     @EnableTernMQ(address = "mem:", group = "shop")
     static class TwoTopicsInOneGroup {
+        final List<String> handled = new CopyOnWriteArrayList<>();
+
         @TernListener(topics = "orders")
-        void charge(Order order) {}
+        void charge(String id) {
+            handled.add("charged " + id);
+        }
 
         @TernListener(topics = "payments")
-        void book(Order order) {}
+        void book(String id) {
+            handled.add("booked " + id);
+        }
     }
 
     @Test
@@ -58,10 +63,13 @@ class EnableTernMQTest {
     }
 
     @Test
-    void twoListenersOfOneGroupForDifferentTopicsAreRefusedByName() {
-        assertThatThrownBy(() -> new AnnotationConfigApplicationContext(TwoTopicsInOneGroup.class))
-                .hasMessageContaining("group 'shop'")
-                .hasMessageContaining("[orders]")
-                .hasMessageContaining("[payments]");
+    void listenersOnDifferentTopicsShareTheDefaultGroup() {
+        try (var context = new AnnotationConfigApplicationContext(TwoTopicsInOneGroup.class)) {
+            context.getBean(TernTemplate.class).send("orders", "1");
+            context.getBean(TernTemplate.class).send("payments", "2");
+
+            await().untilAsserted(() -> assertThat(context.getBean(TwoTopicsInOneGroup.class).handled)
+                    .containsExactlyInAnyOrder("charged 1", "booked 2"));
+        }
     }
 }

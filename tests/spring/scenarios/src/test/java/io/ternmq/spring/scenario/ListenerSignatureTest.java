@@ -322,6 +322,13 @@ class ListenerSignatureTest {
         }
     }
 
+    static class ReturnsFutures {
+        @TernListener("t")
+        List<CompletableFuture<Void>> on(String body) {
+            return List.of();
+        }
+    }
+
     @EnableAsync
     static class AsyncVoid {
         @Async
@@ -342,6 +349,7 @@ class ListenerSignatureTest {
                 Arguments.of(ReturnsCallable.class, "ReturnsCallable.on: return type: java.util.concurrent.Callable"),
                 Arguments.of(ReturnsDisposable.class, "ReturnsDisposable.on: return type: reactor.core.Disposable"),
                 Arguments.of(ReturnsStream.class, "ReturnsStream.on: return type: java.util.stream.Stream"),
+                Arguments.of(ReturnsFutures.class, "ReturnsFutures.on: return type: java.util.List<"),
                 Arguments.of(AsyncVoid.class, "AsyncVoid.on: @Async with void"),
                 Arguments.of(Direct.class, "Direct.direct: type variable T: unresolved"),
                 Arguments.of(SameTopicOtherFilter.class, "expected: a group of its own for each"));

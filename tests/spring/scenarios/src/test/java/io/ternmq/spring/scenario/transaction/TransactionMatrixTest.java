@@ -2,8 +2,10 @@ package io.ternmq.spring.scenario.transaction;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.zaxxer.hikari.HikariDataSource;
+import io.ternmq.BusyException;
 import io.ternmq.InvalidRequestException;
 import io.ternmq.Message;
 import io.ternmq.Reader;
@@ -37,14 +39,18 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.orm.jpa.JpaTransactionManager;
 import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
 import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
 import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
+import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.support.AbstractPlatformTransactionManager;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /**
@@ -297,6 +303,60 @@ class TransactionMatrixTest {
 
             assertThat(queueSide.readAll(topic, List.of("committed"), () -> template.send(topic, "marker")))
                     .containsExactly("committed");
+        }
+    }
+
+    @ParameterizedTest(name = "tracked {0}")
+    @ValueSource(booleans = {true, false})
+    void joiningIsRejectedWhereNothingWouldCommitIt(boolean isTracked) {
+        try (Setup setup = new Setup(Engine.POSTGRESQL, Manager.JDBC, false)) {
+            String topic = setup.newTopic();
+            TransactionTemplate transaction = new TransactionTemplate(setup.manager(isTracked));
+            List<Throwable> failures = new ArrayList<>();
+            Runnable send = () -> failures.add(catchThrowable(
+                    () -> setup.queue.joining(setup.pool).send(Message.to(topic).body("lost"))));
+            Runnable callback = () -> {
+                send.run();
+                if (isTracked) {
+                    transaction.executeWithoutResult(participating -> send.run());
+                }
+            };
+            transaction.executeWithoutResult(status ->
+                    TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                        @Override
+                        public void afterCommit() {
+                            callback.run();
+                        }
+
+                        @Override
+                        public void afterCompletion(int outcome) {
+                            callback.run();
+                        }
+                    }));
+            for (Propagation propagation : List.of(Propagation.SUPPORTS, Propagation.NOT_SUPPORTED)) {
+                transaction.setPropagationBehavior(propagation.value());
+                transaction.executeWithoutResult(status -> send.run());
+            }
+
+            assertThat(failures).hasSize(isTracked ? 6 : 4).hasOnlyElementsOfType(InvalidRequestException.class);
+        }
+    }
+
+    @Test
+    void aCancellationThatCannotSeeItsMessageFails() {
+        try (Setup setup = new Setup(Engine.POSTGRESQL, Manager.JDBC, false)) {
+            String topic = setup.newTopic();
+            TernTemplate template = setup.template(TransactionMode.JOINED);
+            TransactionTemplate transaction = new TransactionTemplate(setup.manager(true));
+            transaction.setIsolationLevel(TransactionDefinition.ISOLATION_REPEATABLE_READ);
+
+            assertThatThrownBy(() -> transaction.executeWithoutResult(status -> {
+                        new JdbcTemplate(setup.pool).execute("SELECT 1");
+                        template.cancel(CompletableFuture.supplyAsync(
+                                        () -> template.sendCancellable(topic, "x", Duration.ofHours(1)), threads)
+                                .join());
+                    }))
+                    .isInstanceOf(BusyException.class);
         }
     }
 }
