@@ -112,7 +112,7 @@ class UserFilesTest {
 
         assertThatThrownBy(() -> ServerFixture.start(directory.resolve("data"), "data.definitions=" + file)
                         .close())
-                .hasMessageContaining(field + ": an entry is null");
+                .hasMessageContaining(field + ".[0]: null");
     }
 
     private Path write(String text, Charset charset) throws IOException {

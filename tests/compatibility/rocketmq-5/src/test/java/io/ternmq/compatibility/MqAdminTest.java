@@ -65,6 +65,7 @@ class MqAdminTest {
     static void endMqAdmin() {
         if (shared != null) {
             shared.close();
+            shared = null; // a rerun starts its own
         }
     }
 
@@ -238,8 +239,8 @@ class MqAdminTest {
         String topic = mq.topic(1);
         String group = newGroup();
         String clone = newGroup();
-        run("updateSubGroup", "-c", CLUSTER, "-g", group);
-        run("updateSubGroup", "-c", CLUSTER, "-g", clone);
+        assertThat(run("updateSubGroup", "-c", CLUSTER, "-g", group)).contains("success");
+        assertThat(run("updateSubGroup", "-c", CLUSTER, "-g", clone)).contains("success");
         send(mq.producer(), topic, "m", 5);
         mq.messagesOf(topic, 5);
 

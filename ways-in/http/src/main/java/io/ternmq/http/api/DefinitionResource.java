@@ -98,19 +98,8 @@ public final class DefinitionResource {
                 alerts.rules().stream().map(RuleJson::of).toList());
     }
 
-    private static void rejectNullEntry(String field, @Nullable List<?> entries) {
-        if (entries != null && entries.stream().anyMatch(Objects::isNull)) {
-            throw new ProblemException(Problem.wrongValue(field, "an entry is null", "objects"));
-        }
-    }
-
     /** What is wrong is found before anything is changed. */
     Imported read(Desk desk, Document document) {
-        rejectNullEntry("topics", document.topics);
-        rejectNullEntry("groups", document.groups);
-        rejectNullEntry("schedules", document.schedules);
-        rejectNullEntry("alertChannels", document.alertChannels);
-        rejectNullEntry("alertRules", document.alertRules);
         List<Schedule> newSchedules = all(document.schedules).stream()
                 .map(schedule -> schedule.schedule(name(schedule.name())))
                 .toList();
