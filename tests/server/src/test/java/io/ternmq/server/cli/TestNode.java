@@ -34,6 +34,11 @@ interface TestNode {
 
     /** Runs in this JVM, where it cannot be killed. */
     final class InProcess implements TestNode {
+        static {
+            // A dozen shards share this heap, and each would size its tables for all of it.
+            System.setProperty("tern.preallocateForBytes", Integer.toString(32 << 20));
+        }
+
         private final CompletableFuture<ClusteredServer> server = new CompletableFuture<>();
         private volatile boolean stopped;
 
@@ -44,7 +49,7 @@ interface TestNode {
                         try {
                             server.complete(
                                     ClusteredServer.start(settings, () -> stopped || interrupted.getAsBoolean()));
-                        } catch (IOException | RuntimeException e) {
+                        } catch (IOException | RuntimeException | Error e) {
                             server.completeExceptionally(e);
                         }
                     })
