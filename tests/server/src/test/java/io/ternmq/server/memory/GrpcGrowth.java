@@ -104,10 +104,10 @@ final class GrpcGrowth {
         stub.receiveMessage(request, new Ends<>(failure));
     }
 
-    /** Completes the future when the call ends, with its last response or its error. */
+    /** Completes the future when the call ends, with its error or all of its responses: a status need not come last. */
     private static final class Ends<T> implements StreamObserver<T> {
         private final CompletableFuture<String> end;
-        private T last;
+        private final StringBuilder responses = new StringBuilder();
 
         Ends(CompletableFuture<String> end) {
             this.end = end;
@@ -115,7 +115,7 @@ final class GrpcGrowth {
 
         @Override
         public void onNext(T response) {
-            last = response;
+            responses.append(response);
         }
 
         @Override
@@ -125,7 +125,7 @@ final class GrpcGrowth {
 
         @Override
         public void onCompleted() {
-            end.complete(String.valueOf(last));
+            end.complete(responses.toString());
         }
     }
 }
