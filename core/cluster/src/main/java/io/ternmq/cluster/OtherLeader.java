@@ -15,7 +15,7 @@ final class OtherLeader {
     private final LeaderSearch search;
     private final MissingLeader missing;
 
-    /** @param identity who asks; null where nodes do not encrypt */
+    /** @param identity the caller; null where nodes do not encrypt */
     OtherLeader(RatisNode ratis, EpochClock clock, @Nullable NodeIdentity identity) {
         this.ratis = ratis;
 

@@ -28,7 +28,7 @@ final class Peers implements AutoCloseable {
 
     /**
      * @param group with everybody who may be asked
-     * @param identity who asks; null where nodes do not encrypt
+     * @param identity the caller; null where nodes do not encrypt
      */
     Peers(RaftGroup group, @Nullable NodeIdentity identity) {
         this(group, identity, ANSWER_MS_MAX);

@@ -23,7 +23,7 @@ final class ReplicaCopy implements AutoCloseable {
         /** Copies the shard and joins its nodes. */
         void join() throws IOException;
 
-        /** Goes on as before, after {@link #join} has failed with that cause. */
+        /** Restores the previous state after {@link #join} has failed with that cause. */
         void giveUp(Exception cause) throws IOException;
     }
 

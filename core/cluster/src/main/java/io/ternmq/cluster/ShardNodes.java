@@ -18,7 +18,7 @@ final class ShardNodes {
     /**
      * Asks a node, and where it does not have the shard, those that it names.
      *
-     * @param identity who asks; null where nodes do not encrypt
+     * @param identity the caller; null where nodes do not encrypt
      * @return what one that has it says of the shard; null when the node knows none that has
      * @throws IOException when the node does not answer, or none of those that have it
      */

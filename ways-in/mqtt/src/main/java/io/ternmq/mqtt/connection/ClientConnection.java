@@ -413,7 +413,7 @@ final class ClientConnection implements Client, Connection, Peer {
         }
     }
 
-    /** Ends the connection; an MQTT 5 client is told why, if it still reads. */
+    /** Ends the connection; an MQTT 5 client gets the reason code, if it still reads. */
     void end(int reason, String text) {
         if (isFive && !id.isEmpty()) {
             answer(Packets.disconnected(reason, lastReason(text, 0)));

@@ -196,7 +196,7 @@ final class Backlog implements Gathering<RecordSink, ReadEnd> {
         return flight.isReceived(offset);
     }
 
-    /** The client has received a message (QoS 2) and will not get it again. The outbox is told once that is stored. */
+    /** The client has received a message (QoS 2) and will not get it again. Notifies the outbox once that is stored. */
     void received(long offset) {
         if (unstored.contains(offset)) {
             return;
