@@ -1,4 +1,7 @@
-/** What users of TernMQ import. It depends on nothing; engines are found by {@link java.util.ServiceLoader}. */
+/**
+ * The public API of TernMQ. It has no runtime dependencies; engines are discovered with
+ * {@link java.util.ServiceLoader}.
+ */
 module io.ternmq.api {
     requires static org.jspecify;
 

@@ -5,83 +5,84 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Looks at topics and groups, and changes them. */
+/** Inspects and manages topics and consumer groups. */
 public interface Admin {
 
     /**
-     * Which topics there are.
+     * Lists the topics.
      *
-     * @return names in order, without the queue's own
+     * @return the sorted names, excluding internal topics
      */
     List<String> topics();
 
     /**
-     * What is known of a topic.
+     * Describes a topic.
      *
-     * @param name which
-     * @return empty when it does not exist
+     * @param name the topic name
+     * @return the description, or empty if the topic does not exist
      */
     Optional<TopicDescription> topic(String name);
 
     /**
-     * Makes a topic, or gives one that exists other partitions.
+     * Creates a topic, or changes the partition count of an existing one.
      *
-     * @param name       which
-     * @param partitions how many, 1 to 1,024. Taking some away leaves their messages readable
+     * @param name the topic name
+     * @param partitions the partition count, 1 to 1,024; messages in removed partitions stay readable
      */
     void putTopic(String name, int partitions);
 
     /**
-     * Makes a topic that declares what it is for, or changes one that exists. Attributes are those of RocketMQ's tools: {@code message.type}
-     * with the value {@code PRIORITY} has consumers get the highest {@link Message#priority} first, one partition for each priority.
+     * Creates or updates a topic with attributes, as in RocketMQ's admin tools. For example, {@code message.type} with
+     * the value {@code PRIORITY} delivers the highest {@link Message#priority} first, using one partition per
+     * priority.
      *
-     * @param name       which
+     * @param name the topic name
      * @param partitions as for {@link #putTopic(String, int)}
-     * @param attributes by name; an empty value takes one away, the others stay
-     * @throws UnsupportedException in a database, which knows no attributes
+     * @param attributes the attributes to set; an empty value removes one, and unlisted ones are unchanged
+     * @throws UnsupportedException on the database engine, which has no topic attributes
      */
     default void putTopic(String name, int partitions, Map<String, String> attributes) {
-        throw new UnsupportedException("attributes of topics (expected: an engine that knows them)");
+        throw new UnsupportedException("topic attributes (expected: an engine that supports them)");
     }
 
     /**
-     * Deletes a topic with its messages.
+     * Deletes a topic and its messages.
      *
-     * @param name which
-     * @return false when it did not exist
+     * @param name the topic name
+     * @return false if it did not exist
      */
     boolean deleteTopic(String name);
 
     /**
-     * Which groups there are.
+     * Lists the consumer groups.
      *
-     * @return names in order
+     * @return the sorted names
      */
     List<String> groups();
 
     /**
-     * Deletes a group with its progress.
+     * Deletes a consumer group and its offsets.
      *
-     * @param name which
-     * @return false when it did not exist
+     * @param name the group name
+     * @return false if it did not exist
      */
     boolean deleteGroup(String name);
 
     /**
-     * How far a group is behind: all from the first message on that is not done. Of what is behind that one, some may be done
-     * already, and is counted all the same. A group that has consumed nothing counts from the beginning.
+     * Returns a group's lag: all messages from the first unacknowledged one onwards, including later ones that are
+     * already acknowledged. For a group that has consumed nothing, the whole topic counts.
      *
-     * @param group which
-     * @param topic of which topic
-     * @return nothing when one of them does not exist
+     * @param group the consumer group
+     * @param topic the topic
+     * @return the lag; zero if the group or the topic does not exist
      */
     Lag lag(String group, String topic);
 
     /**
-     * How the queue is now: whether its server, database or folder answers and takes messages, and what needs attention. For health checks: it
-     * never throws, and answers within six seconds.
+     * Checks whether the server, database or data directory is reachable and accepts messages, and reports any
+     * problems. Intended for health checks: it never throws and returns within six seconds.
      *
-     * @return the status, with reasons where it is not up
+     * @return the status, with reasons unless it is up
      */
     default Health health() {
         try {
@@ -93,29 +94,29 @@ public interface Admin {
     }
 
     /**
-     * Has a group go to a time in a topic. Consumers that run follow.
+     * Resets a group's offsets in a topic to a point in time. Running consumers continue from there.
      *
-     * @param group which
-     * @param topic in which topic
-     * @param time  to the first message that was stored then or later
+     * @param group the consumer group
+     * @param topic the topic
+     * @param time consumption resumes with the first message stored at or after this time
      */
     void reset(String group, String topic, Instant time);
 
     /**
-     * Messages that are sent by the clock.
+     * Returns the API for recurring messages.
      *
-     * @return looks at schedules and changes them
-     * @throws UnsupportedException where the queue sends nothing by itself, as in a database
+     * @return the schedule operations
+     * @throws UnsupportedException if the engine has no scheduler, as with the database engine
      */
     default Schedules schedules() {
         throw new UnsupportedException("schedules (expected: an embedded queue, or one on a TernMQ server)");
     }
 
     /**
-     * The topic of a group's dead letters. It can be read and consumed like any other.
+     * Returns the name of a group's dead-letter topic, which can be read and consumed like any other.
      *
-     * @param group which
-     * @return a name; the topic exists once there is a dead letter
+     * @param group the consumer group
+     * @return the topic name; the topic is created with the first dead letter
      */
     default String deadLetterTopic(String group) {
         return "%DLQ%" + group;

@@ -9,7 +9,10 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 
-/** The strategies that come with the API. They give what RocketMQ's of the same names give, so that members of both kinds can share. */
+/**
+ * The built-in partition allocation strategies. They give the same results as their RocketMQ counterparts, so TernMQ
+ * and RocketMQ clients can share a group.
+ */
 public final class AllocationStrategies {
 
     private static final int VIRTUAL_NODES = 10;
@@ -17,9 +20,9 @@ public final class AllocationStrategies {
     private AllocationStrategies() {}
 
     /**
-     * Runs of neighbours, as equal as can be.
+     * Assigns contiguous ranges of partitions, as evenly as possible.
      *
-     * @return a strategy
+     * @return the strategy
      */
     public static AllocationStrategy average() {
         return (member, members, partitions) -> {
@@ -35,9 +38,9 @@ public final class AllocationStrategies {
     }
 
     /**
-     * Like cards, one after the other.
+     * Assigns partitions round-robin.
      *
-     * @return a strategy
+     * @return the strategy
      */
     public static AllocationStrategy circular() {
         return (member, members, partitions) -> {
@@ -52,9 +55,9 @@ public final class AllocationStrategies {
     }
 
     /**
-     * By a ring of hashes: few partitions move when a member comes or goes.
+     * Assigns partitions by consistent hashing, so that few move when a member joins or leaves.
      *
-     * @return a strategy
+     * @return the strategy
      */
     public static AllocationStrategy consistentHash() {
         return (member, members, partitions) -> {
@@ -71,10 +74,11 @@ public final class AllocationStrategies {
     }
 
     /**
-     * Only partitions of brokers in certain machine rooms. A broker's room is its name up to the {@code @}.
+     * Assigns only partitions of brokers in the given machine rooms (data centres). A broker's room is the part of its
+     * name before the {@code @}.
      *
-     * @param rooms whose partitions are consumed
-     * @return a strategy
+     * @param rooms the rooms to consume from
+     * @return the strategy
      */
     public static AllocationStrategy machineRoom(Collection<String> rooms) {
         List<String> kept = List.copyOf(rooms);
@@ -88,7 +92,7 @@ public final class AllocationStrategies {
                     .toList();
             int each = theirs.size() / members.size();
             List<Partition> mine = new ArrayList<>(theirs.subList(index * each, (index + 1) * each));
-            int more = each * members.size() + index; // what is left over goes to the first members, one each
+            int more = each * members.size() + index; // the remainder goes to the first members, one each
             if (more < theirs.size()) {
                 mine.add(theirs.get(more));
             }
@@ -97,10 +101,10 @@ public final class AllocationStrategies {
     }
 
     /**
-     * Members consume what is in their own machine room; rooms without a member are shared by all.
+     * Assigns members the partitions in their own machine room. Rooms without a member are shared by all members.
      *
-     * @param roomOfMember says in which room a member is
-     * @return a strategy
+     * @param roomOfMember maps a member to its room
+     * @return the strategy
      */
     public static AllocationStrategy nearby(Function<String, String> roomOfMember) {
         AllocationStrategy average = average();
@@ -128,10 +132,10 @@ public final class AllocationStrategies {
     }
 
     /**
-     * What a configuration says.
+     * Assigns partitions from a static configuration.
      *
-     * @param numbers partition numbers by member
-     * @return a strategy
+     * @param numbers the partition ids of each member
+     * @return the strategy
      */
     public static AllocationStrategy configured(Map<String, List<Integer>> numbers) {
         Map<String, List<Integer>> kept = Map.copyOf(numbers);
@@ -145,7 +149,7 @@ public final class AllocationStrategies {
         return next != null ? next.getValue() : ring.firstEntry().getValue();
     }
 
-    /** What RocketMQ's clients hash: all members of a group have to come to the same. */
+    /** Must match the string that RocketMQ's clients hash, so that all members compute the same assignment. */
     private static String hashedName(Partition partition) {
         return "MessageQueue [topic=" + partition.topic() + ", brokerName=" + partition.broker() + ", queueId="
                 + partition.id() + "]";

@@ -3,8 +3,8 @@ package io.ternmq;
 import java.util.List;
 
 /**
- * Shares partitions out among the members of a group. Every member computes it for itself, so it must come to the same result
- * everywhere.
+ * Assigns partitions to the members of a group. Each member computes the assignment independently, so it must be
+ * deterministic.
  *
  * @see AllocationStrategies
  */
@@ -12,12 +12,12 @@ import java.util.List;
 public interface AllocationStrategy {
 
     /**
-     * What one member gets.
+     * Computes the assignment of one member.
      *
-     * @param member     this one
-     * @param members    all, in order
-     * @param partitions all of a topic, in order
-     * @return this member's part
+     * @param member the member to compute it for
+     * @param members all members, sorted
+     * @param partitions all partitions of one topic, sorted
+     * @return the partitions assigned to the member
      */
     List<Partition> allocate(String member, List<String> members, List<Partition> partitions);
 }

@@ -2,16 +2,16 @@ package io.ternmq;
 
 import java.util.List;
 
-/** Handles messages several at a time. Returning acknowledges all of them. */
+/** Handles messages in batches. Returning normally acknowledges the whole batch. */
 @FunctionalInterface
 public interface BatchHandler {
 
     /**
-     * Handles messages.
+     * Handles a batch.
      *
-     * @param messages of one topic, at least one
-     * @throws PartlyHandledException has those tried again that it names
-     * @throws Exception              has all of them tried again later, as {@link Retry} says
+     * @param messages at least one message, all from the same topic
+     * @throws PartlyHandledException to retry only the messages that it names
+     * @throws Exception to retry the whole batch, according to the {@link Retry} policy
      */
     void handle(List<ReceivedMessage> messages) throws Exception;
 }

@@ -2,23 +2,23 @@ package io.ternmq;
 
 import org.jspecify.annotations.Nullable;
 
-/** A body could not be converted to or from bytes. */
+/** Thrown when a message body cannot be converted to or from bytes. */
 public final class BodyConversionException extends TernMQException {
 
     /**
-     * Says what happened.
+     * Creates the exception.
      *
-     * @param message what, where, and what was expected
+     * @param message the detail message
      */
     public BodyConversionException(String message) {
         super(message, null);
     }
 
     /**
-     * Says what happened.
+     * Creates the exception with a cause.
      *
-     * @param message what, where, and what was expected
-     * @param cause   what was behind it, or null
+     * @param message the detail message
+     * @param cause the cause, or null
      */
     public BodyConversionException(String message, @Nullable Throwable cause) {
         super(message, cause);

@@ -2,44 +2,47 @@ package io.ternmq;
 
 import java.lang.reflect.Type;
 
-/** Makes bytes of objects and objects of bytes. Given at open, or found by {@link java.util.ServiceLoader}. Thread-safe. */
+/**
+ * Serialises and deserialises message bodies. Register it with {@link TernMQBuilder#converter} or through
+ * {@link java.util.ServiceLoader}. Implementations must be thread-safe.
+ */
 public interface BodyConverter {
 
     /**
-     * Whether it knows a type.
+     * Returns whether this converter supports a type.
      *
-     * @param type of a body
-     * @return true when it can write and read it
+     * @param type the body type
+     * @return true if it can write and read the type
      */
     boolean converts(Class<?> type);
 
     /**
-     * Writes a body.
+     * Serialises a body.
      *
-     * @param body of a type that it knows
+     * @param body an object of a supported type
      * @return the bytes
-     * @throws Exception when it cannot; the sender gets a {@link BodyConversionException} with it
+     * @throws Exception on failure; the sender gets it as the cause of a {@link BodyConversionException}
      */
     byte[] write(Object body) throws Exception;
 
     /**
-     * Reads a body.
+     * Deserialises a body.
      *
      * @param body the bytes
-     * @param type one that it knows
-     * @param <T>  one that it knows
+     * @param type a supported class
+     * @param <T> the body type
      * @return the object
-     * @throws Exception when it cannot; the reader gets a {@link BodyConversionException} with it
+     * @throws Exception on failure; the caller gets it as the cause of a {@link BodyConversionException}
      */
     <T> T read(byte[] body, Class<T> type) throws Exception;
 
     /**
-     * Reads a body whose type has parameters, such as a list of orders.
+     * Deserialises a body of a generic type, such as a list of orders.
      *
      * @param body the bytes
-     * @param type of a class that it knows
+     * @param type a type whose raw class is supported
      * @return the object
-     * @throws Exception when it cannot; the reader gets a {@link BodyConversionException} with it
+     * @throws Exception on failure; the caller gets it as the cause of a {@link BodyConversionException}
      */
     default Object read(byte[] body, Type type) throws Exception {
         if (type instanceof Class<?> simple) {

@@ -2,23 +2,25 @@ package io.ternmq;
 
 import org.jspecify.annotations.Nullable;
 
-/** There is too much to do: send less, or try again later. Nothing was stored. */
+/**
+ * Thrown when a request is rejected because of overload (back-pressure). Nothing was stored; slow down or retry later.
+ */
 public final class BusyException extends UnavailableException {
 
     /**
-     * Says what happened.
+     * Creates the exception.
      *
-     * @param message what, where, and what was expected
+     * @param message the detail message
      */
     public BusyException(String message) {
         super(message, null);
     }
 
     /**
-     * Says what happened.
+     * Creates the exception with a cause.
      *
-     * @param message what, where, and what was expected
-     * @param cause   what was behind it, or null
+     * @param message the detail message
+     * @param cause the cause, or null
      */
     public BusyException(String message, @Nullable Throwable cause) {
         super(message, cause);

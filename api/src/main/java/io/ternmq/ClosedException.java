@@ -2,23 +2,23 @@ package io.ternmq;
 
 import org.jspecify.annotations.Nullable;
 
-/** The queue, or what was asked, has been closed. */
+/** Thrown when the TernMQ instance, or the object that was called, is closed. */
 public final class ClosedException extends TernMQException {
 
     /**
-     * Says what happened.
+     * Creates the exception.
      *
-     * @param message what, where, and what was expected
+     * @param message the detail message
      */
     public ClosedException(String message) {
         super(message, null);
     }
 
     /**
-     * Says what happened.
+     * Creates the exception with a cause.
      *
-     * @param message what, where, and what was expected
-     * @param cause   what was behind it, or null
+     * @param message the detail message
+     * @param cause the cause, or null
      */
     public ClosedException(String message, @Nullable Throwable cause) {
         super(message, cause);

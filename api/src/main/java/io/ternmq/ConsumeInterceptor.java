@@ -2,29 +2,30 @@ package io.ternmq;
 
 import java.util.List;
 
-/** Stands around handlers. Thread-safe. */
+/** Intercepts calls to message handlers. Implementations must be thread-safe. */
 @FunctionalInterface
 public interface ConsumeInterceptor {
 
-    /** The rest: further interceptors, then the handler. */
+    /** The rest of the chain: the remaining interceptors, then the handler. */
     @FunctionalInterface
     interface Next {
 
         /**
-         * Goes on.
+         * Invokes the rest of the chain.
          *
-         * @throws Exception what the handler throws
+         * @throws Exception if the handler throws
          */
         void proceed() throws Exception;
     }
 
     /**
-     * Handles messages by going on with {@code next}, or not: who does not go on acknowledges.
+     * Wraps the handling of messages. Returning without calling {@code next} skips the handler and acknowledges the
+     * messages.
      *
-     * @param group    whose messages
-     * @param messages one, or those of a batch
-     * @param next     to be called once at most
-     * @throws Exception has them tried again
+     * @param group the consumer group
+     * @param messages a single message or a batch
+     * @param next the rest of the chain; call it at most once
+     * @throws Exception to retry the messages
      */
     void around(String group, List<ReceivedMessage> messages, Next next) throws Exception;
 }

@@ -5,175 +5,180 @@ import java.time.Duration;
 import java.util.concurrent.Executor;
 
 /**
- * Begins a member of a group: topics with their handlers, and how to consume. For one thread.
+ * Configures and starts a member of a consumer group. Not thread-safe.
  *
- * <p>All members of a group must name the same topics and filters: the group's messages are shared out among them.
+ * <p>All members of a group must subscribe to the same topics with the same filters, because the group's messages are
+ * distributed among them.
  */
 public interface ConsumerBuilder {
 
     /**
-     * Consumes a topic.
+     * Subscribes to a topic.
      *
-     * @param topic   which topic
-     * @param handler gets each message
-     * @return this
+     * @param topic the topic
+     * @param handler called for each message
+     * @return this builder
      */
     ConsumerBuilder on(String topic, MessageHandler handler);
 
     /**
-     * Consumes some messages of a topic.
+     * Subscribes to a topic with a filter.
      *
-     * @param topic   which topic
-     * @param filter  which messages
-     * @param handler gets each of them
-     * @return this
+     * @param topic the topic
+     * @param filter selects the messages
+     * @param handler called for each matching message
+     * @return this builder
      */
     ConsumerBuilder on(String topic, Filter filter, MessageHandler handler);
 
     /**
-     * Consumes a topic several messages at a time.
+     * Subscribes to a topic with a batch handler.
      *
-     * @param topic    which topic
-     * @param filter   which messages
-     * @param countMax at most so many at a time, 1 to 32
-     * @param handler  gets them
-     * @return this
+     * @param topic the topic
+     * @param filter selects the messages
+     * @param countMax the maximum batch size, 1 to 32
+     * @param handler called for each batch
+     * @return this builder
      */
     ConsumerBuilder onBatch(String topic, Filter filter, int countMax, BatchHandler handler);
 
     /**
-     * Answers requests.
+     * Responds to requests sent to a topic with {@link TernMQ#request}.
      *
-     * @param topic   which topic
-     * @param handler makes the answers
-     * @return this
+     * @param topic the topic
+     * @param handler computes the responses
+     * @return this builder
      */
     ConsumerBuilder answer(String topic, RequestHandler handler);
 
     /**
-     * Answers some requests.
+     * Responds to the requests that match a filter.
      *
-     * @param topic   which topic
-     * @param filter  which messages
-     * @param handler makes the answers
-     * @return this
+     * @param topic the topic
+     * @param filter selects the requests
+     * @param handler computes the responses
+     * @return this builder
      */
     default ConsumerBuilder answer(String topic, Filter filter, RequestHandler handler) {
         throw new UnsupportedException("answer with a filter (expected: an engine of this version of TernMQ)");
     }
 
     /**
-     * How many messages of each topic are handled at the same time.
+     * Sets how many messages of each topic are handled concurrently.
      *
      * @param count 1 to 1,024; 16 by default
-     * @return this
+     * @return this builder
      */
     ConsumerBuilder concurrency(int count);
 
     /**
-     * Runs handlers on threads of the application's. It must not refuse, and must not run them on the calling thread. When it is shut
-     * down, nothing more is taken, and what was not begun is given back.
+     * Runs handlers on the application's executor, which must not reject tasks or run them on the calling thread. Once
+     * it is shut down, the consumer stops receiving and releases the messages whose handlers have not started.
      *
-     * @param executor stays the caller's
-     * @return this
+     * @param executor the executor; the caller remains responsible for shutting it down
+     * @return this builder
      */
     ConsumerBuilder executor(Executor executor);
 
     /**
-     * Consumes messages of one ordering group (without one: of one partition) one after the other. A message that fails holds up
-     * only those of its own ordering group.
+     * Consumes the messages of each ordering group (or, without one, of each partition) sequentially. A failing
+     * message blocks only its own ordering group.
      *
-     * @return this
+     * @return this builder
      */
     ConsumerBuilder ordered();
 
     /**
-     * Has every member get every message. Progress is kept in {@link #offsetsIn} when it is given; else each start begins where
-     * {@link #startAt} says. What fails is logged and not tried again.
+     * Delivers every message to every member. Offsets are stored in the file given to {@link #offsetsIn}; without one,
+     * each start begins at {@link #startAt}. Failed messages are logged and not retried.
      *
-     * @return this
+     * @return this builder
      */
     ConsumerBuilder broadcast();
 
     /**
-     * Shares partitions out among the members instead of messages: a partition has one member at a time, and moves when
-     * members come and go. By default messages are leased one by one, and nothing moves.
+     * Assigns whole partitions to members: each partition has one owner at a time and is rebalanced when members join
+     * or leave. By default, messages are leased individually and there is no rebalancing.
      *
-     * @param strategy who gets which partitions; the same in all members
-     * @return this
+     * @param strategy the assignment strategy; must be the same for all members
+     * @return this builder
      */
     ConsumerBuilder allocate(AllocationStrategy strategy);
 
     /**
-     * Keeps the offsets of a broadcast consumer in a file of this process. Consumers and readers of other topics may share it.
+     * Stores a broadcast consumer's offsets in a local file, which consumers and readers of other topics may share.
      *
-     * @param file is made when it is missing
-     * @return this
+     * @param file the file; created if missing
+     * @return this builder
      */
     ConsumerBuilder offsetsIn(Path file);
 
     /**
-     * Where a new group begins.
+     * Sets where a new group starts consuming.
      *
-     * @param start {@link StartAt#EARLIEST} by default; of a broadcast consumer without a file {@link StartAt#LATEST}
-     * @return this
+     * @param start {@link StartAt#EARLIEST} by default, or {@link StartAt#LATEST} for a broadcast consumer without an
+     *     offset file
+     * @return this builder
      */
     ConsumerBuilder startAt(StartAt start);
 
     /**
-     * When messages whose handler threw are tried again.
+     * Sets the retry policy for messages whose handler throws.
      *
      * @param retry {@link Retry#classic} by default
-     * @return this
+     * @return this builder
      */
     ConsumerBuilder retry(Retry retry);
 
     /**
-     * How long a message stays out of others' sight when this process is lost. While its handler runs it is renewed.
+     * Sets the invisible time (visibility timeout): how long other members wait for a message if this process dies.
+     * The lease is renewed automatically while the handler runs.
      *
      * @param duration 10 s to 3 h; 60 s by default
-     * @return this
+     * @return this builder
      */
     ConsumerBuilder invisible(Duration duration);
 
     /**
-     * Joins a lane: gets that lane's messages, and only those. Of a topic that exists, it gets what is sent once {@link #start} has returned.
+     * Joins a lane (canary routing), receiving only that lane's messages. For an existing topic, this applies to
+     * messages sent after {@link #start} returns.
      *
-     * @param lane not empty
-     * @return this
+     * @param lane a non-empty lane name
+     * @return this builder
      */
     ConsumerBuilder lane(String lane);
 
     /**
-     * Adds an interceptor inside those of the queue.
+     * Adds an interceptor that runs inside those of the TernMQ instance.
      *
-     * @param interceptor stands around this member's handlers
-     * @return this
+     * @param interceptor wraps this member's handlers
+     * @return this builder
      */
     ConsumerBuilder intercept(ConsumeInterceptor interceptor);
 
     /**
-     * Is told who is in the group.
+     * Registers a listener for membership changes.
      *
-     * @param listener called on a thread of the engine; must not block
-     * @return this
+     * @param listener called on an engine thread; must not block
+     * @return this builder
      */
     ConsumerBuilder membership(MembershipListener listener);
 
     /**
-     * How long {@link Subscription#close} waits for handlers.
+     * Sets how long {@link Subscription#close} waits for running handlers.
      *
-     * @param timeout 0 or more; 30 s by default
-     * @return this
+     * @param timeout zero or more; 30 s by default
+     * @return this builder
      */
     ConsumerBuilder closeTimeout(Duration timeout);
 
     /**
-     * Joins the group and begins to consume. While no server can be reached, it joins as soon as there is one; the log says so once.
+     * Joins the group and starts consuming. If no server is reachable, the consumer logs this once and joins as soon
+     * as one is.
      *
-     * @return ends it when it is closed
-     * @throws IllegalStateException   when there is no topic, or settings exclude each other
-     * @throws InvalidRequestException when the queue refuses a filter, a name or a setting
+     * @return the subscription; close it to stop consuming
+     * @throws IllegalStateException if no topic was subscribed to, or settings conflict
+     * @throws InvalidRequestException if a filter, name or setting is rejected
      */
     Subscription start();
 }

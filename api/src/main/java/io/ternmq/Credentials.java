@@ -1,10 +1,10 @@
 package io.ternmq;
 
 /**
- * Who a client is.
+ * The credentials with which a client authenticates.
  *
- * @param accessKey the name
- * @param secretKey proves it; never printed
+ * @param accessKey the user name
+ * @param secretKey the secret; never printed
  */
 public record Credentials(String accessKey, String secretKey) {
 

@@ -1,37 +1,37 @@
 package io.ternmq;
 
 /**
- * Which messages of a topic a consumer wants.
+ * Selects which messages of a topic a consumer receives.
  *
- * @param kind       the language
- * @param expression what is said in it
+ * @param kind the filter language
+ * @param expression the filter expression
  */
 public record Filter(Kind kind, String expression) {
 
     private static final Filter ALL = new Filter(Kind.TAG, "*");
 
-    /** The languages. */
+    /** The filter languages. */
     public enum Kind {
-        /** Tags with {@code ||} between them. */
+        /** Tags separated by {@code ||}. */
         TAG,
-        /** A condition on properties, as in the WHERE of SQL92. */
+        /** An SQL92 condition on message properties, as in a WHERE clause. */
         SQL
     }
 
     /**
-     * All messages.
+     * Matches all messages.
      *
-     * @return a filter
+     * @return the filter
      */
     public static Filter all() {
         return ALL;
     }
 
     /**
-     * Those with one of these tags.
+     * Matches messages that have one of the tags.
      *
-     * @param tags at least one
-     * @return a filter
+     * @param tags at least one tag
+     * @return the filter
      */
     public static Filter tags(String... tags) {
         if (tags.length == 0) {
@@ -41,11 +41,11 @@ public record Filter(Kind kind, String expression) {
     }
 
     /**
-     * Those whose properties meet a condition. A property that is compared with a whole number is read as one, so a price of
-     * {@code 19.80} is compared with {@code 10.0}, not with {@code 10}.
+     * Matches messages whose properties satisfy a condition. A property compared with an integer literal is parsed as
+     * an integer, so compare a price of {@code 19.80} with {@code 10.0}, not {@code 10}.
      *
-     * @param condition such as {@code price > 5 AND region = 'eu'}
-     * @return a filter
+     * @param condition a condition such as {@code price > 5 AND region = 'eu'}
+     * @return the filter
      */
     public static Filter sql(String condition) {
         return new Filter(Kind.SQL, condition);

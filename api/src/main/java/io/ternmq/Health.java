@@ -3,46 +3,46 @@ package io.ternmq;
 import java.util.List;
 
 /**
- * How a queue is.
+ * The result of a health check.
  *
- * @param status  in a word
- * @param reasons why it is not {@link Status#UP}, in one line each; none when it is
+ * @param status the overall status
+ * @param reasons one line per problem; empty if the status is {@link Status#UP}
  */
 public record Health(Status status, List<String> reasons) {
 
-    /** All is well. */
+    /** Healthy, with no problems. */
     public static final Health UP = new Health(Status.UP, List.of());
 
-    /** In a word. */
+    /** The overall health status. */
     public enum Status {
-        /** All is well. */
+        /** Fully operational. */
         UP,
-        /** Messages can be consumed, and something needs attention. */
+        /** Messages can be consumed, but a problem needs attention. */
         DEGRADED,
-        /** It cannot do its work. */
+        /** Not operational. */
         DOWN
     }
 
-    /** Keeps the reasons as they are now. */
+    /** Creates the result with a copy of the reasons. */
     public Health {
         reasons = List.copyOf(reasons);
     }
 
     /**
-     * A queue that works, and may need attention.
+     * Creates the result for an operational instance.
      *
-     * @param reasons what needs it
-     * @return {@link Status#UP} when nothing does
+     * @param reasons the problems that need attention, if any
+     * @return {@link Status#DEGRADED}, or {@link Status#UP} if there are none
      */
     public static Health degradedBy(List<String> reasons) {
         return reasons.isEmpty() ? UP : new Health(Status.DEGRADED, reasons);
     }
 
     /**
-     * A queue that does not work.
+     * Creates the result for an instance that is not operational.
      *
-     * @param reason why
-     * @return how it is
+     * @param reason the cause
+     * @return a result with {@link Status#DOWN}
      */
     public static Health down(String reason) {
         return new Health(Status.DOWN, List.of(reason));

@@ -2,23 +2,23 @@ package io.ternmq;
 
 import org.jspecify.annotations.Nullable;
 
-/** What was asked cannot be done as it was asked: change it. Nothing was stored. */
+/** Thrown when a request is invalid; retrying it unchanged will fail again. Nothing was stored. */
 public non-sealed class InvalidRequestException extends TernMQException {
 
     /**
-     * Says what happened.
+     * Creates the exception.
      *
-     * @param message what, where, and what was expected
+     * @param message the detail message
      */
     public InvalidRequestException(String message) {
         super(message, null);
     }
 
     /**
-     * Says what happened.
+     * Creates the exception with a cause.
      *
-     * @param message what, where, and what was expected
-     * @param cause   what was behind it, or null
+     * @param message the detail message
+     * @param cause the cause, or null
      */
     public InvalidRequestException(String message, @Nullable Throwable cause) {
         super(message, cause);

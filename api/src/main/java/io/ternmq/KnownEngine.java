@@ -3,7 +3,7 @@ package io.ternmq;
 import io.ternmq.spi.EngineProvider;
 import java.util.Optional;
 
-/** The engines of this project: what their addresses begin with, and what an application has to depend on. */
+/** The built-in engines, with their address schemes and the artifacts that provide them. */
 enum KnownEngine {
     EMBEDDED("ternmq-embedded", "io.ternmq.embedded.EmbeddedProvider"),
     CLIENT("ternmq-client", "io.ternmq.client.TernProvider"),
@@ -22,7 +22,7 @@ enum KnownEngine {
             case "file", "mem" -> Optional.of(EMBEDDED);
             case "tern" -> Optional.of(CLIENT);
             case "jdbc" -> Optional.of(JDBC);
-            default -> scheme.startsWith("tern+") ? Optional.of(CLIENT) : Optional.empty(); // it knows the registries
+            default -> scheme.startsWith("tern+") ? Optional.of(CLIENT) : Optional.empty(); // the client engine resolves service registries
         };
     }
 
@@ -31,10 +31,8 @@ enum KnownEngine {
     }
 
     /**
-     * Finds the engine by the name of its class. When all libraries are put into one jar, one engine's file for {@link java.util.ServiceLoader} often replaces
-     * the other's, and the classes are there all the same.
-     *
-     * @return nothing where they are not
+     * Loads the engine by class name, or returns empty. This covers fat jars, in which one engine's
+     * {@link java.util.ServiceLoader} file often overwrites another's.
      */
     Optional<EngineProvider> find() {
         return Services.named(provider, EngineProvider.class);

@@ -3,21 +3,21 @@ package io.ternmq;
 import java.time.Duration;
 
 /**
- * How far a group is behind.
+ * The consumer lag of a group.
  *
- * @param messages how many wait or are being handled, 0 or more
- * @param age      how long the oldest of them has been there; zero when there is none
+ * @param messages the number of waiting or in-flight messages, 0 or more
+ * @param age the age of the oldest of them; zero if there is none
  */
 public record Lag(long messages, Duration age) {
 
-    /** Nothing waits. */
+    /** No lag. */
     public static final Lag NONE = new Lag(0, Duration.ZERO);
 
     /**
-     * Both together.
+     * Combines the lag of two topics.
      *
-     * @param other of another topic
-     * @return the sum of the messages, the age of the older
+     * @param other the other topic's lag
+     * @return the sum of the message counts, with the greater age
      */
     public Lag plus(Lag other) {
         return new Lag(messages + other.messages, age.compareTo(other.age) >= 0 ? age : other.age);

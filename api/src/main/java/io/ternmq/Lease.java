@@ -4,42 +4,42 @@ import java.time.Duration;
 import java.time.Instant;
 
 /**
- * A message that this process has for a time. Whoever is too late gets a {@link LeaseLostException}: another may have the message
- * already.
+ * A received message that is invisible to the rest of the group until its deadline. An operation that comes too late
+ * throws {@link LeaseLostException}, because another member may have received the message.
  */
 public interface Lease {
 
     /**
-     * What it is about.
+     * Returns the leased message.
      *
      * @return the message
      */
     ReceivedMessage message();
 
     /**
-     * When others get it, unless it is acknowledged or extended.
+     * Returns when the message becomes visible again, unless it is acknowledged or the lease is extended.
      *
-     * @return a moment, by the clock of this process
+     * @return the deadline, by this process's clock
      */
     Instant deadline();
 
-    /** It is done: nobody of the group gets it again. */
+    /** Acknowledges the message, so that it is not delivered to the group again. */
     void ack();
 
     /**
-     * Keeps it longer.
+     * Extends the lease.
      *
-     * @param invisible from now, 10 s to 3 h
+     * @param invisible the new invisible time, counted from now; 10 s to 3 h
      */
     void extend(Duration invisible);
 
     /**
-     * Gives it back, to be tried again. Counts as an attempt.
+     * Releases the message for redelivery. This counts as a delivery attempt.
      *
-     * @param delay after how long; zero: at once
+     * @param delay the time until redelivery; zero for immediately
      */
     void nack(Duration delay);
 
-    /** Moves it to the group's dead letters. */
+    /** Moves the message to the group's dead-letter topic. */
     void deadLetter();
 }

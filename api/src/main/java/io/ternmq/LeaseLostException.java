@@ -2,23 +2,23 @@ package io.ternmq;
 
 import org.jspecify.annotations.Nullable;
 
-/** The message is no longer this process's: its time was over, and another may have it. Nothing can be done. */
+/** Thrown when a lease has expired and another member may have received the message. Retrying does not help. */
 public final class LeaseLostException extends TernMQException {
 
     /**
-     * Says what happened.
+     * Creates the exception.
      *
-     * @param message what, where, and what was expected
+     * @param message the detail message
      */
     public LeaseLostException(String message) {
         super(message, null);
     }
 
     /**
-     * Says what happened.
+     * Creates the exception with a cause.
      *
-     * @param message what, where, and what was expected
-     * @param cause   what was behind it, or null
+     * @param message the detail message
+     * @param cause the cause, or null
      */
     public LeaseLostException(String message, @Nullable Throwable cause) {
         super(message, cause);

@@ -7,25 +7,25 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/** Prefers brokers that answer fast. Those that are slow, or fail, are left alone for a while. */
+/** Prefers brokers with low send latency, and temporarily avoids slow or failing ones. */
 final class LeastLatency implements QueueSelector {
 
-    /** From this latency on a broker is left alone. */
+    /** A broker is avoided after a send that takes at least this long. */
     private static final long SLOW_NANOS = TimeUnit.MILLISECONDS.toNanos(550);
 
-    /** So many times its latency, at most so long. */
+    /** A slow broker is avoided for this multiple of its latency, up to a maximum. */
     private static final int AVOID_FACTOR = 50;
 
     private static final long AVOID_MS_MAX = TimeUnit.MINUTES.toMillis(10);
     private static final long FAILED_AVOID_MS = TimeUnit.SECONDS.toMillis(30);
 
-    /** How much of the average the newest latency is: one in so many. */
+    /** Each new sample contributes 1/SMOOTHING to the moving average. */
     private static final int SMOOTHING = 8;
 
-    /** What was learned so long ago says nothing about now. */
+    /** Latency samples expire after this time. */
     private static final long FORGET_MS = TimeUnit.SECONDS.toMillis(10);
 
-    /** More than what any broker costs that is not avoided. */
+    /** Higher than the cost of any broker that is not avoided. */
     private static final long AVOIDED_COST = Long.SIZE;
 
     private static final int BROKERS_MAX = 1_024;
@@ -77,7 +77,10 @@ final class LeastLatency implements QueueSelector {
         return new Experience(average, nowMs + avoidMs, nowMs);
     }
 
-    /** What is avoided costs more than anything that is not; among brokers about as fast the turn decides. */
+    /**
+     * Avoided brokers cost more than all others. The cost is logarithmic in latency, so similar brokers tie and are
+     * used round-robin.
+     */
     private long cost(Partition partition, long nowMs) {
         Experience known = brokers.get(partition.broker());
         if (known == null) {
@@ -87,7 +90,7 @@ final class LeastLatency implements QueueSelector {
         if (avoidedMs > 0) {
             return AVOIDED_COST + avoidedMs;
         }
-        boolean isOld = nowMs - known.gainedMs >= FORGET_MS; // who was slow once gets another chance
+        boolean isOld = nowMs - known.gainedMs >= FORGET_MS; // give a formerly slow broker another chance
         return isOld ? 0 : Long.SIZE - Long.numberOfLeadingZeros(known.averageNanos);
     }
 }

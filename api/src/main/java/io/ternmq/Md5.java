@@ -5,12 +5,12 @@ import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 
-/** Spreads texts evenly over numbers. Not for security. */
+/** Hashes strings uniformly. Not for security. */
 final class Md5 {
 
     private Md5() {}
 
-    /** As a number without a sign. */
+    /** Returns the first 32 bits of the digest, unsigned. */
     static long first32Bits(String text) {
         try {
             byte[] digest = MessageDigest.getInstance("MD5").digest(text.getBytes(StandardCharsets.UTF_8));

@@ -2,15 +2,15 @@ package io.ternmq;
 
 import java.util.List;
 
-/** Is told who is in a group. */
+/** Receives the membership changes of a consumer group. */
 @FunctionalInterface
 public interface MembershipListener {
 
     /**
-     * Members came or went, or partitions moved.
+     * Called when members join or leave, or partitions are reassigned.
      *
-     * @param members  their instances, in order
-     * @param assigned the partitions this member has; empty where messages are leased
+     * @param members the sorted instance names of all members
+     * @param assigned this member's partitions; empty if messages are leased individually
      */
     void changed(List<String> members, List<Partition> assigned);
 }

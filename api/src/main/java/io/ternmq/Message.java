@@ -12,16 +12,15 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * A message to be sent. Immutable: each method that sets something returns a new one, so a message can serve as a template.
- *
+ * A message to send. Immutable: each setter returns a copy, so a message can serve as a template.
  * <pre>{@code Message.to("orders").key("42").tag("paid").body("…").delay(Duration.ofMinutes(5))}</pre>
  */
 public final class Message {
 
-    /** The longest delay: ten years. */
+    /** The maximum delay: ten years. */
     public static final Duration DELAY_MAX = Duration.ofDays(3_653);
 
-    /** The longest id. */
+    /** The maximum length of an id, in characters. */
     public static final int ID_CHARS_MAX = 255;
 
     private static final byte[] NO_BODY = {};
@@ -33,7 +32,7 @@ public final class Message {
     private final Routing routing;
     private final Optional<String> id;
 
-    /** What decides when and to whom it is delivered. */
+    /** The fields that determine when and to which consumers the message is delivered. */
     private record Routing(
             Optional<String> tag,
             Optional<String> orderingGroup,
@@ -62,31 +61,32 @@ public final class Message {
     }
 
     /**
-     * Begins a message.
+     * Creates a message.
      *
-     * @param topic where it goes
-     * @return a message without a body
+     * @param topic the destination topic
+     * @return a message with an empty body
      */
     public static Message to(String topic) {
         return new Message(present("topic", topic), NO_BODY, List.of(), Map.of(), Routing.NONE, Optional.empty());
     }
 
     /**
-     * The same for another topic.
+     * Changes the topic.
      *
-     * @param newTopic where it goes
-     * @return a copy
+     * @param newTopic the destination topic
+     * @return a modified copy
      */
     public Message toTopic(String newTopic) {
         return new Message(present("topic", newTopic), body, keys, properties, routing, id);
     }
 
     /**
-     * Gives it an id of the application's own, in place of one that is made up for each send. A topic with the attribute {@code
-     * deduplication.window} stores a message only once within that time, however often its id is sent.
+     * Sets an application-defined id instead of one generated for each send. A topic with the attribute
+     * {@code deduplication.window} stores each id only once within that window, which makes sends idempotent. The
+     * database engine rejects custom ids.
      *
-     * @param newId not empty, without spaces, at most {@value #ID_CHARS_MAX} characters; databases refuse it
-     * @return a copy
+     * @param newId non-empty, without spaces, at most {@value #ID_CHARS_MAX} characters
+     * @return a modified copy
      */
     public Message id(String newId) {
         if (newId.isEmpty() || newId.length() > ID_CHARS_MAX || !newId.chars().allMatch(Message::isVisible)) {
@@ -101,21 +101,22 @@ public final class Message {
     }
 
     /**
-     * Sets the body.
+     * Sets the body. A byte array is sent as is and a string as UTF-8; any other object is serialised by a
+     * {@link BodyConverter} when it is sent.
      *
-     * @param newBody bytes as they are; anything else becomes bytes by a {@link BodyConverter} when it is sent, a string as UTF-8. Bytes are
-     *                not copied: do not change them before the receipt is there
-     * @return a copy
+     * @param newBody the body; a byte array is not copied, so do not modify it until the send completes
+     * @return a modified copy
      */
     public Message body(Object newBody) {
         return new Message(topic, Objects.requireNonNull(newBody, "body"), keys, properties, routing, id);
     }
 
     /**
-     * Adds a key to find the message by. The first key also chooses the partition, so messages of one key stay in order.
+     * Adds a key by which the message can be looked up. The first key also selects the partition, so messages with the
+     * same key stay in order.
      *
-     * @param key not empty, without spaces
-     * @return a copy
+     * @param key non-empty, without spaces
+     * @return a modified copy
      */
     public Message key(String key) {
         if (key.isEmpty() || key.chars().anyMatch(Character::isWhitespace)) {
@@ -129,8 +130,8 @@ public final class Message {
     /**
      * Adds several keys.
      *
-     * @param moreKeys each as for {@link #key}
-     * @return a copy
+     * @param moreKeys the keys, each as for {@link #key}
+     * @return a modified copy
      */
     public Message keys(Collection<String> moreKeys) {
         Message message = this;
@@ -143,8 +144,8 @@ public final class Message {
     /**
      * Sets the tag, which consumers can filter by.
      *
-     * @param newTag not empty
-     * @return a copy
+     * @param newTag a non-empty tag
+     * @return a modified copy
      */
     public Message tag(String newTag) {
         return with(new Routing(
@@ -157,11 +158,11 @@ public final class Message {
     }
 
     /**
-     * Sets a property, which consumers see and can filter by.
+     * Sets a user property, which consumers can read and filter by.
      *
-     * @param name  not empty; names that the queue uses itself are refused when it is sent
-     * @param value not empty, any text without the control characters U+0001 and U+0002
-     * @return a copy
+     * @param name a non-empty name; reserved names are rejected when the message is sent
+     * @param value a non-empty value without the control characters U+0001 and U+0002
+     * @return a modified copy
      */
     public Message property(String name, String value) {
         Map<String, String> more = new LinkedHashMap<>(properties);
@@ -170,10 +171,11 @@ public final class Message {
     }
 
     /**
-     * Sets the ordering group: its messages are consumed one after the other by consumers that ask for order.
+     * Sets the ordering group (RocketMQ's message group). Ordered consumers process the messages of one ordering group
+     * sequentially.
      *
-     * @param group not empty
-     * @return a copy
+     * @param group a non-empty name
+     * @return a modified copy
      */
     public Message orderingGroup(String group) {
         return with(new Routing(
@@ -186,10 +188,10 @@ public final class Message {
     }
 
     /**
-     * Has it delivered later.
+     * Delays delivery, replacing any delivery time.
      *
-     * @param delay from now, more than nothing and at most {@link #DELAY_MAX}
-     * @return a copy
+     * @param delay positive and at most {@link #DELAY_MAX}
+     * @return a modified copy
      */
     public Message delay(Duration delay) {
         if (delay.isNegative() || delay.isZero() || delay.compareTo(DELAY_MAX) > 0) {
@@ -206,10 +208,10 @@ public final class Message {
     }
 
     /**
-     * Has it delivered at a time. In the past: at once.
+     * Schedules delivery for a point in time, replacing any delay.
      *
-     * @param time when
-     * @return a copy
+     * @param time the delivery time; a time in the past means immediately
+     * @return a modified copy
      */
     public Message deliverAt(Instant time) {
         return with(new Routing(
@@ -222,10 +224,11 @@ public final class Message {
     }
 
     /**
-     * Sends it down a lane: to that lane's consumers while there are any, else to all others.
+     * Routes the message to a lane (canary routing): it goes to that lane's consumers if there are any, and otherwise
+     * to the regular consumers.
      *
-     * @param lane not empty
-     * @return a copy
+     * @param lane a non-empty lane name
+     * @return a modified copy
      */
     public Message lane(String lane) {
         return with(new Routing(
@@ -238,11 +241,11 @@ public final class Message {
     }
 
     /**
-     * Sets the priority. In topics with the attribute {@code message.type=PRIORITY} consumers get higher ones first; other topics keep it for
-     * the consumer, and databases refuse it.
+     * Sets the priority. Topics with the attribute {@code message.type=PRIORITY} deliver higher priorities first.
+     * Other topics only pass the value on to the consumer, and the database engine rejects it.
      *
      * @param priority 0 (the default) or more
-     * @return a copy
+     * @return a modified copy
      */
     public Message priority(int priority) {
         if (priority < 0) {
@@ -253,97 +256,97 @@ public final class Message {
     }
 
     /**
-     * Where it goes.
+     * Returns the destination topic.
      *
-     * @return the topic
+     * @return the topic name
      */
     public String topic() {
         return topic;
     }
 
     /**
-     * What names it.
+     * Returns the application-defined id.
      *
-     * @return as given to {@link #id(String)}; empty where each send gets one of its own
+     * @return the value given to {@link #id(String)}, or empty if each send generates one
      */
     public Optional<String> id() {
         return id;
     }
 
     /**
-     * What it says.
+     * Returns the body.
      *
-     * @return as given to {@link #body(Object)}; an empty array without one
+     * @return the value given to {@link #body(Object)}, or an empty byte array
      */
     public Object body() {
         return body;
     }
 
     /**
-     * What it is found by.
+     * Returns the keys.
      *
-     * @return in the order in which they were given
+     * @return the keys in the order they were added
      */
     public List<String> keys() {
         return keys;
     }
 
     /**
-     * What consumers filter by.
+     * Returns the tag.
      *
-     * @return the tag
+     * @return the tag, or empty
      */
     public Optional<String> tag() {
         return routing.tag;
     }
 
     /**
-     * What the sender added.
+     * Returns the user properties.
      *
-     * @return names and values
+     * @return an unmodifiable map
      */
     public Map<String, String> properties() {
         return properties;
     }
 
     /**
-     * What it is in order with.
+     * Returns the ordering group.
      *
-     * @return the ordering group
+     * @return the ordering group, or empty
      */
     public Optional<String> orderingGroup() {
         return routing.orderingGroup;
     }
 
     /**
-     * How much later it is delivered.
+     * Returns the relative delivery delay.
      *
-     * @return empty without a delay, or with a time
+     * @return the delay, or empty if none or an absolute time is set
      */
     public Optional<Duration> delay() {
         return routing.delay;
     }
 
     /**
-     * When it is delivered.
+     * Returns the absolute delivery time.
      *
-     * @return empty without a time, or with a delay
+     * @return the time, or empty if none or a relative delay is set
      */
     public Optional<Instant> deliverAt() {
         return routing.deliverAt;
     }
 
     /**
-     * Who sees it first.
+     * Returns the lane.
      *
-     * @return the lane
+     * @return the lane, or empty
      */
     public Optional<String> lane() {
         return routing.lane;
     }
 
     /**
-     * How urgent it is.
+     * Returns the priority.
      *
      * @return 0 or more
      */
@@ -352,9 +355,9 @@ public final class Message {
     }
 
     /**
-     * Whether it waits before it is delivered.
+     * Returns whether delivery is delayed.
      *
-     * @return true with a delay or a time
+     * @return true if a delay or a delivery time is set
      */
     public boolean isDelayed() {
         return routing.delay.isPresent() || routing.deliverAt.isPresent();

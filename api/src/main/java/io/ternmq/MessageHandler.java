@@ -1,6 +1,6 @@
 package io.ternmq;
 
-/** Handles messages one by one. Returning acknowledges. */
+/** Handles messages one at a time. Returning normally acknowledges the message. */
 @FunctionalInterface
 public interface MessageHandler {
 
@@ -8,7 +8,7 @@ public interface MessageHandler {
      * Handles a message.
      *
      * @param message the message
-     * @throws Exception has it tried again later, as {@link Retry} says
+     * @throws Exception to retry the message, according to the {@link Retry} policy
      */
     void handle(ReceivedMessage message) throws Exception;
 }

@@ -2,23 +2,25 @@ package io.ternmq;
 
 import org.jspecify.annotations.Nullable;
 
-/** It may have been done or not: no answer came. Sending again may store a message twice. */
+/**
+ * Thrown when no response arrived, so the operation may or may not have taken effect. Resending may store a duplicate.
+ */
 public sealed class OutcomeUnknownException extends TernMQException permits RequestFailedException {
 
     /**
-     * Says what happened.
+     * Creates the exception.
      *
-     * @param message what, where, and what was expected
+     * @param message the detail message
      */
     public OutcomeUnknownException(String message) {
         super(message, null);
     }
 
     /**
-     * Says what happened.
+     * Creates the exception with a cause.
      *
-     * @param message what, where, and what was expected
-     * @param cause   what was behind it, or null
+     * @param message the detail message
+     * @param cause the cause, or null
      */
     public OutcomeUnknownException(String message, @Nullable Throwable cause) {
         super(message, cause);

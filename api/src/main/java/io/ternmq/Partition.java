@@ -1,11 +1,11 @@
 package io.ternmq;
 
 /**
- * A part of a topic whose messages are in order. RocketMQ calls it a message queue.
+ * An ordered part of a topic; RocketMQ calls it a message queue.
  *
- * @param topic  which topic
- * @param broker who has it
- * @param id     its number there, 0 or more
+ * @param topic the topic name
+ * @param broker the name of the broker that hosts it
+ * @param id its number on that broker, 0 or more
  */
 public record Partition(String topic, String broker, int id) implements Comparable<Partition> {
 

@@ -4,17 +4,17 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A {@link BatchHandler} throws it when it could handle some messages of its batch and not others. Only those that it names are tried again, as {@link Retry}
- * says; the others are acknowledged.
+ * Thrown by a {@link BatchHandler} when only some messages of a batch failed. The named messages are retried according
+ * to the {@link Retry} policy, and the others are acknowledged.
  */
 public final class PartlyHandledException extends RuntimeException {
 
     private final transient Map<String, Throwable> failures;
 
     /**
-     * Says which messages failed.
+     * Creates the exception.
      *
-     * @param failures why, by the id of the message; at least one
+     * @param failures the cause of each failure, by message id; at least one
      */
     public PartlyHandledException(Map<String, Throwable> failures) {
         super(failures.size() + " messages of a batch: " + failures.keySet());
@@ -27,10 +27,10 @@ public final class PartlyHandledException extends RuntimeException {
     }
 
     /**
-     * Whether, and why, a message failed.
+     * Returns why a message failed.
      *
-     * @param id of a message of the batch
-     * @return empty when it was handled
+     * @param id the id of a message in the batch
+     * @return the cause, or empty if the message was handled
      */
     public Optional<Throwable> failureOf(String id) {
         return Optional.ofNullable(failures.get(id));

@@ -5,64 +5,66 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Sends messages. A message is stored, as durably as its queue promises, when its receipt is there.
+ * Sends messages. A receipt means that the message is stored with the configured durability.
  *
- * <p>A topic that does not exist comes into being where the queue allows it.
+ * <p>A missing topic is created automatically if auto-creation is enabled.
  */
 public interface Producer {
 
     /**
-     * Sends and waits. What cannot be stored now is tried again, on other partitions, as often and as long as the producer's attempts and
-     * timeout allow.
+     * Sends a message and waits until it is stored. Transient failures are retried, on other partitions where
+     * possible, within the producer's attempt limit and timeout.
      *
-     * @param message what to send
-     * @return where it is
-     * @throws InvalidRequestException when it can never be stored as it is
-     * @throws UnavailableException    when it was not stored for now
-     * @throws OutcomeUnknownException when it may or may not be stored
+     * @param message the message
+     * @return the receipt
+     * @throws InvalidRequestException if the message is invalid
+     * @throws UnavailableException if it was not stored and may be retried later
+     * @throws OutcomeUnknownException if it may or may not have been stored
      */
     SendReceipt send(Message message);
 
     /**
-     * Sends without waiting. Messages of one ordering group, or of one key where keys choose the partition, are stored in the order of the
-     * calls of one thread. So none of them is tried again when it fails: later ones may be stored already.
+     * Sends a message asynchronously. Messages that one thread sends with the same ordering group, or with the same
+     * key when keys select the partition, are stored in call order. Such messages are not retried, because later ones
+     * may already be stored.
      *
-     * @param message what to send
-     * @return completes when it is stored; fails as {@link #send(Message)} does
+     * @param message the message
+     * @return a future that completes when the message is stored, or fails with the exceptions of
+     *     {@link #send(Message)}
      */
     CompletableFuture<SendReceipt> sendAsync(Message message);
 
     /**
-     * Sends without an answer: nobody learns when it is lost.
+     * Sends a message without waiting for an acknowledgement (fire and forget). It may be lost silently.
      *
-     * @param message what to send
+     * @param message the message
      */
     void sendOneWay(Message message);
 
     /**
-     * Sends several messages of one topic to one partition, all or none, and waits.
+     * Sends a batch atomically to one partition and waits until it is stored.
      *
-     * @param messages of one topic, without delays; at least one
-     * @return where they are, in this order
+     * @param messages at least one message, all for the same topic and none delayed
+     * @return the receipts, in the same order
      */
     List<SendReceipt> send(List<Message> messages);
 
     /**
-     * As {@link #send(List)}, without waiting.
+     * Like {@link #send(List)}, but asynchronous.
      *
-     * @param messages of one topic, without delays; at least one
-     * @return completes when all are stored
+     * @param messages at least one message, all for the same topic and none delayed
+     * @return a future that completes when all are stored
      */
     CompletableFuture<List<SendReceipt>> sendAsync(List<Message> messages);
 
     /**
-     * Cancels a delayed message. On a producer from {@link TernMQ#joining}, the cancellation is part of that transaction: the
-     * message is held back while the transaction is open, and stays scheduled if it rolls back.
+     * Cancels a delayed message. On a producer from {@link TernMQ#joining}, the cancellation is part of that
+     * transaction: the message is held back while the transaction is open, and stays scheduled if it rolls back.
      *
-     * @param receipt of a message that was sent with a delay
+     * @param receipt the receipt of a delayed message
      * @return whether the message was cancelled or already delivered
-     * @throws IllegalArgumentException when the receipt is not of a delayed message
-     * @throws BusyException            when another transaction that sent or cancelled the message is still open
+     * @throws IllegalArgumentException if the message was not delayed
+     * @throws BusyException if another transaction that sent or cancelled the message is still open
      */
     default RecallResult recall(SendReceipt receipt) {
         String handle = receipt.recallHandle()

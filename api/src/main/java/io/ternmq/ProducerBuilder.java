@@ -2,51 +2,52 @@ package io.ternmq;
 
 import java.time.Duration;
 
-/** Makes a producer with settings of its own. For one thread. The producer lives as long as its queue is open. */
+/** Configures a producer. Not thread-safe. The producer stays usable until its TernMQ instance is closed. */
 public interface ProducerBuilder {
 
     /**
-     * How long a send may take, with all its attempts.
+     * Sets the timeout of a send, including all its attempts.
      *
-     * @param timeout more than nothing, at most 365 days; 3 s by default
-     * @return this
+     * @param timeout positive and at most 365 days; 3 s by default
+     * @return this builder
      */
     ProducerBuilder timeout(Duration timeout);
 
     /**
-     * How often a send is tried. While no server is there only the timeout counts, unless one attempt is all.
+     * Sets the maximum number of attempts per send. While no server is reachable, only the timeout applies, unless the
+     * count is 1.
      *
      * @param count 1 or more; 3 by default
-     * @return this
+     * @return this builder
      */
     ProducerBuilder attempts(int count);
 
     /**
-     * Chooses partitions.
+     * Sets the partition selector.
      *
      * @param selector {@link QueueSelectors#byKeyOrInTurn} by default
-     * @return this
+     * @return this builder
      */
     ProducerBuilder selector(QueueSelector selector);
 
     /**
-     * Adds an interceptor behind those of the queue.
+     * Adds an interceptor that runs after those of the TernMQ instance.
      *
-     * @param interceptor sees what this producer sends
-     * @return this
+     * @param interceptor intercepts this producer's sends
+     * @return this builder
      */
     ProducerBuilder intercept(SendInterceptor interceptor);
 
     /**
-     * Sends all messages without one of their own down a lane.
+     * Sets the default lane for messages that have none.
      *
-     * @param lane not empty
-     * @return this
+     * @param lane a non-empty lane name
+     * @return this builder
      */
     ProducerBuilder lane(String lane);
 
     /**
-     * Ends the settings.
+     * Creates the producer.
      *
      * @return the producer
      */

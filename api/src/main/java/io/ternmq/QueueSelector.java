@@ -3,7 +3,8 @@ package io.ternmq;
 import java.util.List;
 
 /**
- * Chooses the partition of a message. Thread-safe; what it remembers belongs to one producer.
+ * Selects the partition for a message, like a Kafka partitioner. Implementations must be thread-safe; any state
+ * belongs to one producer.
  *
  * @see QueueSelectors
  */
@@ -11,32 +12,31 @@ import java.util.List;
 public interface QueueSelector {
 
     /**
-     * Chooses.
+     * Selects a partition.
      *
-     * @param message    what is to be sent
-     * @param partitions those that can be written, in order, at least one. At a second attempt those that failed are missing, as
-     *                   long as others are left; unless the message {@linkplain #isBound is bound}
-     * @return one of them
+     * @param message the message to send
+     * @param partitions the writable partitions, sorted and non-empty. On a retry, failed partitions are excluded if
+     *     others remain, unless the message {@linkplain #isBound is bound}
+     * @return one of the partitions
      */
     Partition select(Message message, List<Partition> partitions);
 
     /**
-     * Whether a message belongs where it was first sent to, whatever becomes of an attempt. It is then tried again on the same partition, since
-     * on another one it would not be in order with those it belongs to.
+     * Returns whether retries of a message must go to the partition first selected, to preserve ordering.
      *
-     * @param message what is to be sent
-     * @return true for messages with an ordering group, unless the selector says otherwise
+     * @param message the message to send
+     * @return by default, true if the message has an ordering group
      */
     default boolean isBound(Message message) {
         return message.orderingGroup().isPresent();
     }
 
     /**
-     * Learns how a send went, in order to avoid what is slow.
+     * Receives the result of a send, so that the selector can avoid slow brokers.
      *
-     * @param partition where it went
-     * @param nanos     how long it took
-     * @param failed    whether it failed
+     * @param partition the partition that was used
+     * @param nanos the latency in nanoseconds
+     * @param failed whether the send failed
      */
     default void sent(Partition partition, long nanos, boolean failed) {}
 }

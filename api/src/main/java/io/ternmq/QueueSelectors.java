@@ -5,13 +5,13 @@ import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** The selectors that come with the API. */
+/** The built-in partition selectors. */
 public final class QueueSelectors {
 
     private QueueSelectors() {}
 
     /**
-     * The default: messages with an ordering group or a key go by its hash, the others in turn.
+     * The default selector: hashes the ordering group or key if the message has one, and otherwise uses round-robin.
      *
      * @return a new selector
      */
@@ -32,7 +32,7 @@ public final class QueueSelectors {
     }
 
     /**
-     * One partition after the other.
+     * Selects partitions round-robin.
      *
      * @return a new selector
      */
@@ -42,9 +42,9 @@ public final class QueueSelectors {
     }
 
     /**
-     * Any partition.
+     * Selects a random partition.
      *
-     * @return a selector
+     * @return the selector
      */
     public static QueueSelector random() {
         return (message, partitions) ->
@@ -52,9 +52,10 @@ public final class QueueSelectors {
     }
 
     /**
-     * The partition that the hash of the ordering group, else of the first key, says. Messages without either go to the first.
+     * Selects by the hash of the ordering group or, without one, of the first key. Messages with neither go to the
+     * first partition.
      *
-     * @return a selector
+     * @return the selector
      */
     public static QueueSelector byKey() {
         return new QueueSelector() {
@@ -71,7 +72,8 @@ public final class QueueSelectors {
     }
 
     /**
-     * The partition whose broker answers fastest; what is slow or failed is avoided for a while that grows with the delay.
+     * Selects a partition on the broker with the lowest latency. A failed broker is avoided temporarily, and a slow
+     * one for a time proportional to its latency.
      *
      * @return a new selector
      */
@@ -86,7 +88,7 @@ public final class QueueSelectors {
                 .orElseGet(() -> keys.isEmpty() ? 0 : keys.get(0).hashCode());
     }
 
-    /** Hashes of similar texts differ little: mix their bits. */
+    /** Mixes the bits, because similar strings have similar hash codes. */
     private static int spread(int hash) {
         int mixed = hash * 0x9E3779B9;
         return mixed ^ (mixed >>> 16);

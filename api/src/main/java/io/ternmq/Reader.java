@@ -4,83 +4,83 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 
-/** Reads a topic's partitions from positions of the caller's choice. For one thread, but for {@link #close}. */
+/** Reads a topic's partitions from offsets that the caller controls. Not thread-safe, except for {@link #close}. */
 public interface Reader extends AutoCloseable {
 
     /**
-     * What it reads.
+     * Returns the partitions being read.
      *
-     * @return in order
+     * @return the sorted partitions
      */
     List<Partition> partitions();
 
     /**
-     * Reads on.
+     * Reads the next messages.
      *
-     * @param countMax at most so many messages, 1 to 1,024
-     * @param wait     how long to wait for the first; zero: not at all
-     * @return in order for each partition; none when none came
+     * @param countMax the maximum number of messages, 1 to 1,024
+     * @param wait how long to wait for the first message; zero to return immediately
+     * @return the messages, in order within each partition; empty on timeout
      */
     List<ReceivedMessage> read(int countMax, Duration wait);
 
     /**
-     * Where it reads next.
+     * Returns the offset of the next message to read.
      *
      * @param partition one of {@link #partitions}
-     * @return an offset
+     * @return the offset
      */
     long position(Partition partition);
 
     /**
-     * Goes somewhere in one partition.
+     * Seeks to an offset in one partition.
      *
      * @param partition one of {@link #partitions}
-     * @param offset    what is read next; before the beginning and behind the end count as these
+     * @param offset the next offset to read; clamped to the partition's range
      */
     void seek(Partition partition, long offset);
 
     /**
-     * Goes to a time, everywhere.
+     * Seeks all partitions to a point in time.
      *
-     * @param time to the first message that was stored then or later
+     * @param time reading resumes with the first message stored at or after this time
      */
     void seek(Instant time);
 
-    /** Goes to the oldest messages, everywhere. */
+    /** Seeks all partitions to their oldest message. */
     void seekToBeginning();
 
-    /** Goes behind the newest messages, everywhere. */
+    /** Seeks all partitions to their end. */
     void seekToEnd();
 
     /**
-     * Leaves a partition out.
+     * Stops reading from a partition until it is resumed.
      *
      * @param partition one of {@link #partitions}
      */
     void pause(Partition partition);
 
     /**
-     * Reads a partition again.
+     * Resumes reading from a paused partition.
      *
      * @param partition one of {@link #partitions}
      */
     void resume(Partition partition);
 
     /**
-     * Keeps the position, so that the next reader goes on from it.
+     * Commits the current offsets, so that the next reader resumes from them.
      *
-     * @throws IllegalStateException when neither a group nor a file was named
+     * @throws IllegalStateException if neither a group nor an offset file is configured
      */
     void commit();
 
     /**
-     * How far it is behind.
+     * Returns this reader's lag.
      *
-     * @return what was stored and not read
+     * @return the stored messages not yet read
      */
     Lag lag();
 
-    /** Reads no more. Positions are not kept by it: see {@link #commit}. */
+    /** Closes the reader without committing offsets; see {@link #commit}. */
     @Override
     void close();
 }

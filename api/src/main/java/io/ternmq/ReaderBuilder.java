@@ -3,51 +3,51 @@ package io.ternmq;
 import java.nio.file.Path;
 import java.time.Instant;
 
-/** Begins to read a topic. For one thread. */
+/** Configures a {@link Reader}. Not thread-safe. */
 public interface ReaderBuilder {
 
     /**
-     * Reads some messages only.
+     * Sets a message filter.
      *
-     * @param filter which
-     * @return this
+     * @param filter selects the messages
+     * @return this builder
      */
     ReaderBuilder filter(Filter filter);
 
     /**
-     * Keeps the position at the queue, under a name.
+     * Stores committed offsets in TernMQ under a group name.
      *
-     * @param group the name; nobody else reads or consumes under it
-     * @return this
+     * @param group the group name; no other reader or consumer may use it
+     * @return this builder
      */
     ReaderBuilder group(String group);
 
     /**
-     * Keeps the position in a file of this process. Readers and broadcast consumers of other topics may share it.
+     * Stores committed offsets in a local file, which readers and broadcast consumers of other topics may share.
      *
-     * @param file is made when it is missing
-     * @return this
+     * @param file the file; created if missing
+     * @return this builder
      */
     ReaderBuilder offsetsIn(Path file);
 
     /**
-     * Where to begin without a kept position.
+     * Sets where to start if there is no committed offset.
      *
      * @param start {@link StartAt#EARLIEST} by default
-     * @return this
+     * @return this builder
      */
     ReaderBuilder startAt(StartAt start);
 
     /**
-     * Where to begin without a kept position.
+     * Sets the time to start from if there is no committed offset.
      *
-     * @param time with the first message that was stored then or later
-     * @return this
+     * @param time reading starts with the first message stored at or after this time
+     * @return this builder
      */
     ReaderBuilder startAt(Instant time);
 
     /**
-     * Ends the settings.
+     * Opens the reader.
      *
      * @return the reader
      */

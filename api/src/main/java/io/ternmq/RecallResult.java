@@ -1,11 +1,11 @@
 package io.ternmq;
 
-/** What became of a delayed message that was to be taken back. */
+/** The result of recalling (cancelling) a delayed message. */
 public enum RecallResult {
-    /** It is never delivered. */
+    /** The message was cancelled and will never be delivered. */
     CANCELLED,
-    /** It is too late: it has been delivered to its topic. */
+    /** The message has already been delivered to its topic. */
     DELIVERED,
-    /** The queue does not know it: it never was there, or was cancelled or delivered long ago. */
+    /** The message was not found: it never existed, or was cancelled or delivered long ago. */
     UNKNOWN
 }

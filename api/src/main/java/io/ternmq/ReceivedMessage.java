@@ -6,53 +6,54 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** A message as it reaches a consumer. Immutable. */
+/** A message delivered to a consumer. Immutable. */
 public interface ReceivedMessage {
 
     /**
-     * Where it was sent to; dead letters and retries keep it.
+     * Returns the original topic, also for retries and dead letters.
      *
-     * @return the topic
+     * @return the topic name
      */
     String topic();
 
     /**
-     * What names it for ever, in retries as well.
+     * Returns the message id, which stays the same across retries.
      *
-     * @return the id that its receipt had
+     * @return the id from the send receipt
      */
     String id();
 
     /**
-     * What it says.
+     * Returns the body.
      *
-     * @return the bytes; the caller's own
+     * @return the bytes, which the caller may modify
      */
     byte[] body();
 
     /**
-     * What it says, as UTF-8.
+     * Returns the body decoded as UTF-8.
      *
      * @return the text
      */
     String text();
 
     /**
-     * What it says, as an object.
+     * Deserialises the body with the first {@link BodyConverter} that supports the type.
      *
-     * @param type what to make of the body
-     * @param <T>  what to make of the body
-     * @return made by the first {@link BodyConverter} that knows the type
-     * @throws BodyConversionException when the body is not one, or no converter knows the type
+     * @param type the target class
+     * @param <T> the target type
+     * @return the object
+     * @throws BodyConversionException if conversion fails or no converter supports the type
      */
     <T> T as(Class<T> type);
 
     /**
-     * What it says, as an object whose type has parameters, such as a list of orders.
+     * Deserialises the body to a generic type, such as a list of orders, with the first {@link BodyConverter} that
+     * supports its raw class.
      *
-     * @param type what to make of the body
-     * @return made by the first {@link BodyConverter} that knows the type's class
-     * @throws BodyConversionException when the body is not one, or no converter knows the type
+     * @param type the target type
+     * @return the object
+     * @throws BodyConversionException if conversion fails or no converter supports the type
      */
     default Object asType(Type type) {
         if (type instanceof Class<?> simple) {
@@ -62,94 +63,94 @@ public interface ReceivedMessage {
     }
 
     /**
-     * What it is found by.
+     * Returns the keys.
      *
-     * @return the keys
+     * @return the keys, possibly empty
      */
     List<String> keys();
 
     /**
-     * The first key.
+     * Returns the first key.
      *
-     * @return empty without one
+     * @return the key, or empty
      */
     Optional<String> key();
 
     /**
-     * What it was tagged with.
+     * Returns the tag.
      *
-     * @return empty without one
+     * @return the tag, or empty
      */
     Optional<String> tag();
 
     /**
-     * What the sender added.
+     * Returns the user properties.
      *
-     * @return names and values
+     * @return the properties by name
      */
     Map<String, String> properties();
 
     /**
-     * One property.
+     * Returns one user property.
      *
-     * @param name which
-     * @return empty without it
+     * @param name the property name
+     * @return the value, or empty
      */
     Optional<String> property(String name);
 
     /**
-     * What it is in order with.
+     * Returns the ordering group.
      *
-     * @return the ordering group
+     * @return the ordering group, or empty
      */
     Optional<String> orderingGroup();
 
     /**
-     * The lane it was sent down.
+     * Returns the lane to which the message was sent.
      *
-     * @return empty for none
+     * @return the lane, or empty
      */
     Optional<String> lane();
 
     /**
-     * How urgent it is.
+     * Returns the priority.
      *
      * @return 0 or more
      */
     int priority();
 
     /**
-     * Which attempt of its group this is.
+     * Returns the number of this delivery attempt within the group.
      *
-     * @return 1 for the first
+     * @return 1 for the first delivery
      */
     int attempt();
 
     /**
-     * Where it lies.
+     * Returns the partition that stores the message.
      *
      * @return the partition
      */
     Partition partition();
 
     /**
-     * Where in the partition it lies.
+     * Returns the message's offset in its partition.
      *
      * @return 0 or more
      */
     long offset();
 
     /**
-     * When the sender made it, by the sender's clock.
+     * Returns when the message was sent.
      *
-     * @return a moment
+     * @return the time by the producer's clock
      */
     Instant sentAt();
 
     /**
-     * When it was stored; of a delayed message: when it became due.
+     * Returns when the message was stored or, if it was delayed, when it became due.
      *
-     * @return a moment
+     * @return the time
      */
     Instant storedAt();
 }

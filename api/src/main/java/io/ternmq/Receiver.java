@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Takes messages by lease: each is out of the others' sight until it is acknowledged, or its time is over.
- *
+ * Receives messages on demand, like RocketMQ's simple consumer. Each message is leased: it is invisible to other
+ * members until it is acknowledged or the lease expires.
  * <pre>{@code
  * for (Lease lease : receiver.receive(16, Duration.ofSeconds(30))) {
  *     charge(lease.message());
@@ -16,41 +16,41 @@ import java.util.concurrent.CompletableFuture;
  */
 public interface Receiver extends AutoCloseable {
 
-    /** How long {@link #receive(int, Duration)} waits for a first message. */
+    /** How long {@link #receive(int, Duration)} waits for the first message. */
     Duration WAIT = Duration.ofSeconds(15);
 
     /**
-     * Takes messages, and waits up to {@link #WAIT} for the first.
+     * Receives messages, waiting up to {@link #WAIT} for the first.
      *
-     * @param countMax  at most so many, 1 to 32
-     * @param invisible how long they are out of the others' sight, 10 s to 3 h
-     * @return none when none came
+     * @param countMax the maximum number of messages, 1 to 32
+     * @param invisible the invisible time (visibility timeout), 10 s to 3 h
+     * @return the leases; empty on timeout
      */
     default List<Lease> receive(int countMax, Duration invisible) {
         return receive(countMax, invisible, WAIT);
     }
 
     /**
-     * Takes messages.
+     * Receives messages.
      *
-     * @param countMax  at most so many, 1 to 32
-     * @param invisible how long they are out of the others' sight, 10 s to 3 h
-     * @param wait      how long to wait for the first; zero: not at all
-     * @return none when none came
+     * @param countMax the maximum number of messages, 1 to 32
+     * @param invisible the invisible time (visibility timeout), 10 s to 3 h
+     * @param wait how long to wait for the first message; zero to return immediately
+     * @return the leases; empty on timeout
      */
     List<Lease> receive(int countMax, Duration invisible, Duration wait);
 
     /**
-     * As {@link #receive(int, Duration, Duration)}, without holding a thread.
+     * Like {@link #receive(int, Duration, Duration)}, but asynchronous.
      *
-     * @param countMax  at most so many, 1 to 32
-     * @param invisible how long they are out of the others' sight, 10 s to 3 h
-     * @param wait      how long to wait for the first; zero: not at all
-     * @return completes with none when none came
+     * @param countMax the maximum number of messages, 1 to 32
+     * @param invisible the invisible time (visibility timeout), 10 s to 3 h
+     * @param wait how long to wait for the first message; zero to return immediately
+     * @return a future of the leases; the list is empty on timeout
      */
     CompletableFuture<List<Lease>> receiveAsync(int countMax, Duration invisible, Duration wait);
 
-    /** Takes nothing more. What is held stays held until its time is over. */
+    /** Stops receiving. Outstanding leases stay in effect until they expire. */
     @Override
     void close();
 }

@@ -1,41 +1,41 @@
 package io.ternmq;
 
-/** Begins to take messages of a group by hand. For one thread. */
+/** Configures a {@link Receiver}. Not thread-safe. */
 public interface ReceiverBuilder {
 
     /**
-     * Takes some messages only.
+     * Sets a message filter.
      *
-     * @param filter which; the same in all members of the group
-     * @return this
+     * @param filter selects the messages; must be the same for all members of the group
+     * @return this builder
      */
     ReceiverBuilder filter(Filter filter);
 
     /**
-     * Takes messages of one ordering group one after the other.
+     * Delivers the messages of each ordering group sequentially.
      *
-     * @return this
+     * @return this builder
      */
     ReceiverBuilder ordered();
 
     /**
-     * Joins a lane.
+     * Joins a lane (canary routing).
      *
-     * @param lane not empty
-     * @return this
+     * @param lane a non-empty lane name
+     * @return this builder
      */
     ReceiverBuilder lane(String lane);
 
     /**
-     * Where a new group begins.
+     * Sets where a new group starts consuming.
      *
      * @param start {@link StartAt#EARLIEST} by default
-     * @return this
+     * @return this builder
      */
     ReceiverBuilder startAt(StartAt start);
 
     /**
-     * Ends the settings.
+     * Opens the receiver.
      *
      * @return the receiver
      */

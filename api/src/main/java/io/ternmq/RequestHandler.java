@@ -1,6 +1,6 @@
 package io.ternmq;
 
-/** Answers requests that were sent by {@link TernMQ#request}. */
+/** Responds to requests sent with {@link TernMQ#request}. */
 @FunctionalInterface
 public interface RequestHandler {
 

@@ -6,18 +6,18 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * When a message whose handler threw is tried again.
+ * The retry policy for messages whose handler throws.
  *
- * @param delays   before the second attempt, the third and so on; the last one is repeated
- * @param attempts how often a message is tried in all before it becomes a dead letter; 0: as often as its group says, which is once and
- *     16 times again unless it is set otherwise
- * @param hopeless exceptions, with their subclasses, at which a message becomes a dead letter at once
+ * @param delays the back-off before the second attempt, the third and so on; the last one repeats
+ * @param attempts the total number of attempts before a message is dead-lettered; 0 uses the group's setting, by
+ *     default one attempt plus 16 retries
+ * @param hopeless non-retryable exceptions, including subclasses, which dead-letter a message immediately
  */
 public record Retry(List<Duration> delays, int attempts, List<Class<? extends Throwable>> hopeless) {
 
     private static final int EXPONENTIAL_STEPS_MAX = 40;
 
-    /** Checks what is given. */
+    /** Validates the arguments and copies the lists. */
     public Retry {
         delays = List.copyOf(delays);
         hopeless = List.copyOf(hopeless);
@@ -30,9 +30,9 @@ public record Retry(List<Duration> delays, int attempts, List<Class<? extends Th
     }
 
     /**
-     * The default: 10 s, 30 s, 1 to 10 minutes, 20 and 30 minutes, 1 and 2 hours.
+     * The default policy, the same as RocketMQ's: 10 s, 30 s, 1 to 10 minutes, 20 and 30 minutes, 1 and 2 hours.
      *
-     * @return what RocketMQ does
+     * @return the policy
      */
     public static Retry classic() {
         Stream<Duration> seconds = Stream.of(10, 30).map(Duration::ofSeconds);
@@ -42,21 +42,21 @@ public record Retry(List<Duration> delays, int attempts, List<Class<? extends Th
     }
 
     /**
-     * The same delay each time.
+     * Retries with a fixed delay.
      *
-     * @param delay 0 or more
-     * @return a policy
+     * @param delay zero or more
+     * @return the policy
      */
     public static Retry every(Duration delay) {
         return new Retry(List.of(delay), 0, List.of());
     }
 
     /**
-     * Each delay twice the one before.
+     * Retries with exponential back-off, doubling the delay each time.
      *
-     * @param first more than nothing
-     * @param max   where it ends
-     * @return a policy
+     * @param first the first delay; positive
+     * @param max the maximum delay
+     * @return the policy
      */
     public static Retry exponential(Duration first, Duration max) {
         if (first.isNegative() || first.isZero() || max.compareTo(first) < 0) {
@@ -74,10 +74,10 @@ public record Retry(List<Duration> delays, int attempts, List<Class<? extends Th
     }
 
     /**
-     * Ends after so many attempts.
+     * Sets the total number of attempts.
      *
      * @param count 1 or more
-     * @return a copy
+     * @return a modified copy
      */
     public Retry attempts(int count) {
         if (count < 1) {
@@ -87,10 +87,10 @@ public record Retry(List<Duration> delays, int attempts, List<Class<? extends Th
     }
 
     /**
-     * Makes dead letters at once of messages whose handler throws such an exception.
+     * Adds a non-retryable exception, which dead-letters a message immediately.
      *
-     * @param exception with its subclasses
-     * @return a copy
+     * @param exception the exception class; subclasses match too
+     * @return a modified copy
      */
     public Retry deadLetterOn(Class<? extends Throwable> exception) {
         List<Class<? extends Throwable>> more = new ArrayList<>(hopeless);
@@ -99,21 +99,21 @@ public record Retry(List<Duration> delays, int attempts, List<Class<? extends Th
     }
 
     /**
-     * When to try again.
+     * Returns the back-off after a failed attempt.
      *
-     * @param attempt which one failed, 1 for the first
-     * @return the time until the next
+     * @param attempt the number of the failed attempt, starting at 1
+     * @return the delay before the next attempt
      */
     public Duration delayAfter(int attempt) {
         return delays.get(Math.min(Math.max(attempt, 1), delays.size()) - 1);
     }
 
     /**
-     * Whether it is over.
+     * Returns whether this policy stops retrying after a failure.
      *
-     * @param attempt which one failed, 1 for the first
-     * @param failure what the handler threw
-     * @return true when the message becomes a dead letter
+     * @param attempt the number of the failed attempt, starting at 1
+     * @param failure the exception that the handler threw
+     * @return true if the message should be dead-lettered
      */
     public boolean endsAfter(int attempt, Throwable failure) {
         return (attempts > 0 && attempt >= attempts) || hopeless.stream().anyMatch(kind -> kind.isInstance(failure));

@@ -2,18 +2,18 @@ package io.ternmq;
 
 import java.time.Duration;
 
-/** A handler throws it to have its message back after a time of its own choice. */
+/** Thrown by a handler to have its message redelivered after a specific delay. */
 public final class RetryLaterException extends RuntimeException {
 
     private final Duration delay;
 
     /**
-     * Asks for the message again.
+     * Creates the exception.
      *
-     * @param delay after how long
+     * @param delay the time until redelivery; zero or more
      */
     public RetryLaterException(Duration delay) {
-        super("again in " + delay);
+        super("retry in " + delay);
         if (delay.isNegative()) {
             throw new IllegalArgumentException("delay: " + delay + " (expected: 0 or more)");
         }
@@ -21,9 +21,9 @@ public final class RetryLaterException extends RuntimeException {
     }
 
     /**
-     * After how long.
+     * Returns the time until redelivery.
      *
-     * @return 0 or more
+     * @return zero or more
      */
     public Duration delay() {
         return delay;

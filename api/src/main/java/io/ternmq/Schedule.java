@@ -6,14 +6,14 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * A message that the queue sends by the clock, however many instances of the application run, or none.
- *
+ * A recurring message that TernMQ sends on a cron expression or at a fixed interval, regardless of how many
+ * application instances are running.
  * <pre>{@code
  * Schedule.cron("daily-report", CronForm.UNIX, "30 8 * * 1-5", Message.to("reports").body("all")).timeZone(ZoneId.of("Europe/Berlin"))
  * Schedule.every("heartbeat", Duration.ofMinutes(5), Message.to("beats"))
  * }</pre>
  *
- * <p>Immutable: each method returns another one.
+ * <p>Immutable: each setter returns a copy.
  */
 public final class Schedule {
 
@@ -42,34 +42,34 @@ public final class Schedule {
         this.missed = missed;
     }
 
-    /** How a cron expression is written: weekday 2 is Monday in Quartz and Tuesday in the others. */
+    /** The dialect of a cron expression. Day of week 2 is Monday in Quartz and Tuesday in the others. */
     public enum CronForm {
-        /** Five fields from the minute on, as in a crontab. */
+        /** Five fields, starting with the minute, as in a crontab. */
         UNIX,
-        /** Six or seven fields from the second on, one of the two day fields {@code ?}. */
+        /** Six or seven fields, starting with the second; one of the two day fields is {@code ?}. */
         QUARTZ,
-        /** Six fields from the second on, as Spring's {@code @Scheduled} has them. */
+        /** Six fields, starting with the second, as in Spring's {@code @Scheduled}. */
         SPRING
     }
 
-    /** What happens to moments that came while nothing could be sent, such as during an outage. */
+    /** The misfire policy: how to handle runs that were missed, for example during an outage. */
     public enum MissedTicks {
-        /** One message, for the latest of them. */
+        /** Sends one message, for the latest missed run. */
         LATEST,
-        /** One message for each of them, at most the latest 1,000. */
+        /** Sends one message per missed run, for at most the latest 1,000. */
         ALL,
-        /** No message. */
+        /** Skips missed runs. */
         NONE
     }
 
     /**
-     * Sends by the calendar.
+     * Creates a cron schedule.
      *
-     * @param name       names the schedule: letters, digits, dots, hyphens and underscores
-     * @param form       how the expression is written
-     * @param expression such as {@code 30 8 * * 1-5}
-     * @param message    what is sent, without a delay
-     * @return a schedule in the time zone of this process
+     * @param name the schedule name: letters, digits, dots, hyphens and underscores
+     * @param form the cron dialect
+     * @param expression an expression such as {@code 30 8 * * 1-5}
+     * @param message the message to send; must not be delayed
+     * @return a schedule in this process's default time zone
      */
     public static Schedule cron(String name, CronForm form, String expression, Message message) {
         return new Schedule(
@@ -83,39 +83,39 @@ public final class Schedule {
     }
 
     /**
-     * Sends again and again.
+     * Creates a fixed-interval schedule.
      *
-     * @param name     names the schedule: letters, digits, dots, hyphens and underscores
-     * @param interval from one message to the next, 1 s to 366 days
-     * @param message  what is sent, without a delay
-     * @return a schedule whose first message comes after one interval
+     * @param name the schedule name: letters, digits, dots, hyphens and underscores
+     * @param interval the time between messages, 1 s to 366 days
+     * @param message the message to send; must not be delayed
+     * @return a schedule that first fires after one interval
      */
     public static Schedule every(String name, Duration interval, Message message) {
         return new Schedule(name, message, Optional.empty(), "", interval, ZoneId.systemDefault(), MissedTicks.LATEST);
     }
 
     /**
-     * Sets whose clocks count for a cron expression.
+     * Sets the time zone of the cron expression.
      *
-     * @param zone such as Europe/Berlin
-     * @return another schedule
+     * @param zone a zone such as Europe/Berlin
+     * @return a modified copy
      */
     public Schedule timeZone(ZoneId zone) {
         return new Schedule(name, message, form, cron, interval, zone, missed);
     }
 
     /**
-     * Sets what happens to moments that were missed.
+     * Sets the misfire policy.
      *
-     * @param what one message for the latest unless it is said
-     * @return another schedule
+     * @param what the policy; {@link MissedTicks#LATEST} by default
+     * @return a modified copy
      */
     public Schedule missed(MissedTicks what) {
         return new Schedule(name, message, form, cron, interval, timeZone, what);
     }
 
     /**
-     * What names it.
+     * Returns the schedule's name.
      *
      * @return the name
      */
@@ -124,7 +124,7 @@ public final class Schedule {
     }
 
     /**
-     * What is sent.
+     * Returns the message to send.
      *
      * @return the message
      */
@@ -133,45 +133,45 @@ public final class Schedule {
     }
 
     /**
-     * How the cron expression is written.
+     * Returns the cron dialect.
      *
-     * @return empty for an interval
+     * @return the dialect, or empty for an interval schedule
      */
     public Optional<CronForm> form() {
         return form;
     }
 
     /**
-     * The cron expression.
+     * Returns the cron expression.
      *
-     * @return empty for an interval
+     * @return the expression, or an empty string for an interval schedule
      */
     public String cron() {
         return cron;
     }
 
     /**
-     * How long it is from one message to the next.
+     * Returns the time between messages.
      *
-     * @return zero for a cron expression
+     * @return the interval, or zero for a cron schedule
      */
     public Duration interval() {
         return interval;
     }
 
     /**
-     * Whose clocks count.
+     * Returns the time zone of the cron expression.
      *
-     * @return a zone
+     * @return the zone
      */
     public ZoneId timeZone() {
         return timeZone;
     }
 
     /**
-     * What happens to moments that were missed.
+     * Returns the misfire policy.
      *
-     * @return as it was set
+     * @return the policy
      */
     public MissedTicks missed() {
         return missed;

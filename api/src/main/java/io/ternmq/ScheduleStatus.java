@@ -5,17 +5,17 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * How a schedule is doing.
+ * The status of a schedule.
  *
- * @param name      names it
- * @param timing    when it sends: its cron expression with form and time zone, or its interval
- * @param topic     where its messages go
- * @param paused    whether it waits to be resumed
- * @param next      its next moments, the nearest first; none while it is paused
- * @param sent      how many messages it has sent
- * @param last      for which moment the latest message was
- * @param messageId the id of that message; empty when it could not be sent
- * @param problem   why the latest message could not be sent, or cannot yet
+ * @param name the schedule name
+ * @param timing the cron expression with its dialect and time zone, or the interval
+ * @param topic the destination topic
+ * @param paused whether the schedule is paused
+ * @param next the upcoming fire times, earliest first; empty while paused
+ * @param sent the number of messages sent
+ * @param last the fire time of the latest run
+ * @param messageId the id of that run's message; empty if it could not be sent
+ * @param problem why the latest message failed or is still pending
  */
 public record ScheduleStatus(
         String name,
@@ -28,7 +28,7 @@ public record ScheduleStatus(
         Optional<String> messageId,
         Optional<String> problem) {
 
-    /** Keeps a copy of the list. */
+    /** Creates the status with a copy of the list. */
     public ScheduleStatus {
         next = List.copyOf(next);
     }

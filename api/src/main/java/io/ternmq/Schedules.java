@@ -4,71 +4,71 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Messages that the queue sends by the clock: one for each moment of a schedule, whatever crashes meanwhile. In an embedded queue they are sent
- * while it is open.
+ * Manages recurring messages. TernMQ sends one message per fire time of a schedule, even across crashes. An embedded
+ * instance sends them only while it is open.
  */
 public interface Schedules {
 
     /**
-     * Makes a schedule, or replaces that of the same name. To be called at each start of an application. A
+     * Creates a schedule or replaces the one with the same name. Intended to be called on every application start. A
      * paused schedule stays paused until {@link #resume}.
      *
-     * @param schedule what is sent when
-     * @return how it is doing
-     * @throws InvalidRequestException when something about it is wrong; names it
+     * @param schedule the schedule
+     * @return its status
+     * @throws InvalidRequestException if the schedule is invalid
      */
     ScheduleStatus put(Schedule schedule);
 
     /**
-     * Which schedules there are.
+     * Lists the schedules.
      *
-     * @return in the order of their names
+     * @return their statuses, sorted by name
      */
     List<ScheduleStatus> list();
 
     /**
-     * Looks for a schedule.
+     * Looks up a schedule.
      *
-     * @param name which
-     * @return empty when it does not exist
+     * @param name the schedule name
+     * @return its status, or empty if it does not exist
      */
     default Optional<ScheduleStatus> get(String name) {
         return list().stream().filter(one -> one.name().equals(name)).findFirst();
     }
 
     /**
-     * Deletes a schedule. The messages that it sent stay.
+     * Deletes a schedule. Messages already sent are unaffected.
      *
-     * @param name which
-     * @return how it was
-     * @throws InvalidRequestException when it does not exist
+     * @param name the schedule name
+     * @return its last status
+     * @throws InvalidRequestException if it does not exist
      */
     ScheduleStatus delete(String name);
 
     /**
-     * Has a schedule send nothing until it is resumed.
+     * Pauses a schedule until it is resumed.
      *
-     * @param name which
-     * @return how it is doing
-     * @throws InvalidRequestException when it does not exist
+     * @param name the schedule name
+     * @return its status
+     * @throws InvalidRequestException if it does not exist
      */
     ScheduleStatus pause(String name);
 
     /**
-     * Has a schedule go on with its next moment.
+     * Resumes a schedule at its next fire time.
      *
-     * @param name which
-     * @return how it is doing
-     * @throws InvalidRequestException when it does not exist
+     * @param name the schedule name
+     * @return its status
+     * @throws InvalidRequestException if it does not exist
      */
     ScheduleStatus resume(String name);
 
     /**
-     * Sends a schedule's message now, beside its moments.
+     * Sends a schedule's message now, in addition to its regular runs.
      *
-     * @param name which
-     * @return how it is doing
-     * @throws InvalidRequestException when it does not exist
+     * @param name the schedule name
+     * @return its status
+     * @throws InvalidRequestException if it does not exist
      */
     ScheduleStatus run(String name);
 }

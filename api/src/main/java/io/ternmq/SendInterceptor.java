@@ -3,27 +3,28 @@ package io.ternmq;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stands before and behind every send: of a message, a batch (message by message), one-way, of a prepared message, of a request. Who saw a
- * message before is told of it behind, once. Thread-safe.
+ * Intercepts every send: single messages, each message of a batch, one-way sends, prepared messages and requests. Each
+ * {@link #beforeSend} that returns is followed by exactly one {@link #afterSend}. Implementations must be thread-safe.
  */
 public interface SendInterceptor {
 
     /**
-     * Sees a message before it is sent. What it throws ends the send, and those interceptors that saw the message already are told.
+     * Called before a message is sent. An exception aborts the send and is reported to the interceptors that already
+     * saw the message.
      *
-     * @param message what is to be sent
-     * @return what is sent instead; the message itself to change nothing
+     * @param message the message to send
+     * @return the message to send instead, or the same message
      */
     default Message beforeSend(Message message) {
         return message;
     }
 
     /**
-     * Sees what became of it. What it throws is logged.
+     * Called with the result of a send. Exceptions are logged and otherwise ignored.
      *
-     * @param message what was sent
-     * @param receipt null when it failed, was sent one-way or was a request
-     * @param failure null when it was stored, sent one-way or, of a request, answered
+     * @param message the message that was sent
+     * @param receipt the receipt; null for a failure, a one-way send or a request
+     * @param failure the error; null if the message was stored, was sent one-way, or was a request that got a response
      */
     default void afterSend(Message message, @Nullable SendReceipt receipt, @Nullable Throwable failure) {}
 }

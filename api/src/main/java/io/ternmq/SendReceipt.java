@@ -3,11 +3,12 @@ package io.ternmq;
 import java.util.Optional;
 
 /**
- * A message is stored.
+ * Confirms that a message is stored.
  *
- * @param id           what names it for ever; consumers see the same
- * @param partition    where it is, or will be once it is due
- * @param offset       where in the partition it is; of a delayed message: where it waits
- * @param recallHandle takes it back while it waits; empty when it does not, or cannot be taken back
+ * @param id the permanent message id, which consumers also see
+ * @param partition the partition that holds the message, or will once it is due
+ * @param offset the offset in that partition; for a delayed message, the offset at which it is held until due
+ * @param recallHandle the handle for cancelling a delayed message; empty if the message is not delayed or cannot be
+ *     recalled
  */
 public record SendReceipt(String id, Partition partition, long offset, Optional<String> recallHandle) {}

@@ -8,14 +8,15 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * What {@link ServiceLoader} finds, by the class loader of the thread and by the one that brought this library. Neither is enough: a thread of the common pool
- * has the JVM's first loader, which does not know what lies in a Spring Boot jar, and an application server may have loaded this library without its engines.
+ * Loads {@link ServiceLoader} providers with both the thread's context class loader and this library's. Neither
+ * suffices alone: a common-pool thread has the system class loader, which cannot see into a Spring Boot jar, and an
+ * application server may have loaded this library without its engines.
  */
 final class Services {
 
     private Services() {}
 
-    /** @return one of each class, those of the thread's loader first; each is looked for and made when it is asked for */
+    /** Lazily instantiates each provider class once, starting with those of the context class loader. */
     static <T> Stream<T> find(Class<T> type) {
         Set<Class<?>> found = new HashSet<>();
         return loaders()
@@ -24,7 +25,7 @@ final class Services {
                 .map(ServiceLoader.Provider::get);
     }
 
-    /** @return one of the class of this name, or nothing when there is no such class */
+    /** Instantiates the named class, or returns empty if it is not available. */
     static <T> Optional<T> named(String name, Class<T> type) {
         return loaders()
                 .flatMap(loader -> {

@@ -1,12 +1,13 @@
 package io.ternmq;
 
-/** Where a group, or a reader, begins a topic that it never consumed. */
+/** Where a group or reader starts in a topic for which it has no committed offset. */
 public enum StartAt {
-    /** With the oldest message there is. The default. */
+    /** Starts with the oldest retained message. This is the default. */
     EARLIEST,
     /**
-     * With what comes from now on. The place is kept from the first start on: what is sent while nobody consumes is there at the next start, and partitions
-     * that are added later are consumed from their beginning, as is a topic that is made while a member runs.
+     * Starts with new messages only. The offset is recorded at the first start, so messages sent while no consumer
+     * runs are delivered at the next start. Partitions added later are consumed from their beginning, as is a topic
+     * created while a member is running.
      */
     LATEST
 }

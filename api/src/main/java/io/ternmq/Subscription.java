@@ -3,55 +3,55 @@ package io.ternmq;
 import java.time.Duration;
 import java.util.Set;
 
-/** A member of a group that consumes. */
+/** A running member of a consumer group. */
 public interface Subscription extends AutoCloseable {
 
     /**
-     * Whose messages it consumes.
+     * Returns the consumer group.
      *
-     * @return the group
+     * @return the group name
      */
     String group();
 
     /**
-     * What it consumes.
+     * Returns the subscribed topics.
      *
-     * @return topics
+     * @return the topic names
      */
     Set<String> topics();
 
-    /** Takes no further messages. What was taken is finished. */
+    /** Stops receiving messages. Those already received are still handled. */
     void pause();
 
-    /** Takes messages again. */
+    /** Resumes receiving messages. */
     void resume();
 
     /**
-     * Whether it rests.
+     * Returns whether this member is paused.
      *
      * @return true between {@link #pause} and {@link #resume}
      */
     boolean isPaused();
 
     /**
-     * How far its group is behind.
+     * Returns the group's lag or, for a broadcast consumer, this member's own.
      *
-     * @return over all its topics; of a broadcast member: its own
+     * @return the lag over all subscribed topics
      */
     Lag lag();
 
     /**
-     * Leaves the group: takes nothing more, waits for handlers as long as the consumer's close timeout says, and gives back what it did not
-     * begin. Called by one of its own handlers it does not wait.
+     * Leaves the group: stops receiving, waits up to the close timeout for running handlers, and releases messages
+     * whose handlers have not started. Does not wait when called from one of its own handlers.
      */
     @Override
     void close();
 
     /**
-     * As {@link #close()}, with another limit.
+     * Like {@link #close()}, with an explicit timeout.
      *
-     * @param timeout how long to wait for handlers
-     * @return whether all have ended; the messages of the others are tried again elsewhere
+     * @param timeout how long to wait for running handlers
+     * @return whether all handlers finished; the messages of unfinished ones are redelivered to other members
      */
     boolean close(Duration timeout);
 }

@@ -4,62 +4,61 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * An open queue. It is a {@link Producer} with the defaults, and the way to everything else.
- *
+ * An open TernMQ instance and the entry point of the API. It is also a {@link Producer} with default settings.
  * <pre>{@code
  * try (TernMQ mq = TernMQ.open("tern://localhost:9876")) {
  *     mq.send(Message.to("orders").key("42").body("paid"));
  * }
  * }</pre>
  *
- * <p>One is enough for a process. Closing it closes its consumers, and waits for what was sent.
+ * <p>One instance per process is enough. Closing it closes its consumers and waits for in-flight sends.
  */
 public interface TernMQ extends Producer, AutoCloseable {
 
     /**
-     * Opens a queue with the defaults.
+     * Opens an instance with default settings.
      *
-     * @param address {@code file:FOLDER} in this process, {@code mem:} in this process and gone with it,
-     *                {@code tern://HOST:PORT[,HOST:PORT…]} on a server, a JDBC URL in a database
-     * @return an open queue
-     * @throws IllegalArgumentException when no engine on the class path knows the address
-     * @throws IllegalStateException    when the JVM was started without an option that the engine needs
-     * @throws TernMQException          when it cannot be opened
+     * @param address {@code file:DIRECTORY} for embedded storage, {@code mem:} for embedded in-memory storage,
+     *     {@code tern://HOST:PORT[,HOST:PORT…]} for a server, or a JDBC URL for a database
+     * @return the open instance
+     * @throws IllegalArgumentException if no engine on the class path supports the address
+     * @throws IllegalStateException if the JVM was started without an option that the engine needs
+     * @throws TernMQException if it cannot be opened
      */
     static TernMQ open(String address) {
         return at(address).open();
     }
 
     /**
-     * Begins to open a queue with settings of its own.
+     * Returns a builder for an instance with custom settings.
      *
      * @param address as for {@link #open}
-     * @return asks for the rest
+     * @return the builder
      */
     static TernMQBuilder at(String address) {
         return new TernMQBuilder(address);
     }
 
     /**
-     * Begins a producer with settings of its own.
+     * Returns a builder for a producer with custom settings.
      *
-     * @return asks for them
+     * @return the builder
      */
     ProducerBuilder producer();
 
     /**
-     * Sends within the caller's own resource, such as a database connection: the message is there when, and only when, the
-     * resource's transaction commits.
+     * Returns a producer that sends within the transaction of the caller's resource, such as a database connection.
+     * Its messages are stored if and only if that transaction commits.
      *
-     * @param resource what the engine knows how to join
-     * @return a producer for this transaction; its sends fail with an {@link UnsupportedException} where the engine cannot join it
+     * @param resource a resource that the engine can join
+     * @return a producer for this transaction; its sends throw {@link UnsupportedException} if the engine cannot join
+     *     the resource
      */
     Producer joining(Object resource);
 
     /**
-     * Has the effect of a handler happen once, also where the message comes again: called first in the transaction that has the effect, it says
-     * whether to go on. A second attempt, wherever it runs, waits for the end of the first.
-     *
+     * Makes a handler idempotent. Call it first in the transaction that applies the message's effect; it returns
+     * whether to proceed. A concurrent attempt, in any process, waits for the first transaction to end.
      * <pre>{@code
      * connection.setAutoCommit(false);
      * if (mq.once(message, connection)) {
@@ -68,10 +67,10 @@ public interface TernMQ extends Producer, AutoCloseable {
      * connection.commit();
      * }</pre>
      *
-     * @param message  as a consumer or receiver of a group got it
-     * @param resource whose transaction the effect belongs to, as for {@link #joining}
-     * @return true the first time; false when a transaction with this message has been committed before
-     * @throws UnsupportedException where the engine cannot join the resource
+     * @param message a message delivered to a consumer or receiver of a group
+     * @param resource the resource whose transaction applies the effect, as for {@link #joining}
+     * @return true the first time; false if a transaction for this message has already committed
+     * @throws UnsupportedException if the engine cannot join the resource
      */
     default boolean once(ReceivedMessage message, Object resource) {
         throw new UnsupportedException("once with a " + resource.getClass().getName()
@@ -79,8 +78,7 @@ public interface TernMQ extends Producer, AutoCloseable {
     }
 
     /**
-     * Prepares a message that nobody sees until it is committed.
-     *
+     * Sends a transactional (half) message, which consumers do not see until it is committed.
      * <pre>{@code
      * try (Transaction order = mq.prepare(Message.to("orders").key("42").body(bytes))) {
      *     database.save(…);
@@ -88,79 +86,80 @@ public interface TernMQ extends Producer, AutoCloseable {
      * } // without the commit it is rolled back
      * }</pre>
      *
-     * <p>What a crash leaves undecided is asked of the checker that was given to {@link TernMQBuilder#transactions}.
+     * <p>A transaction left pending by a crash is resolved by the checker given to {@link TernMQBuilder#transactions}.
      *
-     * @param message not delayed
-     * @return to be committed or rolled back
-     * @throws IllegalStateException when no checker was given
+     * @param message the message; must not be delayed
+     * @return the transaction to commit or roll back
+     * @throws IllegalStateException if no checker is configured
      */
     Transaction prepare(Message message);
 
     /**
-     * Sends a message and waits for the answer of who consumes it, by {@link ConsumerBuilder#answer}.
+     * Sends a request and waits for the response of a consumer registered with {@link ConsumerBuilder#answer}.
      *
      * @param message the request
-     * @param timeout how long to wait for the answer
-     * @return the answer
-     * @throws RequestFailedException  when the handler throws
-     * @throws OutcomeUnknownException when there is none in time; a request that no handler has begun by then is dropped
+     * @param timeout how long to wait for the response
+     * @return the response
+     * @throws RequestFailedException if the handler throws
+     * @throws OutcomeUnknownException on timeout; a request that no handler has started by then is dropped
      */
     ReceivedMessage request(Message message, Duration timeout);
 
     /**
-     * As {@link #request}, without waiting.
+     * Like {@link #request}, but asynchronous.
      *
      * @param message the request
-     * @param timeout how long to wait for the answer
-     * @return completes with the answer
+     * @param timeout how long to wait for the response
+     * @return a future of the response
      */
     CompletableFuture<ReceivedMessage> requestAsync(Message message, Duration timeout);
 
     /**
-     * Takes a delayed message back.
+     * Cancels a delayed message.
      *
-     * @param receipt of a message that was sent with a delay
-     * @return what became of it
-     * @throws IllegalArgumentException when the receipt is not of a delayed message
+     * @param receipt the receipt of a delayed message
+     * @return whether the message was cancelled or already delivered
+     * @throws IllegalArgumentException if the message was not delayed
      */
     @Override
     RecallResult recall(SendReceipt receipt);
 
     /**
-     * Begins a member of a consumer group.
-     *
+     * Returns a builder for a consumer that pushes messages to handlers.
      * <pre>{@code mq.consumer("billing").on("orders", order -> charge(order)).start();}</pre>
      *
-     * @param group which group; its members share the messages
-     * @return asks for topics, handlers and the rest
+     * @param group the consumer group, whose members share the messages
+     * @return the builder
      */
     ConsumerBuilder consumer(String group);
 
     /**
-     * Begins to take messages of a group one by one, to be acknowledged by hand.
+     * Returns a builder for a receiver, which polls messages and acknowledges them explicitly.
      *
-     * @param group which group
-     * @param topic which topic
-     * @return asks for the rest
+     * @param group the consumer group
+     * @param topic the topic
+     * @return the builder
      */
     ReceiverBuilder receiver(String group, String topic);
 
     /**
-     * Begins to read a topic from positions of the caller's choice, without a group's sharing.
+     * Returns a builder for a reader, which reads a whole topic from offsets that the caller controls.
      *
-     * @param topic which topic
-     * @return asks for the rest
+     * @param topic the topic
+     * @return the builder
      */
     ReaderBuilder reader(String topic);
 
     /**
-     * What operators do.
+     * Returns the administration API.
      *
-     * @return looks at topics and groups and changes them
+     * @return the operations on topics and groups
      */
     Admin admin();
 
-    /** Ends all consumers, receivers and readers, waits for what was sent, and lets go of everything. Again: nothing. */
+    /**
+     * Closes all consumers, receivers and readers, waits for in-flight sends, and releases all resources. Idempotent.
+     */
     @Override
     void close();
 }

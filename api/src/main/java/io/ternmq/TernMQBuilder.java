@@ -15,7 +15,7 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Opens a queue with settings. For one thread. */
+/** Configures and opens a {@link TernMQ} instance. Not thread-safe. */
 public final class TernMQBuilder {
 
     private final Address address;
@@ -34,10 +34,10 @@ public final class TernMQBuilder {
     }
 
     /**
-     * Names this process among those of its groups. By default the engine makes a name.
+     * Sets the name that identifies this process in its groups. By default the engine generates one.
      *
-     * @param name not empty, and different in each process
-     * @return this
+     * @param name non-empty and unique per process
+     * @return this builder
      */
     public TernMQBuilder instance(String name) {
         if (name.isEmpty()) {
@@ -48,10 +48,10 @@ public final class TernMQBuilder {
     }
 
     /**
-     * Says who this is.
+     * Sets the credentials for authentication.
      *
-     * @param who a name and its secret
-     * @return this
+     * @param who the access key and secret
+     * @return this builder
      */
     public TernMQBuilder credentials(Credentials who) {
         credentials = Objects.requireNonNull(who, "credentials");
@@ -59,10 +59,10 @@ public final class TernMQBuilder {
     }
 
     /**
-     * Encrypts the network.
+     * Enables TLS.
      *
-     * @param how whom to trust
-     * @return this
+     * @param how the TLS settings
+     * @return this builder
      */
     public TernMQBuilder tls(Tls how) {
         tls = Objects.requireNonNull(how, "tls");
@@ -70,10 +70,11 @@ public final class TernMQBuilder {
     }
 
     /**
-     * Adds a converter. Those that {@link ServiceLoader} finds come behind, then bytes and strings.
+     * Adds a body converter. Added converters take precedence over those found by {@link ServiceLoader}, followed by
+     * the built-in ones for bytes and strings.
      *
-     * @param converter makes bodies of objects, and objects of bodies
-     * @return this
+     * @param converter the converter
+     * @return this builder
      */
     public TernMQBuilder converter(BodyConverter converter) {
         converters.add(converter);
@@ -81,10 +82,10 @@ public final class TernMQBuilder {
     }
 
     /**
-     * Adds an interceptor of sends.
+     * Adds a send interceptor.
      *
-     * @param interceptor sees every message before it is sent
-     * @return this
+     * @param interceptor intercepts every send
+     * @return this builder
      */
     public TernMQBuilder intercept(SendInterceptor interceptor) {
         sendInterceptors.add(interceptor);
@@ -92,10 +93,10 @@ public final class TernMQBuilder {
     }
 
     /**
-     * Adds an interceptor of handlers.
+     * Adds a consume interceptor.
      *
-     * @param interceptor stands around every handler
-     * @return this
+     * @param interceptor wraps every handler
+     * @return this builder
      */
     public TernMQBuilder intercept(ConsumeInterceptor interceptor) {
         consumeInterceptors.add(interceptor);
@@ -103,11 +104,12 @@ public final class TernMQBuilder {
     }
 
     /**
-     * Registers who decides what a crash left undecided. {@link TernMQ#prepare} needs it.
+     * Registers the checker that resolves pending transactions, for example after a crash. Required by
+     * {@link TernMQ#prepare}.
      *
-     * @param producerGroup the instances that may answer for one another
-     * @param checker       knows what became of the work
-     * @return this
+     * @param producerGroup the group of instances that can check each other's transactions
+     * @param checker looks up the outcome of a local transaction
+     * @return this builder
      */
     public TernMQBuilder transactions(String producerGroup, TransactionChecker checker) {
         transactions = new OpenOptions.TransactionParticipant(producerGroup, checker);
@@ -115,11 +117,11 @@ public final class TernMQBuilder {
     }
 
     /**
-     * Sets what only this kind of queue knows.
+     * Sets an engine-specific setting.
      *
-     * @param name  a setting of the engine; one it does not know is refused by {@link #open}
-     * @param value its value, as text
-     * @return this
+     * @param name the setting name; {@link #open} rejects unknown names
+     * @param value the value as a string
+     * @return this builder
      */
     public TernMQBuilder set(String name, String value) {
         settings.put(name, value);
@@ -127,13 +129,12 @@ public final class TernMQBuilder {
     }
 
     /**
-     * Has the queue use something of the application's, which stays the application's: a {@code javax.sql.DataSource}, for a queue in
-     * its database.
-     *
+     * Gives the engine a resource that the application continues to own, such as a {@code javax.sql.DataSource} for
+     * the database engine.
      * <pre>{@code TernMQ.at("jdbc:").using(dataSource).open()}</pre>
      *
-     * @param newResource what the engine knows how to use; {@link #open} refuses what it does not
-     * @return this
+     * @param newResource the resource; {@link #open} rejects one that the engine does not support
+     * @return this builder
      */
     public TernMQBuilder using(Object newResource) {
         resource = Objects.requireNonNull(newResource, "resource");
@@ -141,12 +142,12 @@ public final class TernMQBuilder {
     }
 
     /**
-     * Opens the queue.
+     * Opens the instance.
      *
-     * @return an open queue
-     * @throws IllegalArgumentException when no engine on the class path knows the address, or a setting is wrong
-     * @throws IllegalStateException    when the JVM was started without an option that the engine needs
-     * @throws TernMQException          when it cannot be opened
+     * @return the open instance
+     * @throws IllegalArgumentException if no engine on the class path supports the address, or a setting is invalid
+     * @throws IllegalStateException if the JVM was started without an option that the engine needs
+     * @throws TernMQException if it cannot be opened
      */
     public TernMQ open() {
         Optional<KnownEngine> known = KnownEngine.of(address.scheme());

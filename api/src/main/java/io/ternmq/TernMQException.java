@@ -2,7 +2,7 @@ package io.ternmq;
 
 import org.jspecify.annotations.Nullable;
 
-/** Something went wrong. Its kind says what can be done about it. */
+/** The base class of TernMQ's failures. The subclass tells the caller how to react. */
 public abstract sealed class TernMQException extends RuntimeException
         permits InvalidRequestException,
                 UnavailableException,

@@ -4,16 +4,16 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * How the network is encrypted.
+ * The client's TLS settings.
  *
- * @param trusted     certificates in PEM that are trusted; empty for those of the Java runtime
- * @param certificate this client's own, in PEM, with {@code key}; empty for none
- * @param key         the private key of {@code certificate}, in PEM
- * @param verifiesHost whether the server's certificate must be of its host name
+ * @param trusted a PEM file of trusted certificates; empty to use the JVM's trust store
+ * @param certificate the client certificate in PEM, which requires {@code key}; empty for none
+ * @param key the private key of {@code certificate}, in PEM
+ * @param verifiesHost whether to verify the server's host name against its certificate
  */
 public record Tls(Optional<Path> trusted, Optional<Path> certificate, Optional<Path> key, boolean verifiesHost) {
 
-    /** Checks that certificate and key come together. */
+    /** Checks that the certificate and the key are either both present or both absent. */
     public Tls {
         if (certificate.isPresent() != key.isPresent()) {
             throw new IllegalArgumentException("certificate and key: one of them alone (expected: both or neither)");
@@ -21,19 +21,19 @@ public record Tls(Optional<Path> trusted, Optional<Path> certificate, Optional<P
     }
 
     /**
-     * Trusts what the Java runtime trusts.
+     * Uses the JVM's trust store.
      *
-     * @return for a server with a public certificate
+     * @return settings for a server with a publicly trusted certificate
      */
     public static Tls defaults() {
         return new Tls(Optional.empty(), Optional.empty(), Optional.empty(), true);
     }
 
     /**
-     * Trusts certain certificates.
+     * Trusts the given certificates.
      *
-     * @param pem a file with one or more of them
-     * @return for a server with a certificate of the company's own
+     * @param pem a PEM file with one or more certificates
+     * @return settings for a server with a privately issued certificate
      */
     public static Tls trusting(Path pem) {
         return new Tls(Optional.of(pem), Optional.empty(), Optional.empty(), true);

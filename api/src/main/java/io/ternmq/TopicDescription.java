@@ -3,16 +3,16 @@ package io.ternmq;
 import java.util.List;
 
 /**
- * What is known of a topic.
+ * Describes a topic.
  *
- * @param name       its name
- * @param partitions what it has, in order
- * @param messages   how many are stored, about
- * @param waiting    how many delayed messages wait for their time
+ * @param name the topic name
+ * @param partitions its partitions, sorted
+ * @param messages the approximate number of stored messages
+ * @param waiting the number of delayed messages that are not yet due
  */
 public record TopicDescription(String name, List<Partition> partitions, long messages, long waiting) {
 
-    /** Keeps a copy of the list. */
+    /** Creates the description with a copy of the list. */
     public TopicDescription {
         partitions = List.copyOf(partitions);
     }

@@ -1,42 +1,44 @@
 package io.ternmq;
 
 /**
- * A message that nobody sees yet. Closed before a commit was tried it is rolled back. A commit that failed is never followed by a rollback, since
- * the work is done: it may be tried again, and otherwise the checker is asked. For one thread.
+ * A prepared (half) message that consumers do not see yet. Closing it before a commit was attempted rolls it back. A
+ * failed commit is never rolled back, because the local work is done: retry the commit, or leave it to the checker.
+ * Not thread-safe.
  */
 public interface Transaction extends AutoCloseable {
 
     /**
-     * Where it waits.
+     * Returns the receipt of the prepared message.
      *
-     * @return its receipt
+     * @return the receipt
      */
     SendReceipt receipt();
 
     /**
-     * Lets the message be seen. After any failure it may be called again.
+     * Commits the message, making it visible to consumers. May be retried after any failure.
      *
-     * @throws OutcomeUnknownException when the answer did not come, or the queue no longer knows the message because it was decided before
-     * @throws TernMQException         when it could not be committed; the checker will be asked
-     * @throws IllegalStateException   when it is decided already, or a rollback was tried
+     * @throws OutcomeUnknownException if no response arrived, or the message was already resolved and is no longer
+     *     known
+     * @throws TernMQException if the commit failed; the checker will resolve the transaction
+     * @throws IllegalStateException if the transaction has ended, or a rollback was attempted
      */
     void commit();
 
     /**
-     * Lets the message never be seen. After any failure it may be called again.
+     * Rolls the message back, so that it is never delivered. May be retried after any failure.
      *
-     * @throws TernMQException       when it could not be rolled back; the checker will be asked
-     * @throws IllegalStateException when it is decided already, or a commit was tried
+     * @throws TernMQException if the rollback failed; the checker will resolve the transaction
+     * @throws IllegalStateException if the transaction has ended, or a commit was attempted
      */
     void rollback();
 
     /**
-     * Has the checker decide, because the caller does not know what became of the work, as after a database's commit without an answer. Not to be followed by
-     * {@link #close}, which would roll back.
+     * Leaves the transaction to the checker when the outcome of the local work is unknown, for example after a
+     * database commit timed out. Do not call {@link #close} afterwards, since it would roll back.
      */
     default void leaveToChecker() {}
 
-    /** Rolls back, unless it is decided or a commit was tried. */
+    /** Rolls back, unless the transaction has ended or a commit was attempted. */
     @Override
     void close();
 }

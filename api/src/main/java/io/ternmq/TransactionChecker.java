@@ -1,25 +1,27 @@
 package io.ternmq;
 
-/** Knows what became of the work that a prepared message belongs to. Called on a thread of the engine; may block. */
+/**
+ * Resolves a pending transaction by looking up the outcome of the local work. Called on an engine thread; may block.
+ */
 @FunctionalInterface
 public interface TransactionChecker {
 
-    /** What is to become of a prepared message. */
+    /** The resolution of a prepared message. */
     enum Decision {
-        /** It is to be seen. */
+        /** Deliver the message. */
         COMMIT,
-        /** It is never to be seen. */
+        /** Discard the message. */
         ROLLBACK,
-        /** Not known yet: ask again later. */
+        /** The outcome is not known yet; check again later. */
         UNKNOWN
     }
 
     /**
-     * Decides. What it throws counts as {@link Decision#UNKNOWN}.
+     * Checks the local transaction of a prepared message.
      *
-     * @param prepared the message
-     * @return what is to become of it
-     * @throws Exception when it cannot find out now
+     * @param prepared the prepared message
+     * @return the resolution
+     * @throws Exception if the outcome cannot be determined now; treated as {@link Decision#UNKNOWN}
      */
     Decision check(ReceivedMessage prepared) throws Exception;
 }

@@ -2,23 +2,23 @@ package io.ternmq;
 
 import org.jspecify.annotations.Nullable;
 
-/** It cannot be done now, and was not done: try again later. */
+/** Thrown when an operation is temporarily impossible. It had no effect and can be retried later. */
 public non-sealed class UnavailableException extends TernMQException {
 
     /**
-     * Says what happened.
+     * Creates the exception.
      *
-     * @param message what, where, and what was expected
+     * @param message the detail message
      */
     public UnavailableException(String message) {
         super(message, null);
     }
 
     /**
-     * Says what happened.
+     * Creates the exception with a cause.
      *
-     * @param message what, where, and what was expected
-     * @param cause   what was behind it, or null
+     * @param message the detail message
+     * @param cause the cause, or null
      */
     public UnavailableException(String message, @Nullable Throwable cause) {
         super(message, cause);

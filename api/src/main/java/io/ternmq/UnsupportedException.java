@@ -2,23 +2,23 @@ package io.ternmq;
 
 import org.jspecify.annotations.Nullable;
 
-/** This kind of queue cannot do it. */
+/** Thrown when the engine does not support an operation. */
 public final class UnsupportedException extends TernMQException {
 
     /**
-     * Says what happened.
+     * Creates the exception.
      *
-     * @param message what, where, and what was expected
+     * @param message the detail message
      */
     public UnsupportedException(String message) {
         super(message, null);
     }
 
     /**
-     * Says what happened.
+     * Creates the exception with a cause.
      *
-     * @param message what, where, and what was expected
-     * @param cause   what was behind it, or null
+     * @param message the detail message
+     * @param cause the cause, or null
      */
     public UnsupportedException(String message, @Nullable Throwable cause) {
         super(message, cause);

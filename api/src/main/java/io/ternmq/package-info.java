@@ -1,6 +1,5 @@
 /**
- * One API for messages, whether the queue lives in this process, on a server or in a database.
- *
+ * One messaging API, whether TernMQ runs embedded in this process, on a server or in a database.
  * <pre>{@code
  * try (TernMQ mq = TernMQ.open("file:./data")) {
  *     mq.consumer("billing").on("orders", order -> charge(order)).start();
@@ -8,9 +7,9 @@
  * }
  * }</pre>
  *
- * <p>Start at {@link io.ternmq.TernMQ}; {@link io.ternmq.Message} is what is sent, {@link io.ternmq.ReceivedMessage} what arrives. What goes
- * wrong is a {@link io.ternmq.TernMQException}, whose kind says what can be done about it. Everything here is thread-safe unless it says
- * otherwise.
+ * <p>Start at {@link io.ternmq.TernMQ}. Producers send a {@link io.ternmq.Message}, and consumers get a
+ * {@link io.ternmq.ReceivedMessage}. Failures are subclasses of {@link io.ternmq.TernMQException}, whose type tells
+ * the caller how to react. All types are thread-safe unless stated otherwise.
  */
 @NullMarked
 package io.ternmq;

@@ -3,24 +3,27 @@ package io.ternmq.spi;
 import io.ternmq.TernMQ;
 import java.util.Set;
 
-/** Opens queues of one kind. Found by {@link java.util.ServiceLoader}; needs a constructor without parameters. */
+/**
+ * Opens the TernMQ instances of one engine. Discovered with {@link java.util.ServiceLoader}, so it needs a no-argument
+ * constructor.
+ */
 public interface EngineProvider {
 
     /**
-     * What its addresses begin with.
+     * Returns the supported address schemes.
      *
-     * @return schemes without the colon, in lower case, such as {@code file}
+     * @return lower-case schemes without the colon, such as {@code file}
      */
     Set<String> schemes();
 
     /**
-     * Opens the queue.
+     * Opens an instance.
      *
-     * @param address has one of {@link #schemes()}
-     * @param options what the application said
-     * @return an open queue, which the caller closes
-     * @throws io.ternmq.TernMQException when it cannot be opened
-     * @throws IllegalArgumentException  when the address cannot be meant; the message says what was expected
+     * @param address an address with one of the {@link #schemes()}
+     * @param options the application's settings
+     * @return the open instance, which the caller must close
+     * @throws io.ternmq.TernMQException if it cannot be opened
+     * @throws IllegalArgumentException if the address is invalid; the message says what was expected
      */
     TernMQ open(Address address, OpenOptions options);
 }

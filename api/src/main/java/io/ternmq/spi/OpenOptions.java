@@ -11,17 +11,17 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What an application said when it opened a queue.
+ * The settings with which an application opens a TernMQ instance.
  *
- * @param instance           names this process among those of its groups; empty where the engine is to make a name
- * @param credentials        who it is
- * @param tls                how the network is encrypted; empty for plain text
- * @param converters         make bodies of objects; the first that knows a type is taken
- * @param sendInterceptors   see every message before it is sent, in this order
- * @param consumeInterceptors stand around every handler, the first outermost
- * @param transactions       who decides what a crash left undecided
- * @param settings           what only one engine knows, by name
- * @param resource           what the engine is to work with, such as a {@code javax.sql.DataSource}; empty without one
+ * @param instance the name of this process in its groups; empty to let the engine generate one
+ * @param credentials the credentials, if any
+ * @param tls the TLS settings; empty for plain text
+ * @param converters the body converters; the first that supports a type is used
+ * @param sendInterceptors the send interceptors, in call order
+ * @param consumeInterceptors the consume interceptors, outermost first
+ * @param transactions the checker for pending transactions, if any
+ * @param settings engine-specific settings, by name
+ * @param resource an application-owned resource such as a {@code javax.sql.DataSource}, if any
  */
 public record OpenOptions(
         String instance,
@@ -34,11 +34,11 @@ public record OpenOptions(
         Map<String, String> settings,
         Optional<Object> resource) {
 
-    /** Nothing was said. */
+    /** Options with nothing set. */
     public static final OpenOptions NONE = new OpenOptions(
             "", Optional.empty(), Optional.empty(), List.of(), List.of(), List.of(), Optional.empty(), Map.of());
 
-    /** Keeps copies of the lists. */
+    /** Creates the options with copies of the collections. */
     public OpenOptions {
         converters = List.copyOf(converters);
         sendInterceptors = List.copyOf(sendInterceptors);
@@ -47,16 +47,16 @@ public record OpenOptions(
     }
 
     /**
-     * Without a resource of the application's.
+     * Creates options without an application-owned resource.
      *
-     * @param instance            names this process among those of its groups; empty where the engine is to make a name
-     * @param credentials         who it is
-     * @param tls                 how the network is encrypted; empty for plain text
-     * @param converters          make bodies of objects; the first that knows a type is taken
-     * @param sendInterceptors    see every message before it is sent, in this order
-     * @param consumeInterceptors stand around every handler, the first outermost
-     * @param transactions        who decides what a crash left undecided
-     * @param settings            what only one engine knows, by name
+     * @param instance the name of this process in its groups; empty to let the engine generate one
+     * @param credentials the credentials, if any
+     * @param tls the TLS settings; empty for plain text
+     * @param converters the body converters; the first that supports a type is used
+     * @param sendInterceptors the send interceptors, in call order
+     * @param consumeInterceptors the consume interceptors, outermost first
+     * @param transactions the checker for pending transactions, if any
+     * @param settings engine-specific settings, by name
      */
     public OpenOptions(
             String instance,
@@ -80,10 +80,10 @@ public record OpenOptions(
     }
 
     /**
-     * Whom to ask about transactions.
+     * The configuration for transaction checks.
      *
-     * @param producerGroup the instances that may answer for one another
-     * @param checker       answers
+     * @param producerGroup the group of instances that can check each other's transactions
+     * @param checker resolves pending transactions
      */
     public record TransactionParticipant(String producerGroup, TransactionChecker checker) {}
 }

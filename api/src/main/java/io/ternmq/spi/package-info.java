@@ -1,4 +1,7 @@
-/** What an engine implements to be found by {@link io.ternmq.TernMQ#open}. Applications do not need it. */
+/**
+ * The service provider interface through which {@link io.ternmq.TernMQ#open} finds engines. Applications do not need
+ * it.
+ */
 @NullMarked
 package io.ternmq.spi;
 

@@ -27,7 +27,7 @@ import io.ternmq.bench.responder.NullResponder;
 import java.util.Arrays;
 import java.util.List;
 
-/** The tools by their names: {@code java -cp … io.ternmq.bench.Main load --threads 64}. */
+/** Runs a benchmark tool by name: {@code java -cp … io.ternmq.bench.Main load --threads 64}. */
 public final class Main {
     private static final String TOOLS =
             "compare, cluster, clients, access, kafka, http, http-load, http-responder, load, first-send, failover-load, topics, null-responder, append, embedded, jdbc, jdbc-soak, cost, queues, restart, many-queues, timers, timer-load";
@@ -37,9 +37,9 @@ public final class Main {
     private Main() {}
 
     /**
-     * Runs one tool and ends the process with its exit status.
+     * Runs one tool and exits with its status.
      *
-     * @param arguments name of the tool, then its options
+     * @param arguments the tool name, then its options
      */
     public static void main(String[] arguments) {
         int status;
@@ -53,7 +53,7 @@ public final class Main {
             failure.printStackTrace();
             status = FAILED;
         }
-        // The official client leaves threads behind that would keep the process.
+        // RocketMQ's client leaves non-daemon threads that would keep the process alive.
         Runtime.getRuntime().halt(status);
     }
 

@@ -1,6 +1,6 @@
 /**
- * What {@code docs/PERFORMANCE.md} reports is measured here. {@code bench/compare} runs the whole table;
- * {@link io.ternmq.bench.Main} lists the single tools.
+ * The benchmarks behind {@code docs/PERFORMANCE.md}. {@code bench/compare} runs the whole comparison;
+ * {@link io.ternmq.bench.Main} lists the individual tools.
  */
 @NullMarked
 package io.ternmq.bench;

@@ -6,7 +6,7 @@ import io.ternmq.TernMQ;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 
-/** Sends an order that is billed a second later, and waits until it is. */
+/** Sends an order with a one-second delay and waits until it is billed. */
 public final class Orders {
 
     private static final String ADDRESS = "file:./example-data";
@@ -16,10 +16,10 @@ public final class Orders {
     private Orders() {}
 
     /**
-     * Runs it.
+     * Runs the example.
      *
-     * @param arguments the queue's address; {@code file:./example-data} without one
-     * @throws InterruptedException when it is interrupted while it waits
+     * @param arguments the queue's address; {@code file:./example-data} by default
+     * @throws InterruptedException if interrupted while waiting
      */
     public static void main(String[] arguments) throws InterruptedException {
         new Orders().run(arguments.length == 0 ? ADDRESS : arguments[0]);

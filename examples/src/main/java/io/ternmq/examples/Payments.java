@@ -15,7 +15,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 
-/** Bodies that are objects, transactions, retries, ordered consumers, requests, and messages taken by hand. */
+/** Shows object bodies, transactions, retries, ordered consumers, request-reply and manual receiving. */
 public final class Payments {
 
     private final Set<String> saved = ConcurrentHashMap.newKeySet();
@@ -24,18 +24,18 @@ public final class Payments {
     private Payments() {}
 
     /**
-     * A body.
+     * A message body.
      *
-     * @param order  what is paid
-     * @param amount how much
+     * @param order the order id
+     * @param amount the amount paid
      */
     public record Payment(String order, BigDecimal amount) {}
 
     /**
-     * Runs it.
+     * Runs the example.
      *
-     * @param arguments the queue's address; {@code mem:} without one
-     * @throws InterruptedException when it is interrupted while it waits
+     * @param arguments the queue's address; {@code mem:} by default
+     * @throws InterruptedException if interrupted while waiting
      */
     public static void main(String[] arguments) throws InterruptedException {
         new Payments().run(arguments.length == 0 ? "mem:" : arguments[0]);
@@ -77,7 +77,7 @@ public final class Payments {
         try (Transaction paid = mq.prepare(Message.to("receipts").key(order).body(order))) {
             save(order);
             paid.commit();
-        } // without the commit it is rolled back; after a crash the checker is asked
+        } // rolled back unless committed; after a crash the checker decides
     }
 
     private static void takeByHand(TernMQ mq) {

@@ -13,7 +13,8 @@ import java.util.UUID;
 import java.util.concurrent.CountDownLatch;
 
 /**
- * Takes orders and ships them, with the queue in the shop's own database: whenever the process is killed, no order is lost and none is shipped twice.
+ * Accepts and ships orders, with the queue in the shop's database. Even if the process is killed, no order is lost or
+ * shipped twice.
  */
 public final class Shop {
 
@@ -25,34 +26,34 @@ public final class Shop {
     public interface Connections {
 
         /**
-         * Opens one, or takes it from a pool.
+         * Opens or borrows a connection.
          *
-         * @return closed by the caller
-         * @throws SQLException when the database cannot be reached
+         * @return a connection that the caller closes
+         * @throws SQLException if the database is unreachable
          */
         Connection open() throws SQLException;
     }
 
     /**
-     * Begins to ship what is ordered.
+     * Starts shipping orders.
      *
-     * @param mq          a queue in the shop's database
-     * @param connections to the same database
+     * @param mq a queue in the shop's database
+     * @param connections connections to the same database
      */
     public Shop(TernMQ mq, Connections connections) {
         this.mq = mq;
         this.connections = connections;
         mq.consumer("shipping")
                 .on("orders", order -> ship(order))
-                .invisible(Duration.ofSeconds(10)) // when this process is killed, others go on after that
+                .invisible(Duration.ofSeconds(10)) // redelivery delay if this process is killed
                 .start();
     }
 
     /**
-     * Runs it with one order.
+     * Runs the example with one order.
      *
      * @param arguments the JDBC URL of a PostgreSQL, MariaDB or MySQL database
-     * @throws Exception when the database refuses something
+     * @throws Exception on a database error
      */
     public static void main(String[] arguments) throws Exception {
         if (arguments.length != 1 || !arguments[0].startsWith("jdbc:")) {
@@ -75,10 +76,10 @@ public final class Shop {
     }
 
     /**
-     * Makes the shop's tables, unless they are there.
+     * Creates the shop's tables if they are missing.
      *
-     * @param connections to its database
-     * @throws SQLException when it cannot
+     * @param connections connections to its database
+     * @throws SQLException on a database error
      */
     public static void makeTables(Connections connections) throws SQLException {
         try (Connection connection = connections.open();
@@ -89,21 +90,21 @@ public final class Shop {
     }
 
     /**
-     * Takes an order. Its message exists when, and only when, the order does.
+     * Places an order. The order and its message are committed atomically.
      *
-     * @param order its number
-     * @throws SQLException when it was not taken
+     * @param order the order id
+     * @throws SQLException if the order was not placed
      */
     public void place(String order) throws SQLException {
         try (Connection connection = connections.open()) {
             connection.setAutoCommit(false);
             insert("INSERT INTO placed VALUES (?)", order, connection);
             mq.joining(connection).send(Message.to("orders").body(order));
-            connection.commit(); // now both are there, the order and its message
+            connection.commit(); // commits the order and its message
         }
     }
 
-    /** A message may come again, as after a crash. What is done here for it happens once. */
+    /** Ships an order exactly once, even if its message is redelivered after a crash. */
     private void ship(ReceivedMessage order) throws SQLException {
         try (Connection connection = connections.open()) {
             connection.setAutoCommit(false);

@@ -2,8 +2,8 @@ package io.ternmq.server;
 
 /** When a cluster acknowledges a send. */
 public enum AcknowledgeMode {
-    /** Once a majority of the nodes has it on its disks. */
+    /** After a quorum of nodes has written it to disk. */
     MAJORITY,
-    /** Once the node that leads has it in memory; what the others do not have yet is lost with that node. */
+    /** Once the leader has it in memory; messages not yet replicated are lost if the leader fails. */
     LEADER
 }

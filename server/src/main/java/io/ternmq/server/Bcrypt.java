@@ -6,9 +6,12 @@ import io.ternmq.broker.account.PasswordHashing;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 
-/** Hashes passwords by bcrypt, which takes little memory, however many log in at once. Long ones count as a whole. */
+/**
+ * Hashes passwords with bcrypt, which needs little memory even with many concurrent logins. Long passwords are
+ * pre-hashed instead of truncated.
+ */
 final class Bcrypt implements PasswordHashing {
-    /** Some 60 ms each. */
+    /** About 60 ms per hash. */
     private static final int COST = 10;
 
     private static final BCrypt.Version VERSION = BCrypt.Version.VERSION_2A;

@@ -19,8 +19,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the key of users' secrets the same on all nodes. With mutual TLS between nodes, a node that has the key sends it to those that
- * have none. Without TLS the key never crosses the network: nodes compare fingerprints and tell the operator what to copy. Thread-safe.
+ * Keeps the key that encrypts user secrets identical on all nodes. With mutual TLS between nodes, a node that has the
+ * key sends it to nodes without one. Without TLS the key never crosses the network: nodes compare fingerprints and
+ * report which file the operator must copy. Thread-safe.
  */
 final class ClusterKeys implements SecretKeys, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterKeys.class);
@@ -44,15 +45,15 @@ final class ClusterKeys implements SecretKeys, AutoCloseable {
     interface Nodes {
         Address own();
 
-        /** @return the other nodes; null while this node does not know them */
+        /** Returns the other nodes, or null while the membership is unknown. */
         @Nullable
         List<Address> others();
 
-        /** @return the node's {@link #respond response}; null from an earlier version */
+        /** Returns the node's {@link #respond response}, or null if it runs an earlier version. */
         @Nullable
         String ask(Address node, String request) throws IOException;
 
-        /** @return the first shard's */
+        /** Returns the catalog of the metadata shard. */
         Catalog catalog();
 
         boolean leadsFirstShard();
@@ -112,7 +113,7 @@ final class ClusterKeys implements SecretKeys, AutoCloseable {
                 + " where that is set. No restart is needed";
     }
 
-    /** @return what is wrong on that node; null when it has this key now */
+    /** Returns the problem with that node's key, or null if the node now has this key. */
     private @Nullable String share(byte[] key, Address node) throws IOException {
         String there = nodes.ask(node, COMPARE);
         if (NO_KEY.equals(there) && isEncrypted) {
@@ -127,7 +128,7 @@ final class ClusterKeys implements SecretKeys, AutoCloseable {
         return node + (there.equals(NO_KEY) ? " has none" : " has another one");
     }
 
-    /** @return this node's fingerprint, after storing an offered key if it has none */
+    /** Stores an offered key if this node has none, and returns the fingerprint of this node's key. */
     String respond(String request) {
         byte[] key = file.reload();
         if (key.length == 0 && isEncrypted && request.startsWith(STORE)) {
@@ -145,12 +146,12 @@ final class ClusterKeys implements SecretKeys, AutoCloseable {
                     && (inUse == null ? nodes.leadsFirstShard() : inUse.equals(SecretKeys.fingerprint(key)));
             if (inUse != null && !isRight && !isEncrypted && !loggedOwnProblem) {
                 LOG.error(
-                        "{} is missing or is not the cluster's key: logins fail while this node leads. Copy it from another node",
+                        "{} is missing or is not the cluster's key: logins fail while this node is the leader. " + "Copy it from another node",
                         file.path());
             }
             loggedOwnProblem = inUse != null && !isRight;
             problemOfOthers = isRight ? checkOthers(key) : null;
-        } catch (RuntimeException e) { // or there would be no next check
+        } catch (RuntimeException e) { // an uncaught exception would cancel the periodic check
             LOG.warn("The key file could not be checked: {}", e.getMessage());
         }
     }
@@ -161,7 +162,7 @@ final class ClusterKeys implements SecretKeys, AutoCloseable {
             try {
                 Optional.ofNullable(share(key, node)).ifPresent(lacking::add);
             } catch (IOException e) {
-                LOG.debug("The key of {} is checked later", node, e); // health reports unreachable nodes anyway
+                LOG.debug("Key check of {} failed, retrying later", node, e); // health reports unreachable nodes anyway
             }
         }
         return lacking.isEmpty() ? null : advice(lacking);

@@ -16,39 +16,38 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a node stands in its cluster.
+ * A node's configuration for one shard of its cluster.
  *
- * @param settings what its server runs with: clients are told the address that the cluster knows
- * @param cluster what the cluster needs to know
- * @param listenHost where clients connect
+ * @param settings the effective server settings; the advertised address is the one the cluster knows the node by
+ * @param listenHost the bind address for client connections
  */
 public record ClusterPlace(Settings settings, ClusterSettings cluster, String listenHost) {
 
-    /** @throws SettingException when settings do not fit together */
+    /** @throws SettingException if settings conflict */
     static ClusterPlace of(Settings settings, ShardPlace shard) {
         List<Address> nodes = firstNodes(settings);
         List<Address> join = addresses(settings, ServerSetting.CLUSTER_JOIN);
         if (!nodes.isEmpty() && !join.isEmpty()) {
             throw new SettingException(ServerSetting.CLUSTER_NODES.key() + ", " + ServerSetting.CLUSTER_JOIN.key()
-                    + ": both are set (expected: the first to begin a cluster, or the second to join one)");
+                    + ": both are set (expected: the first to bootstrap a cluster, or the second to join one)");
         }
         int port = settings.get(ServerSetting.BROKER_PORT);
         if (port == 0) {
             throw new SettingException(
-                    ServerSetting.BROKER_PORT.key() + ": '0' (expected: a port that other nodes know)");
+                    ServerSetting.BROKER_PORT.key() + ": '0' (expected: a fixed port in a cluster)");
         }
         Address own = nodes.isEmpty() ? new Address(advertised(settings), port) : own(settings, nodes, port);
         InetAddress listen = ListenAddress.of(settings.get(ServerSetting.HOST));
         if (listen.isLoopbackAddress() && !resolved(own.host()).isLoopbackAddress()) {
             throw new SettingException(ServerSetting.HOST.key() + ": '" + settings.get(ServerSetting.HOST)
-                    + "' (expected: an address that others reach, such as " + own.host() + ")");
+                    + "' (expected: an address reachable from other nodes, such as " + own.host() + ")");
         }
         Path data = Path.of(settings.get(ServerSetting.DATA_DIR));
         int replicas = shard.layout().replicas();
         if (replicas > nodes.size() && nodes.size() > 1 && !Files.exists(DataFolder.cluster(data))) {
             throw new SettingException(
                     ServerSetting.CLUSTER_REPLICAS.key() + ": '" + replicas + "' (expected: at most " + nodes.size()
-                            + ", as many as the cluster has nodes; one that begins alone gets them as others join)");
+                            + ", the number of nodes; a cluster bootstrapped with one node adds replicas as nodes join)");
         }
         var cluster = new ClusterSettings(
                 own,
@@ -64,10 +63,9 @@ public record ClusterPlace(Settings settings, ClusterSettings cluster, String li
     }
 
     /**
-     * By what this machine shows other nodes who it is.
+     * Returns the TLS identity with which this node authenticates to its peers, or null if none is configured.
      *
-     * @return null where nothing of it is set
-     * @throws SettingException when only a part is, or the files do not belong together
+     * @throws SettingException if the configuration is incomplete or the files do not match
      */
     public static @Nullable NodeIdentity identity(Settings settings) {
         List<Setting<String>> wanted = List.of(
@@ -81,7 +79,7 @@ public record ClusterPlace(Settings settings, ClusterSettings cluster, String li
         int missing = files.indexOf("");
         if (missing >= 0) {
             throw new SettingException(wanted.get(missing).key()
-                    + ": '' (expected: the path of a file, as others of cluster.tls-* are set)");
+                    + ": '' (expected: a file path, since other cluster.tls-* settings are set)");
         }
         var identity = new NodeIdentity(Path.of(files.get(0)), Path.of(files.get(1)), Path.of(files.get(2)));
         try {
@@ -113,7 +111,7 @@ public record ClusterPlace(Settings settings, ClusterSettings cluster, String li
                 : advertise;
     }
 
-    /** Which of the nodes is this one: by port and, where that says nothing, by address. */
+    /** Finds this node in the list, by port and then by address. */
     private static Address own(Settings settings, List<Address> nodes, int port) {
         String advertise = settings.get(ServerSetting.ADVERTISE);
         List<Address> here = nodes.stream()
@@ -125,17 +123,17 @@ public record ClusterPlace(Settings settings, ClusterSettings cluster, String li
         if (here.size() != 1) {
             String what = advertise.isEmpty() ? "an address of this machine" : advertise;
             throw new SettingException(ServerSetting.CLUSTER_NODES.key() + ": " + nodes + " (expected: " + what
-                    + " with port " + port + " once among them; server.advertise says which one this node is)");
+                    + " with port " + port + " listed exactly once; set server.advertise to identify this node)");
         }
         return here.get(0);
     }
 
-    /** @return the nodes that begin a cluster; none for a server without one */
+    /** Returns the nodes that bootstrap the cluster; empty for a standalone server. */
     static List<Address> firstNodes(Settings settings) {
         return addresses(settings, ServerSetting.CLUSTER_NODES);
     }
 
-    /** @return the hosts of those nodes of a new cluster that may be this one, by their port */
+    /** Returns the hosts of the bootstrap nodes that use this node's broker port. */
     static List<String> hostsAtOwnPort(Settings settings) {
         return firstNodes(settings).stream()
                 .filter(node -> node.port() == settings.get(ServerSetting.BROKER_PORT))
@@ -143,7 +141,7 @@ public record ClusterPlace(Settings settings, ClusterSettings cluster, String li
                 .toList();
     }
 
-    /** A node whose name is not known, at the moment or any more, is another one. */
+    /** A host name that does not currently resolve counts as remote. */
     private static boolean isHere(String host) {
         try {
             return OwnName.isHere(InetAddress.getByName(host));

@@ -12,16 +12,16 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a server sees of its cluster.
+ * A server's view of its cluster.
  *
- * @param replicas the nodes that have the log
- * @param otherShards what else clients find in the cluster
- * @param copies what this node has of them
- * @param first the shard that has what the cluster has only once; null when this is the one
- * @param operations steer it
- * @param shards where all of them answer by HTTP
- * @param keys of users' secrets, shared by the nodes; null without a cluster
- * @param freePorts called when the server is ready but for its ports, at which this node answers for others until then
+ * @param replicas the replicas of this shard's log
+ * @param otherShards the other shards, as advertised to clients
+ * @param copies the local replicas of the other shards
+ * @param first the metadata shard; null if this is the metadata shard
+ * @param operations cluster administration
+ * @param shards the HTTP addresses of all shards
+ * @param keys the cluster-wide key for user secrets; null without a cluster
+ * @param freePorts releases the ports from the proxy; called just before the server binds them
  */
 record ClusterView(
         Supplier<Replicas> replicas,
@@ -32,7 +32,7 @@ record ClusterView(
         ClusterShards shards,
         @Nullable SecretKeys keys,
         Runnable freePorts) {
-    /** There is no cluster. */
+    /** The view of a standalone server. */
     static final ClusterView NONE = new ClusterView(
             () -> Replicas.NONE, List::of, List.of(), null, Cluster.NONE, ClusterShards.NONE, null, () -> {});
 }

@@ -22,8 +22,8 @@ import org.agrona.concurrent.SystemNanoClock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A server that is a node of a cluster. It has all shards of the cluster or some, leads some of them, and answers clients for the others by
- * relaying them to the nodes that do.
+ * A server that runs as a cluster node. It hosts replicas of some or all shards, is the leader of some, and proxies
+ * clients of the other shards to their leaders.
  */
 public final class ClusteredServer implements AutoCloseable {
     private static final long LEADERS_NS_MAX = TimeUnit.SECONDS.toNanos(5);
@@ -40,20 +40,20 @@ public final class ClusteredServer implements AutoCloseable {
     }
 
     /**
-     * Begins a cluster, joins one, or goes on in it. Returns when this node belongs to it and its ports answer; without a leader after
-     * five seconds, and then they answer as soon as a node leads.
+     * Bootstraps, joins or rejoins a cluster. Returns once this node is a member and serves its ports. Waits at most
+     * five seconds for a leader; after that, the ports are served as soon as one is elected.
      *
-     * @throws IOException when a folder or port cannot be used
-     * @throws SettingException when settings do not fit together
+     * @throws IOException if a directory or port cannot be used
+     * @throws SettingException if settings conflict
      */
     public static ClusteredServer start(Settings settings) throws IOException {
         return start(settings, () -> false);
     }
 
     /**
-     * As {@link #start(Settings)}.
+     * Like {@link #start(Settings)}, but can be cancelled.
      *
-     * @param stopped asked while this node waits for others; true lets the start end with an {@link IOException}
+     * @param stopped polled while waiting for other nodes; true aborts the start with an {@link IOException}
      */
     public static ClusteredServer start(Settings settings, BooleanSupplier stopped) throws IOException {
         OwnName.await(settings, stopped);
@@ -63,7 +63,7 @@ public final class ClusteredServer implements AutoCloseable {
         SettingsByShard.check(settings, wanted);
         if (ClusterNode.isNew(place.cluster()) && Files.exists(place.cluster().shardFolder())) {
             SettingsByShard.checkFolder(
-                    place.settings(), wanted); // before a restored directory stores the wrong number
+                    place.settings(), wanted); // before a restored directory persists the wrong shard count
         }
         Optional<ServiceRegistration> registry = ServiceRegistration.of(place.settings());
         Rehearsal.run(place.settings());
@@ -89,7 +89,7 @@ public final class ClusteredServer implements AutoCloseable {
         }
     }
 
-    /** So that clients are answered once this node says that it is ready. */
+    /** Waits for the shard leaders, so that clients are served as soon as this node reports ready. */
     private void awaitLeaders() {
         NanoClock clock = SystemNanoClock.INSTANCE;
         long endNs = clock.nanoTime() + LEADERS_NS_MAX;
@@ -114,16 +114,16 @@ public final class ClusteredServer implements AutoCloseable {
     }
 
     /**
-     * Looks at the data folder of a stopped node, on the day on which most of its cluster is lost.
+     * Inspects the data directory of a stopped node for forced recovery after a permanent loss of quorum.
      *
-     * @param leaves whether its log shall begin a new cluster
-     * @throws IOException when it is none of a cluster's node, is in use, or the disk fails
+     * @param leaves whether to detach the log from the old cluster, so that it can bootstrap a new one
+     * @throws IOException if the directory is not a cluster node's, is in use, or an I/O error occurs
      */
     public static NodeRescue rescue(Settings settings, Path data, boolean leaves) throws IOException {
         return NodeRescue.run(settings, data, leaves, SystemEpochClock.INSTANCE);
     }
 
-    /** @return the folder of each shard that a node's data folder has, by number */
+    /** Returns the directory of each shard in a node's data directory, indexed by shard number. */
     public static List<Path> shardFolders(Path data) {
         List<Path> folders = new ArrayList<>(List.of(data));
         for (Path next = DataFolder.ofShard(data, 1);
@@ -135,7 +135,8 @@ public final class ClusteredServer implements AutoCloseable {
     }
 
     /**
-     * Tells when this node has stopped replicating and cannot recover. The process should then exit, so that its supervisor notices.
+     * Signals that this node has stopped replicating and cannot recover. The process should then exit, so that its
+     * supervisor notices.
      *
      * @return completes with the reason, on a thread that must not be blocked
      */
@@ -143,17 +144,15 @@ public final class ClusteredServer implements AutoCloseable {
         return failure;
     }
 
-    /** @return the shard of that number */
     NodeShard shard(int number) {
         return shards.get(number);
     }
 
-    /** @return where clients and nodes reach this one, and what it runs with */
     public ClusterPlace place() {
         return place;
     }
 
-    /** @return the shards that this node leads now, by number */
+    /** Returns the numbers of the shards that this node currently leads. */
     List<Integer> ledShards() {
         return IntStream.range(0, shards.size())
                 .filter(number -> shards.get(number).isServedHere())
@@ -161,12 +160,12 @@ public final class ClusteredServer implements AutoCloseable {
                 .toList();
     }
 
-    /** @return whether clients are answered here, by this node or the one that leads; {@code /health/ready} says the same */
+    /** Returns whether clients are served here, directly or by proxy. Matches {@code /health/ready}. */
     boolean isReady() {
         return shards.stream().anyMatch(NodeShard::isReady);
     }
 
-    /** Hands over where this node leads, stores what it has, and frees ports and folders. */
+    /** Transfers leadership, flushes the logs, and releases ports and directories. */
     @Override
     public void close() {
         Registration registered = registration;

@@ -2,7 +2,7 @@ package io.ternmq.server;
 
 import java.nio.file.Path;
 
-/** What lies where in a data folder. */
+/** The layout of a data directory. */
 public final class DataFolder {
 
     private static final String SHARD = "shard-0";
@@ -17,32 +17,29 @@ public final class DataFolder {
 
     private DataFolder() {}
 
-    /** Name and secret of the administrator who is made at the first start. */
+    /** Returns the credentials file of the administrator created on the first start. */
     static Path firstAdministrator(Path dataDir) {
         return dataDir.resolve(FIRST_ADMINISTRATOR);
     }
 
-    /** The key that users' secrets are encrypted with. */
+    /** Returns the file with the key that encrypts user secrets. */
     static Path secretKey(Path dataDir) {
         return dataDir.resolve(SECRET_KEY);
     }
 
-    /** What a node of a cluster needs beside the shard. */
+    /** Returns the directory of a node's Raft log and cluster state. */
     static Path cluster(Path dataDir) {
         return dataDir.resolve(CLUSTER);
     }
 
-    /** The data folder of another shard than the first, which is like that of a node with one shard. */
+    /**
+     * Returns the data directory of a shard other than shard 0. It has the same layout as that of a single-shard node.
+     */
     static Path ofShard(Path dataDir, int number) {
         return dataDir.resolve(SHARDS).resolve(Integer.toString(number));
     }
 
-    /**
-     * The folder of the log.
-     *
-     * @param dataDir the data folder
-     * @return its sub-folder
-     */
+    /** Returns the directory of the commit log. */
     public static Path shard(Path dataDir) {
         return dataDir.resolve(SHARD);
     }

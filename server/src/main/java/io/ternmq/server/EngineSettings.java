@@ -32,7 +32,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
-/** Turns what was set into what the modules want. */
+/** Converts the server settings into each module's configuration. */
 final class EngineSettings {
 
     private static final int MQTT_PORT = 1883;
@@ -40,7 +40,7 @@ final class EngineSettings {
 
     private EngineSettings() {}
 
-    /** @param newLogId the number of a log that is made here */
+    /** @param newLogId the id to use if a new log is created */
     static ShardSettings shard(Settings settings, long newLogId) {
         ShardSettings shard = shard(settings);
         return shard.withLog(shard.log().withNewLogId(newLogId));
@@ -88,7 +88,7 @@ final class EngineSettings {
                 settings.get(ServerSetting.RETENTION_TIME), retentionBytes == 0 ? Long.MAX_VALUE : retentionBytes);
         var checkpoint = new LogSettings.CheckpointEvery(
                 settings.get(ServerSetting.CHECKPOINT_SIZE), settings.get(ServerSetting.CHECKPOINT_INTERVAL));
-        // zeros ahead make a force quick, so they are for those who wait for it
+        // zero-filling ahead speeds up fsync, which only pays off when producers wait for it
         int zeroFillAheadBytes =
                 flush == ShardSettings.Flush.SYNC ? Math.min(log.zeroFillAheadBytes(), segmentBytes) : 0;
         return log.withSizes(segmentBytes, zeroFillAheadBytes, log.entryBytes())
@@ -97,7 +97,7 @@ final class EngineSettings {
                 .withScrub(settings.get(ServerSetting.SCRUB_RATE).intValue());
     }
 
-    /** @throws SettingException when the host is no address */
+    /** @throws SettingException if the host does not resolve */
     static RemotingSettings remoting(Settings settings) {
         InetAddress listen = ListenAddress.of(settings.get(ServerSetting.HOST));
         String advertise = settings.get(ServerSetting.ADVERTISE);
@@ -112,7 +112,7 @@ final class EngineSettings {
                 .withLimits(limits(settings));
     }
 
-    /** @throws SettingException when the host is no address, or of certificate and key only one is set */
+    /** @throws SettingException if the host does not resolve, or only one of certificate and key is set */
     static GrpcSettings grpc(Settings settings) {
         InetAddress listen = ListenAddress.of(settings.get(ServerSetting.HOST));
         String advertise = settings.get(ServerSetting.ADVERTISE);
@@ -129,9 +129,8 @@ final class EngineSettings {
     }
 
     /**
-     * @param brokerPort that clients are told
-     * @param startedMs when the server began to serve, in milliseconds since 1970
-     * @param shards of its cluster
+     * @param brokerPort the advertised broker port
+     * @param startedMs when the server started serving, in epoch milliseconds
      */
     static HttpSettings http(Settings settings, ServerTls tls, int brokerPort, long startedMs, ClusterShards shards) {
         InetAddress listen = ListenAddress.of(settings.get(ServerSetting.HOST));
@@ -171,7 +170,7 @@ final class EngineSettings {
                 shards);
     }
 
-    /** @param brokerPort that clients are told */
+    /** @param brokerPort the advertised broker port */
     static MqttSettings mqtt(Settings settings, ServerTls tls, int brokerPort) {
         PortList wanted = settings.get(ServerSetting.MQTT_PORTS);
         boolean isDefault = wanted.yields() && wanted.ports().equals(List.of(MQTT_PORT));
@@ -195,7 +194,7 @@ final class EngineSettings {
                         limits.memoryBytesMax()));
     }
 
-    /** @throws SettingException when there is a key file that has no key */
+    /** @throws SettingException if the key file exists but contains no valid key */
     static SecretKeyFile secretKeys(Settings settings) {
         String file = settings.get(ServerSetting.ACCESS_KEY_FILE);
         var keys = new SecretKeyFile(
@@ -208,7 +207,7 @@ final class EngineSettings {
         }
     }
 
-    /** @param brokerPort that clients are told */
+    /** @param brokerPort the advertised broker port */
     static SendTerms sendTerms(Settings settings, int brokerPort) {
         InetAddress listen = ListenAddress.of(settings.get(ServerSetting.HOST));
         String advertise = settings.get(ServerSetting.ADVERTISE);
@@ -219,7 +218,7 @@ final class EngineSettings {
                 settings.get(ServerSetting.CREATE_TOPICS));
     }
 
-    /** @throws SettingException when of certificate and key only one is set, or they cannot be used */
+    /** @throws SettingException if only one of certificate and key is set, or they are unusable */
     private static ServerTls tls(Settings settings) {
         return tls(settings, ServerSetting.TLS_CERTIFICATE, ServerSetting.TLS_KEY);
     }
@@ -236,11 +235,11 @@ final class EngineSettings {
         String authorities = settings.get(ServerSetting.TLS_CLIENT_AUTHORITIES);
         if (certificate.isEmpty() != key.isEmpty()) {
             Setting<String> missing = certificate.isEmpty() ? certificateSetting : keySetting;
-            throw new SettingException(missing.key() + ": '' (expected: the path of a file, as its other half is set)");
+            throw new SettingException(missing.key() + ": '' (expected: a file path, since certificate and key must be set together)");
         }
         if (certificate.isEmpty() && !authorities.isEmpty()) {
             throw new SettingException(
-                    certificateSetting.key() + ": '' (expected: the path of a file, as tls.client-authorities is set)");
+                    certificateSetting.key() + ": '' (expected: a file path, since tls.client-authorities is set)");
         }
         Optional<TlsFiles> files = certificate.isEmpty()
                 ? Optional.empty()

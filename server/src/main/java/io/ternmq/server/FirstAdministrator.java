@@ -15,7 +15,7 @@ import java.nio.file.Path;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Makes the user without whom nobody could use a server that asks for a login from its first start. */
+/** Creates the initial administrator for a server that requires authentication from its first start. */
 final class FirstAdministrator {
     private static final String NAME = "admin";
     private static final long RETRY_MS = 1_000;
@@ -24,10 +24,10 @@ final class FirstAdministrator {
     private FirstAdministrator() {}
 
     /**
-     * Makes him where there is no user, and keeps his name and secret in a file.
+     * Creates the administrator if no user exists, and writes the credentials to a file.
      *
-     * @param file gets them; replaced, since it is of no use without the user
-     * @throws SettingException when the file cannot be written: then there is no user either
+     * @param file the credentials file; an existing one is replaced, since it is useless without the user
+     * @throws SettingException if the file cannot be written; no user is created then
      */
     static void make(AccessMode mode, Management management, Path file) {
         if (mode != AccessMode.REQUIRED) {
@@ -35,7 +35,7 @@ final class FirstAdministrator {
         }
         String first = management.askHere(desk -> attempt(desk, file, ""));
         if (!first.isEmpty()) {
-            String[] rejection = {first}; // runs of a periodic task are ordered
+            String[] rejection = {first}; // runs of a periodic task never overlap
             management.every(RETRY_MS, desk -> {
                 if (!rejection[0].isEmpty()) {
                     rejection[0] = attempt(desk, file, rejection[0]);
@@ -45,10 +45,10 @@ final class FirstAdministrator {
     }
 
     /**
-     * In a cluster the user is rejected until all nodes have the key of its secret.
+     * In a cluster, creating the user is rejected until all nodes have the key that encrypts its secret.
      *
-     * @param before the last attempt's result, which is not logged again
-     * @return why it was rejected; empty when there is a user now
+     * @param before the previous attempt's result, which is not logged again
+     * @return the rejection reason; empty if a user now exists
      */
     private static String attempt(Desk desk, Path file, String before) {
         if (!desk.accounts().list().isEmpty()) {
@@ -61,25 +61,25 @@ final class FirstAdministrator {
             OwnersFile.create(file, "user=" + NAME + "\nsecret=" + secret + "\n");
         } catch (IOException unwritable) {
             throw new SettingException(
-                    ServerSetting.ACCESS.key() + ": the first administrator's secret cannot be kept: " + unwritable);
+                    ServerSetting.ACCESS.key() + ": cannot write the first administrator's credentials: " + unwritable);
         }
         AccountChange administrator = new AccountChange(Role.ADMIN, null, null, secret, null);
         try {
             var unused = desk.accounts().put(NAME, administrator, Topics.Mode.CREATE);
         } catch (RefusedException rejected) {
             if (rejected.refusal() != Refusal.NOT_PERMITTED && rejected.refusal() != Refusal.BUSY) {
-                throw rejected; // it may have been stored, so the file stays
+                throw rejected; // the user may have been stored, so keep the file
             }
             boolean unused = file.toFile().delete();
             if (!rejected.detail().equals(before)) {
                 LOG.warn(
-                        "Nobody can log in yet. The first administrator is created as soon as this is resolved: {}",
+                        "No user can log in yet. The first administrator is created as soon as this is resolved: {}",
                         rejected.detail());
             }
             return rejected.detail();
         }
 
-        LOG.info("Made the user {}, an administrator; the secret is in {}", NAME, file);
+        LOG.info("Created the administrator {}; the secret is in {}", NAME, file);
         return "";
     }
 }

@@ -2,8 +2,8 @@ package io.ternmq.server;
 
 /** When a send is acknowledged. */
 public enum FlushMode {
-    /** Once the disk has it. */
+    /** After fsync. */
     SYNC,
-    /** Once the operating system has it; a power cut may cost what was not forced yet. */
+    /** Once it is in the page cache; a power failure may lose messages that are not fsynced yet. */
     ASYNC
 }

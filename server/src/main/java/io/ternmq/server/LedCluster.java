@@ -15,7 +15,10 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
-/** The shard of a node that leads, and its cluster, as its own operators see them. One thread asks the nodes, and ends when nothing is asked. */
+/**
+ * Cluster administration for a shard that this node leads. Requests to other nodes run on one thread, which exits when
+ * idle.
+ */
 final class LedCluster implements Cluster {
     private static final int WAITING_MAX = 16;
     private static final long IDLE_S = 10;
@@ -23,7 +26,6 @@ final class LedCluster implements Cluster {
     private final ClusterSettings settings;
     private final ThreadPoolExecutor thread;
 
-    /** What is done with a cluster. */
     private interface Request<T> {
         T run(ClusterControl cluster) throws IOException;
     }
@@ -57,14 +59,14 @@ final class LedCluster implements Cluster {
                 .thenAccept(done -> {});
     }
 
-    /** Out of all shards: the first one knows the others. */
+    /** Removes the node from all shards. Only the metadata shard can do this, because it knows the others. */
     @Override
     public CompletableFuture<Void> remove(String address) {
         Address gone = parse(address);
         if (settings.shard().number() > 0) {
             throw new RefusedException(
                     Refusal.ILLEGAL,
-                    "shard: " + settings.shard().number() + " (expected: 0, where nodes are taken out of all shards)");
+                    "shard: " + settings.shard().number() + " (expected: 0, the metadata shard, which removes a node from all shards)");
         }
         return this.<Boolean>ask(cluster -> {
                     try (ShardsControl shards = ShardsControl.connect(settings.own(), settings.identity())) {
@@ -91,7 +93,7 @@ final class LedCluster implements Cluster {
                     answer.complete(request.run(cluster));
                 } catch (IOException e) {
                     answer.completeExceptionally(new RefusedException(Refusal.ILLEGAL, String.valueOf(e.getMessage())));
-                } catch (RuntimeException e) { // the caller waits for an answer
+                } catch (RuntimeException e) { // the future must complete in every case
                     answer.completeExceptionally(e);
                 }
             });

@@ -7,12 +7,12 @@ import java.net.SocketException;
 import java.net.UnknownHostException;
 import java.util.stream.Stream;
 
-/** Where the server listens, and what it therefore tells clients. */
+/** Resolves the bind address and derives the advertised address from it. */
 final class ListenAddress {
 
     private ListenAddress() {}
 
-    /** @throws SettingException when it is no address of any machine */
+    /** @throws SettingException if the host does not resolve */
     static InetAddress of(String host) {
         try {
             return InetAddress.getByName(host);
@@ -23,9 +23,9 @@ final class ListenAddress {
     }
 
     /**
-     * What clients are told when nobody said what.
+     * Returns the default advertised address.
      *
-     * @throws SettingException when there is no address that other machines could use
+     * @throws SettingException if the network interfaces cannot be listed
      */
     static String advertised(InetAddress listen) {
         if (!listen.isAnyLocalAddress()) {
@@ -40,7 +40,7 @@ final class ListenAddress {
                     .orElseGet(() -> InetAddress.getLoopbackAddress().getHostAddress());
         } catch (SocketException noInterfaces) {
             throw new SettingException(ServerSetting.ADVERTISE.key()
-                    + ": '' (expected: what clients shall be told, as the" + " machine's addresses cannot be listed)");
+                    + ": '' (expected: the address to advertise, since the network interfaces cannot be listed)");
         }
     }
 

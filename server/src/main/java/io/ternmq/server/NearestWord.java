@@ -4,25 +4,22 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/** Guesses what was meant by a misspelt word: the one with the fewest edits, if they change at most a third of it. */
+/**
+ * Suggests a correction for a misspelt word: the candidate with the smallest edit distance, if that is at most a third
+ * of the word's length.
+ */
 public final class NearestWord {
 
     private NearestWord() {}
 
-    /**
-     * Picks a word.
-     *
-     * @param word  what was written
-     * @param known the words that there are
-     * @return the nearest, the first of several; empty when none is near
-     */
+    /** Returns the closest known word (the first on a tie), or empty if none is close enough. */
     public static Optional<String> of(String word, List<String> known) {
         return known.stream()
                 .min(Comparator.comparingInt(candidate -> editCount(word, candidate)))
                 .filter(nearest -> 3 * editCount(word, nearest) <= word.length());
     }
 
-    /** Levenshtein's distance, one row at a time. */
+    /** Computes the Levenshtein distance, one row at a time. */
     private static int editCount(String left, String right) {
         int[] previous = new int[right.length() + 1];
         for (int j = 0; j <= right.length(); j++) {

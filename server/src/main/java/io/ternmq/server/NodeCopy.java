@@ -12,13 +12,12 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A shard as this node can read it, also before it has started that one.
+ * Read access to this node's replica of a shard, usable even before that shard has started.
  *
- * @param number of the shard
- * @param all the shards that this node has started, by number
+ * @param all the shards that this node has started, indexed by shard number
  */
 record NodeCopy(int number, List<NodeShard> all) implements ShardCopy {
-    /** @return all shards but one */
+    /** Returns the replicas of all shards except {@code own}. */
     static List<ShardCopy> ofOthers(int own, int count, List<NodeShard> all) {
         return IntStream.range(0, count)
                 .filter(number -> number != own)

@@ -11,18 +11,19 @@ import org.agrona.concurrent.EpochClock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the folder of a stopped node has, and what became of it.
+ * The result of a forced recovery, or of its dry run, on a stopped node's data directory.
  *
- * @param positionBytes behind the newest message in the log: of several nodes, the one with the highest has most; negative when it has no such log
- * @param completed how many batches were on their way, and are in the log now
- * @param aside where the files of the lost cluster are; null when the node still belongs to it
- * @param replicas what its setting {@code cluster.replicas} was
+ * @param positionBytes the log end position, highest on the most up-to-date node; negative if the node has no replica
+ *     of the shard
+ * @param completed the number of pending Raft log entries that were applied to the log
+ * @param aside where the old cluster's files were moved; null if the node still belongs to that cluster
+ * @param replicas the node's previous {@code cluster.replicas}
  */
 public record NodeRescue(
         long positionBytes, int completed, @Nullable Path aside, int replicas) {
     private static final long NOT_HERE = -1;
 
-    /** @return whether the node has the shard at all: in some clusters each is on some of the nodes only */
+    /** Returns whether the node has a replica of the shard. */
     public boolean isHere() {
         return positionBytes != NOT_HERE;
     }
@@ -33,7 +34,7 @@ public record NodeRescue(
             return new NodeRescue(NOT_HERE, 0, null, ClusterRescue.replicas(cluster));
         }
         if (!Files.isDirectory(cluster) || !Files.isDirectory(DataFolder.shard(data))) {
-            throw new IOException(data + ": no node of a cluster (expected: the data folder of one)");
+            throw new IOException(data + ": not a cluster node (expected: the data directory of a cluster node)");
         }
         try (ShardLog log = ShardLog.open(
                 EngineSettings.shard(settings),

@@ -39,8 +39,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One of the cluster's shards on this node: it serves clients itself while this node leads it, else it relays them to the node that does. The
- * same ports answer all the time, but for the moment of a change.
+ * One shard of the cluster on this node. Serves clients while this node is the leader, and proxies them to the leader
+ * otherwise. The same ports stay open throughout, except briefly during a leader change.
  */
 final class NodeShard implements ShardHost, FirstShard, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NodeShard.class);
@@ -64,18 +64,16 @@ final class NodeShard implements ShardHost, FirstShard, AutoCloseable {
     private final RelayedPorts ports;
     private final LedCluster operations;
 
-    /** One for the node: all shards share the first one's. */
+    /** One per node: all shards share the instance of shard 0. */
     private final ClusterKeys keys;
 
     private final OtherNodesHelp help = new OtherNodesHelp();
     private volatile boolean closing;
 
     /**
-     * Not started yet.
-     *
-     * @param all the shards that this node has, by number; grows while they are started
-     * @param stopped whether the start shall wait for other nodes no longer
-     * @param failure gets the reason when the shard cannot recover on this node
+     * @param all this node's shards, indexed by shard number; grows during startup
+     * @param stopped whether startup should stop waiting for other nodes
+     * @param failure receives the reason if the shard cannot recover on this node
      */
     NodeShard(
             ClusterPlace place,
@@ -100,7 +98,7 @@ final class NodeShard implements ShardHost, FirstShard, AutoCloseable {
         this.ports = new RelayedPorts(place, this::standIn, clock, nanoClock);
     }
 
-    /** @return another shard's ports, when that one is served */
+    /** Returns the ports of another shard that has a leader, or null. */
     private @Nullable RelayedPorts standIn() {
         return all.stream()
                 .filter(shard -> shard.number() > 0 && (shard.serving != null || shard.ports.leader() != null))
@@ -109,7 +107,7 @@ final class NodeShard implements ShardHost, FirstShard, AutoCloseable {
                 .orElse(null);
     }
 
-    /** Begins a cluster, joins one, or goes on in it; see {@link ClusteredServer#start}. */
+    /** Bootstraps, joins or rejoins a cluster; see {@link ClusteredServer#start}. */
     void start() throws IOException {
         try {
             ports.take(ClusterNode.isNew(place.cluster()));
@@ -135,7 +133,7 @@ final class NodeShard implements ShardHost, FirstShard, AutoCloseable {
         }
     }
 
-    /** Waits until a node leads this shard, and clients are answered. */
+    /** Waits until this shard has a leader and clients are served. */
     void awaitLeader(long nanosMax) {
         ports.awaitLeader(nanosMax);
     }
@@ -148,12 +146,12 @@ final class NodeShard implements ShardHost, FirstShard, AutoCloseable {
         return current;
     }
 
-    /** @return whether this node leads this shard, and clients are served by it */
+    /** Returns whether this node leads this shard and serves its clients. */
     boolean isServedHere() {
         return serving != null;
     }
 
-    /** @return whether clients are answered at this shard's ports */
+    /** Returns whether clients are served on this shard's ports, directly or by proxy. */
     boolean isReady() {
         TernServer served = serving;
         return served == null ? ports.leader() != null : served.isReady();
@@ -163,7 +161,6 @@ final class NodeShard implements ShardHost, FirstShard, AutoCloseable {
         return place.cluster().shard().number();
     }
 
-    /** @return how the cluster keeps its messages */
     ClusterLayout layout() {
         return startedNode().layout();
     }
@@ -191,13 +188,13 @@ final class NodeShard implements ShardHost, FirstShard, AutoCloseable {
         return startedNode().position();
     }
 
-    /** @return this node for this shard; null while it is started */
+    /** Returns this shard's Raft node, or null during startup. */
     @Nullable
     ClusterNode node() {
         return node;
     }
 
-    /** @return where this node answers for each shard by HTTP; asked of the first one */
+    /** Returns this node's HTTP address for each shard. Called on the metadata shard. */
     private List<ShardAddress> addresses() {
         ClusterNode current = node;
         return SettingsByShard.addresses(
@@ -207,7 +204,9 @@ final class NodeShard implements ShardHost, FirstShard, AutoCloseable {
                         : current.layout().shards());
     }
 
-    /** @return all other shards, including those that this node has not started yet: routes must not depend on that */
+    /**
+     * Returns all other shards, including those not started yet, because routes must not depend on startup progress.
+     */
     private List<OtherShard> others() {
         NodeShard first = all.get(0);
         ClusterNode started = first.node;
@@ -231,7 +230,7 @@ final class NodeShard implements ShardHost, FirstShard, AutoCloseable {
     }
 
     private OtherShard seenFrom(NodeShard shard) {
-        String own = place.cluster().own().toString(); // relays to who leads
+        String own = place.cluster().own().toString(); // this address proxies to the leader
         ServingNode other = ports.leader();
         boolean isServedHere = serving != null;
         String address = isServedHere || other == null
@@ -246,7 +245,7 @@ final class NodeShard implements ShardHost, FirstShard, AutoCloseable {
                 catalog());
     }
 
-    // ---- the replica's thread
+    // ---- called on the replica thread
 
     @Override
     public ShardLog open(long newLogId) throws IOException {
@@ -286,7 +285,7 @@ final class NodeShard implements ShardHost, FirstShard, AutoCloseable {
         LOG.info("This node leads {}and serves clients", name());
     }
 
-    /** @return with a space at its end; empty when there is only one */
+    /** Returns the shard name with a trailing space, or an empty string if there is only one shard. */
     private String name() {
         return place.cluster().shard().count() == 1 ? "" : "shard " + number() + " ";
     }
@@ -295,7 +294,10 @@ final class NodeShard implements ShardHost, FirstShard, AutoCloseable {
         return new ShardEvents(replies, LeadershipLostException.class::isInstance, help);
     }
 
-    /** The log is opened, and may be found damaged, before this node takes part in its cluster. */
+    /**
+     * Buffers corruption reports, because the log is opened, and may be found corrupt, before this node joins the Raft
+     * group.
+     */
     private final class OtherNodesHelp implements ShardEvents.OtherNodes {
         private final Map<Long, Long> damagedBefore = new HashMap<>();
 
@@ -385,7 +387,7 @@ final class NodeShard implements ShardHost, FirstShard, AutoCloseable {
         try {
             log.close();
         } catch (IOException e) {
-            LOG.debug("Closed after a failure", e);
+            LOG.debug("Failed to close the log after an earlier failure", e);
         }
     }
 
@@ -397,7 +399,7 @@ final class NodeShard implements ShardHost, FirstShard, AutoCloseable {
                 served.hangUp();
             }
             served.close();
-            serving = null; // until then the shard may learn that it was replaced
+            serving = null; // until it is closed, the shard may still learn of a new leader
             LOG.info("This node does not lead {}any more", name());
         }
         ports.takeBack();
@@ -440,7 +442,7 @@ final class NodeShard implements ShardHost, FirstShard, AutoCloseable {
         ports.servedBy(newLeader);
     }
 
-    /** Hands over where this node leads, stores what it has, and frees ports and folders. */
+    /** Transfers leadership, flushes the log, and releases ports and directories. */
     @Override
     public void close() {
         closing = true;
@@ -450,14 +452,14 @@ final class NodeShard implements ShardHost, FirstShard, AutoCloseable {
         ClusterNode current = node;
         if (current != null) {
             if (current.handOver()) {
-                ports.awaitLeader(SUCCESSOR_NS_MAX); // clients are handed on to it before this node ends
+                ports.awaitLeader(SUCCESSOR_NS_MAX); // so that clients are proxied to the new leader before this node stops
             }
             current.close();
         }
         ports.close();
     }
 
-    /** @return the ports in the order that all nodes have in common */
+    /** Returns the listener ports, in an order that is the same on all nodes. */
     static List<Integer> ports(Settings settings) {
         int broker = settings.get(ServerSetting.BROKER_PORT);
         List<Integer> ports = new ArrayList<>(List.of(
@@ -470,7 +472,7 @@ final class NodeShard implements ShardHost, FirstShard, AutoCloseable {
                         ? settings.get(ServerSetting.HTTP_PORTS).ports()
                         : List.of(0));
         PortList mqtt = settings.get(ServerSetting.MQTT_PORTS);
-        if (settings.get(ServerSetting.MQTT_ENABLED) && !mqtt.yields()) { // else it may be another one on each node
+        if (settings.get(ServerSetting.MQTT_ENABLED) && !mqtt.yields()) { // with fallback to a free port, it could differ from node to node
             ports.addAll(mqtt.ports());
         }
         return List.copyOf(ports);

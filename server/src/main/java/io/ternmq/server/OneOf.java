@@ -5,7 +5,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** One constant of an enum, written in letters of any case. */
+/** An enum constant, matched case-insensitively. */
 record OneOf<E extends Enum<E>>(Class<E> constants) implements ValueType<E> {
 
     @Override

@@ -14,8 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The name by which a server is reached. Name servers may learn it only after the server has been started, as in containers, where it may also lead
- * to the address of the container before; or they are not up yet when the machine starts. One thread.
+ * Waits for the server's advertised host name to resolve. In containers, DNS may learn the name only after the server
+ * has started, or may still return the previous container's address; at boot, DNS may not be up yet. Not thread-safe.
  */
 public final class OwnName {
     private static final Logger LOG = LoggerFactory.getLogger(OwnName.class);
@@ -24,13 +24,13 @@ public final class OwnName {
     private final Lookup lookup;
     private final Pause pause;
 
-    /** Asks a name server. */
+    /** Performs a DNS lookup. */
     @FunctionalInterface
     interface Lookup {
         InetAddress find(String host) throws UnknownHostException;
     }
 
-    /** Lets a second pass. */
+    /** Sleeps for one second. */
     @FunctionalInterface
     interface Pause {
         void take() throws InterruptedException;
@@ -42,13 +42,13 @@ public final class OwnName {
     }
 
     /**
-     * Waits for a name that does not lead here yet, for a minute at most.
+     * Waits up to one minute for the name to resolve to this machine.
      *
-     * @param stopped asked while it waits; true ends that with an {@link IOException}
-     * @throws SettingException when the name still does not resolve at all
+     * @param stopped polled while waiting; true aborts with an {@link IOException}
+     * @throws SettingException if the name still does not resolve at all
      */
     public static void await(Settings settings, BooleanSupplier stopped) throws IOException {
-        // Nobody tells this machine when its name is known: it has to ask again.
+        // There is no notification of DNS changes, so poll.
         new OwnName(InetAddress::getByName, () -> TimeUnit.SECONDS.sleep(1)).awaitKnown(settings, stopped);
     }
 
@@ -62,10 +62,10 @@ public final class OwnName {
                 throw new SettingException(missing.what + " (expected: an address, or a name that resolves to one)");
             }
             if (stopped.getAsBoolean()) {
-                throw new IOException("stopped while waiting for an address of this machine for " + missing.what);
+                throw new IOException("stopped while waiting for DNS to return a local address for " + missing.what);
             }
             if (tries == 0) {
-                LOG.info("Waiting until a name server has an address of this machine for {}", missing.what);
+                LOG.info("Waiting for DNS to return a local address for {}", missing.what);
             }
             pause();
         }
@@ -76,30 +76,30 @@ public final class OwnName {
             pause.take();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IOException("interrupted while waiting for a name server", e);
+            throw new IOException("interrupted while waiting for DNS", e);
         }
     }
 
     /**
-     * What is not as it should be yet.
+     * A name that does not resolve to this machine yet.
      *
-     * @param what setting and value
-     * @param resolves to the address of another machine, such as the one that a container had before
+     * @param what the setting and its value
+     * @param resolves whether it resolves to another address, such as that of a previous container
      */
     private record Missing(String what, boolean resolves) {}
 
-    /** @return null when this machine knows how it is reached */
+    /** Returns null once the advertised name resolves as required. */
     private @Nullable Missing missing(Settings settings) {
         String advertise = settings.get(ServerSetting.ADVERTISE);
         String what = ServerSetting.ADVERTISE.key() + ": '" + advertise + "'";
-        if (!ServerSetting.isInCluster(settings)) { // what clients are told may lead to a gateway
+        if (!ServerSetting.isInCluster(settings)) { // the advertised name may point to a gateway
             return advertise.isEmpty() || find(advertise) != null ? null : new Missing(what, false);
         }
         List<String> candidates = advertise.isEmpty() ? ClusterPlace.hostsAtOwnPort(settings) : List.of(advertise);
         List<InetAddress> addresses =
                 candidates.stream().map(this::find).filter(Objects::nonNull).toList();
         if (candidates.isEmpty() || addresses.stream().anyMatch(OwnName::isHere)) {
-            return null; // other nodes may be known later, or never again
+            return null; // other nodes' names may resolve later, or never
         }
         return new Missing(
                 advertise.isEmpty() ? ServerSetting.CLUSTER_NODES.key() + ": " + candidates : what,
@@ -114,7 +114,6 @@ public final class OwnName {
         }
     }
 
-    /** @return whether the address is one of this machine */
     static boolean isHere(InetAddress address) {
         try {
             return address.isLoopbackAddress() || NetworkInterface.getByInetAddress(address) != null;

@@ -9,18 +9,16 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Set;
 
-/** Makes files with secrets: from their first moment only their owner may read them. */
+/** Creates files for secrets, readable only by their owner from the moment of creation. */
 public final class OwnersFile {
 
     private OwnersFile() {}
 
     /**
-     * Makes one; the disk has it when this returns.
+     * Creates the file, writes the text and fsyncs it.
      *
-     * @param file does not exist yet
-     * @param text what it shall have
-     * @throws java.nio.file.FileAlreadyExistsException when there is one
-     * @throws IOException when it cannot be written
+     * @throws java.nio.file.FileAlreadyExistsException if the file exists
+     * @throws IOException if it cannot be written
      */
     public static void create(Path file, String text) throws IOException {
         Set<StandardOpenOption> newOne = Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);

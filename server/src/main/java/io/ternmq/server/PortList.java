@@ -7,19 +7,20 @@ import java.util.Optional;
 /**
  * Ports to listen on.
  *
- * @param ports 0 stands for any free one
- * @param yields whether one that is taken gives way to a free one
+ * @param ports 0 means any free port
+ * @param yields whether to fall back to a free port if one is in use
  */
 public record PortList(List<Integer> ports, boolean yields) {
     private static final int PORT_MAX = 65_535;
     private static final int COUNT_MAX = 16;
 
-    /** Keeps a copy. */
     public PortList {
         ports = List.copyOf(ports);
     }
 
-    /** @return how such a list is written: 8080,8088, with a question mark at the end where it yields */
+    /**
+     * Returns the value type: a list such as {@code 8080,8088}, with a trailing question mark to allow the fallback.
+     */
     static ValueType<PortList> type() {
         return new ValueType<>() {
             @Override
@@ -32,7 +33,7 @@ public record PortList(List<Integer> ports, boolean yields) {
             @Override
             public String expectation() {
                 return "port numbers, 0.." + PORT_MAX
-                        + ", with commas between; a '?' at the end: any free one where one is taken";
+                        + ", comma-separated; a trailing '?' falls back to a free port if one is in use";
             }
         };
     }

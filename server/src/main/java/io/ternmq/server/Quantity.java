@@ -7,12 +7,11 @@ import java.util.stream.Collectors;
 /**
  * A number with a unit, held in the smallest unit: sizes in bytes, durations in milliseconds.
  *
- * @param what      {@code a size} or {@code a duration}
- * @param min       least value, in the smallest unit
- * @param max       greatest value, in the smallest unit
- * @param zeroMeans what 0 stands for when it lies outside the range, such as {@code no limit}; empty: 0 is not allowed
- *                  there
- * @param units     the units that may follow the number, smallest first
+ * @param what {@code a size} or {@code a duration}
+ * @param min the minimum, in the smallest unit
+ * @param max the maximum, in the smallest unit
+ * @param zeroMeans the meaning of 0 when it is outside the range, such as {@code no limit}; empty if 0 is not special
+ * @param units the accepted units, smallest first
  */
 public record Quantity(String what, long min, long max, String zeroMeans, List<Unit> units) implements ValueType<Long> {
 
@@ -28,15 +27,13 @@ public record Quantity(String what, long min, long max, String zeroMeans, List<U
             new Unit(60_000, "m", "minutes", "minute", "mins", "min"),
             new Unit(3_600_000, "h", "hours", "hour", "hrs", "hr"),
             new Unit(86_400_000, "d", "days", "day"));
-    /** Ranges are shown without the unit that only few write. */
+    /** Values are never formatted in TiB, which is rarely used. */
     private static final long SHOWN_FACTOR_MAX = 1L << 30;
 
     /**
-     * A unit.
-     *
-     * @param factor how many of the smallest unit it is
-     * @param name   how we write it
-     * @param others how people write it, too
+     * @param factor the size in the smallest unit
+     * @param name the canonical name
+     * @param others accepted aliases
      */
     record Unit(long factor, String name, List<String> others) {
 
@@ -49,29 +46,15 @@ public record Quantity(String what, long min, long max, String zeroMeans, List<U
         }
     }
 
-    /**
-     * Sizes.
-     *
-     * @param min least number of bytes
-     * @param max greatest number of bytes
-     * @return the type of such values
-     */
     public static Quantity bytes(long min, long max) {
         return new Quantity("a size", min, max, "", BYTES);
     }
 
-    /**
-     * Durations.
-     *
-     * @param minMs the shortest, in milliseconds
-     * @param maxMs the longest, in milliseconds
-     * @return the type of such values
-     */
     public static Quantity time(long minMs, long maxMs) {
         return new Quantity("a duration", minMs, maxMs, "", TIME);
     }
 
-    /** The same, but 0 is allowed too. */
+    /** Returns a copy that also accepts 0. */
     Quantity orZeroFor(String meaning) {
         return new Quantity(what, min, max, meaning, units);
     }
@@ -97,7 +80,7 @@ public record Quantity(String what, long min, long max, String zeroMeans, List<U
         return c >= '0' && c <= '9';
     }
 
-    /** A bare number counts the smallest unit. */
+    /** A number without a unit is in the smallest unit. */
     private Optional<Long> factorOf(String unitName) {
         return unitName.isEmpty()
                 ? Optional.of(1L)
@@ -118,12 +101,7 @@ public record Quantity(String what, long min, long max, String zeroMeans, List<U
         return "units: " + units.stream().map(Unit::name).collect(Collectors.joining(", "));
     }
 
-    /**
-     * Writes a value.
-     *
-     * @param value in the smallest unit
-     * @return with the largest unit that divides it
-     */
+    /** Formats a value, given in the smallest unit, with the largest unit that divides it. */
     public String format(long value) {
         Unit best = units.get(0);
         for (Unit unit : units) {

@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Serves nobody for a moment, from an empty folder and on free ports of this machine alone: a node that comes to lead has all classes loaded
- * then. Clients wait for a tenth of a second instead of one or more.
+ * Starts and stops a throwaway server on an empty directory and free loopback ports, so that all classes are loaded
+ * before this node becomes leader. This cuts the clients' wait at failover from a second or more to about 100 ms.
  */
 final class Rehearsal {
     private static final long SEGMENT_BYTES = 64 * 1024;
@@ -27,7 +27,7 @@ final class Rehearsal {
                 .with(ServerSetting.HOST, "127.0.0.1")
                 .with(ServerSetting.ADVERTISE, "127.0.0.1")
                 .with(ServerSetting.ACCESS, AccessMode.OFF)
-                .with(ServerSetting.ACCESS_KEY_FILE, "") // or each node could create a key of its own
+                .with(ServerSetting.ACCESS_KEY_FILE, "") // otherwise each node could create a different key
                 .with(ServerSetting.NAME_SERVER_PORT, 0)
                 .with(ServerSetting.BROKER_PORT, 0)
                 .with(ServerSetting.GRPC_PORT, 0)

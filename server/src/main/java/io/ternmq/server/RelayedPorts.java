@@ -20,15 +20,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A shard's ports on this node while another node leads it: clients are relayed to that one. While this node begins or ends to lead, and while
- * nobody does, clients are kept waiting instead of being refused, since official clients give a message up after two or three refusals, which
- * take only milliseconds. A node that finds no leader for longer has just started, or is cut off from the others: it refuses clients, so that
- * they find another node at once. The first shard's HTTP ports stay open even then, for probes. Any thread.
+ * A shard's ports on this node while it is not the leader: clients are proxied to the leader. During a leader change
+ * or election, clients are kept waiting instead of being rejected, because the official clients give up on a message
+ * after two or three refused connections, which takes only milliseconds. A node that has no leader for longer has just
+ * started or is partitioned: it refuses connections, so that clients fail over at once. Even then the metadata shard's
+ * HTTP ports stay open, for health probes. Thread-safe.
  */
 final class RelayedPorts implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RelayedPorts.class);
     private static final int HTTP_PORT_INDEX = 4;
-    /** Longer than nodes take to choose another leader. */
+    /** Longer than a leader election takes. */
     private static final long STAND_IN_AFTER_NS = TimeUnit.SECONDS.toNanos(2);
 
     private static final long LEADERLESS_NS_MAX = TimeUnit.SECONDS.toNanos(3);
@@ -42,11 +43,11 @@ final class RelayedPorts implements AutoCloseable {
     private final NanoClock nanoClock;
     private final Relay relay;
 
-    /** Null for other shards than the first, and without HTTP. */
+    /** Null for all but the metadata shard, and if HTTP is disabled. */
     private final @Nullable Relay httpRelay;
 
     private volatile State state = State.STARTING;
-    /** Open since this node knows a leader: since it started, or since it led itself. */
+    /** Released once a leader is known; reset when this node steps down. */
     private volatile CountDownLatch led = new CountDownLatch(1);
 
     private volatile @Nullable ServingNode leader;
@@ -54,15 +55,18 @@ final class RelayedPorts implements AutoCloseable {
     private boolean closed;
 
     private enum State {
-        /** This node does not belong to the cluster yet. */
+        /** This node has not joined the cluster yet. */
         STARTING,
-        /** Another node leads, or none does. */
+        /** Another node is the leader, or there is none. */
         RELAYED,
-        /** This node leads: its server has the ports, or is about to open them. */
+        /** This node is the leader: its server has bound the ports or is about to. */
         SERVED_HERE
     }
 
-    /** @param standIn asked for another shard that is served, while nobody leads this one; null when there is none */
+    /**
+     * @param standIn supplies another shard that has a leader, used while this one has none; supplies null if there is
+     *     no such shard
+     */
     RelayedPorts(ClusterPlace place, Supplier<@Nullable RelayedPorts> standIn, EpochClock clock, NanoClock nanoClock) {
         this.place = place;
         this.standIn = standIn;
@@ -87,7 +91,7 @@ final class RelayedPorts implements AutoCloseable {
                                         EngineSettings.remoting(settings).tls(), clock::time)::serve));
     }
 
-    /** @return all ports in their order, with 0 for those that are not wanted */
+    /** Returns all ports in order, with 0 for those not selected. */
     private static List<Integer> ports(ClusterPlace place, IntPredicate isWanted) {
         List<Integer> all = place.cluster().ports();
         return IntStream.range(0, all.size())
@@ -103,11 +107,11 @@ final class RelayedPorts implements AutoCloseable {
     }
 
     /**
-     * Keeps the ports for this node.
+     * Reserves the ports.
      *
-     * @param isNew whether there is no cluster yet. Then the ports answer, though to send clients away: whoever starts the other nodes may wait
-     *     for that
-     * @throws IOException when a port is taken
+     * @param isNew whether the cluster is not bootstrapped yet. The ports then accept connections, if only to close
+     *     them, because a startup script may wait for that before it starts the other nodes
+     * @throws IOException if a port is in use
      */
     void take(boolean isNew) throws IOException {
         if (isNew) {
@@ -120,7 +124,7 @@ final class RelayedPorts implements AutoCloseable {
         }
     }
 
-    /** Answers clients from now on, as soon as a node leads. */
+    /** Starts proxying clients as soon as there is a leader. */
     synchronized void begin() {
         if (state == State.STARTING) {
             state = State.RELAYED;
@@ -129,7 +133,7 @@ final class RelayedPorts implements AutoCloseable {
         relay.every(AGAIN_MS, this::update);
     }
 
-    /** Clients come here again, since this node does not lead any more. */
+    /** Resumes proxying after this node has stepped down. */
     synchronized void takeBack() {
         state = State.RELAYED;
         led = new CountDownLatch(1);
@@ -137,7 +141,7 @@ final class RelayedPorts implements AutoCloseable {
         update();
     }
 
-    /** Listens while that is of use to clients. */
+    /** Listens only while clients can be served or a leader is expected. */
     private synchronized void update() {
         if (state != State.RELAYED || closed) {
             return;
@@ -153,27 +157,30 @@ final class RelayedPorts implements AutoCloseable {
                 httpRelay.listen();
             }
         } catch (IOException e) {
-            LOG.error("Clients cannot reach this node, which is tried again: {}", e.getMessage());
+            LOG.error("Failed to bind the client ports, retrying: {}", e.getMessage());
         }
     }
 
-    /** Until this node knows the next leader, others may take it for that, and would hand clients on to where those had to wait as well. */
+    /**
+     * Until this node learns of the next leader, other nodes may still consider it the leader and would proxy clients
+     * here, where they would only wait.
+     */
     private boolean hasHeardOfLeader() {
         return led.getCount() == 0;
     }
 
-    /** Frees the ports for the server that is about to open them. */
+    /** Releases the ports for the local server, which is about to bind them. */
     synchronized void free() {
         state = State.SERVED_HERE;
         forEachRelay(Relay::rest);
     }
 
-    /** The server of this node has opened the ports. */
+    /** Signals that the local server has bound the ports. */
     void servedHere() {
         led.countDown();
     }
 
-    /** @param node which leads; null while none is known, and while this one does */
+    /** @param node the leader; null if none is known or this node is the leader */
     void servedBy(@Nullable ServingNode node) {
         ServingNode before = leader;
         if (node == null && before != null) {
@@ -181,7 +188,7 @@ final class RelayedPorts implements AutoCloseable {
         }
         leader = node;
         if (before != null) {
-            forEachRelay(Relay::hangUp); // clients ask again, and come to the new one
+            forEachRelay(Relay::hangUp); // clients reconnect and reach the new leader
         }
         update();
         if (node != null) {
@@ -189,13 +196,13 @@ final class RelayedPorts implements AutoCloseable {
         }
     }
 
-    /** @return the other node that leads, when one is known */
+    /** Returns the remote leader, or null if none is known. */
     @Nullable
     ServingNode leader() {
         return leader;
     }
 
-    /** Waits until a node leads, and clients are answered. */
+    /** Waits until there is a leader and clients are served. */
     void awaitLeader(long nanosMax) {
         try {
             boolean unused = led.await(nanosMax, TimeUnit.NANOSECONDS);
@@ -204,13 +211,16 @@ final class RelayedPorts implements AutoCloseable {
         }
     }
 
-    /** @return the node that leads. While none leads the first shard, another shard answers HTTP at its ports, which are those that people know */
+    /**
+     * Returns the node to proxy to. While the metadata shard has no leader, another shard serves HTTP on its ports,
+     * because those are the well-known ones.
+     */
     private @Nullable ServingNode answering() {
         if (state == State.SERVED_HERE) {
             return here(place.cluster().ports());
         }
         if (state == State.STARTING) {
-            return null; // or it would report ready while it still joins
+            return null; // otherwise the node would report ready while still joining
         }
         ServingNode current = leader;
         if (current != null
@@ -222,7 +232,7 @@ final class RelayedPorts implements AutoCloseable {
         return other == null ? null : other.httpHere();
     }
 
-    /** A node that is cut off from the others finds no leader, though there may be one for long. */
+    /** A partitioned node finds no leader even if one was elected long ago, so the wait is limited. */
     private boolean expectsLeader() {
         return state == State.SERVED_HERE || leader != null || nanoClock.nanoTime() - leaderLostNs < LEADERLESS_NS_MAX;
     }
@@ -237,11 +247,11 @@ final class RelayedPorts implements AutoCloseable {
     private ServingNode here(List<Integer> ports) {
         boolean isEverywhere =
                 ListenAddress.of(place.settings().get(ServerSetting.HOST)).isAnyLocalAddress();
-        // not by the loopback address, from where clients need not encrypt
+        // avoid the loopback address, whose clients are exempt from TLS
         return new ServingNode(isEverywhere ? place.cluster().own().host() : place.listenHost(), ports);
     }
 
-    /** Ends all that is relayed, and frees the ports. */
+    /** Closes all proxied connections and releases the ports. */
     @Override
     public void close() {
         synchronized (this) {

@@ -3,7 +3,10 @@ package io.ternmq.server;
 import io.ternmq.cluster.ClusterLayout;
 import java.util.Optional;
 
-/** How many nodes have each shard: odd, since one more than that could not lose more nodes; or 0 for all. */
+/**
+ * The replication factor of a shard: 0 for all nodes, or an odd number, since an even number tolerates no additional
+ * failure.
+ */
 record ReplicaCount() implements ValueType<Integer> {
     private static final int MIN = 3;
     private static final int MAX = 31;
@@ -22,6 +25,6 @@ record ReplicaCount() implements ValueType<Integer> {
 
     @Override
     public String hint() {
-        return "with one replica nothing would be safe from the loss of a node, and with an even number no more than with one less";
+        return "one replica tolerates no node failure, and an even number tolerates no more failures " + "than one replica fewer";
     }
 }

@@ -11,7 +11,7 @@ import java.util.Base64;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The key that users' secrets are encrypted with, in a file that only the server's own user may read. Thread-safe. */
+/** The key that encrypts user secrets, in a file readable only by the server's OS user. Thread-safe. */
 final class SecretKeyFile implements SecretKeys {
     private static final Logger LOG = LoggerFactory.getLogger(SecretKeyFile.class);
 
@@ -31,7 +31,7 @@ final class SecretKeyFile implements SecretKeys {
         return file;
     }
 
-    /** @return the key in the file, which may have been replaced; the last known one if there is no file */
+    /** Rereads the file, which may have been replaced. Returns the last known key if the file is missing. */
     synchronized byte[] reload() {
         if (!Files.exists(file)) {
             return known;
@@ -42,7 +42,7 @@ final class SecretKeyFile implements SecretKeys {
                 known = key;
                 return key;
             }
-        } catch (IllegalArgumentException e) { // without its cause, which would show a part of the file
+        } catch (IllegalArgumentException e) { // omit the cause, which would reveal part of the file
             throw damaged();
         } catch (IOException e) {
             throw new UncheckedIOException("key file " + file + ": " + e.getMessage(), e);
@@ -61,7 +61,7 @@ final class SecretKeyFile implements SecretKeys {
         return storeIfAbsent(key);
     }
 
-    /** @return the key in the file afterwards */
+    /** Stores the key unless the file exists, and returns the key now in the file. */
     synchronized byte[] storeIfAbsent(byte[] key) {
         try {
             OwnersFile.create(file, Base64.getEncoder().encodeToString(key) + "\n");

@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/** The registry that a server's settings name. A server without one loads nothing of it. */
+/** Registers the server in the configured service registry. Without one, no registry classes are loaded. */
 public final class ServiceRegistration {
 
     private static final int GRPC = 3;
@@ -32,11 +32,10 @@ public final class ServiceRegistration {
     }
 
     /**
-     * Reads what is set, and the files that are named there. Connects to nothing.
+     * Reads the registry settings and the files they name, without connecting.
      *
-     * @param settings a server's
-     * @return nothing where no registry is set
-     * @throws SettingException when a file cannot be used
+     * @return empty if no registry is configured
+     * @throws SettingException if a file cannot be used
      */
     public static Optional<ServiceRegistration> of(Settings settings) {
         String address = settings.get(ServerSetting.REGISTRY_ADDRESS);
@@ -51,12 +50,7 @@ public final class ServiceRegistration {
         }
     }
 
-    /**
-     * Registers a server on its own.
-     *
-     * @param server has started
-     * @return to be closed before the server
-     */
+    /** Registers a started standalone server. Close the result before the server. */
     public Registration add(TernServer server) {
         String advertise = settings.get(ServerSetting.ADVERTISE);
         String host = advertise.isEmpty()
@@ -68,12 +62,7 @@ public final class ServiceRegistration {
         return start(() -> new ServiceInstance(host, server.brokerPort(), server.isReady(), metadata));
     }
 
-    /**
-     * Registers a node of a cluster, whose role changes.
-     *
-     * @param server has started
-     * @return to be closed before the server
-     */
+    /** Registers a started cluster node and keeps its role up to date. Close the result before the server. */
     public Registration add(ClusteredServer server) {
         ClusterSettings cluster = server.place().cluster();
         Map<String, String> always =
@@ -114,11 +103,9 @@ public final class ServiceRegistration {
     }
 
     /**
-     * What is set for asking the registry, as the client library takes it.
+     * Returns the registry credentials and TLS options that are set, keyed as the client library expects.
      *
-     * @param settings a server's
-     * @return by name; only what is set
-     * @throws SettingException when the file with the credentials cannot be read
+     * @throws SettingException if the credentials file cannot be read
      */
     public static Map<String, String> access(Settings settings) {
         Map<String, String> access = new LinkedHashMap<>();

@@ -3,13 +3,12 @@ package io.ternmq.server;
 import java.util.Optional;
 
 /**
- * One thing that can be set.
+ * The definition of one setting.
  *
- * @param key         what it is called in files and behind {@code --set}
- * @param type        how its value is written
- * @param defaultText its value when nobody sets it, as it would be written; may be empty where the type allows it
- * @param doc         what it does, one or two sentences
- * @param <T>         what the program gets
+ * @param key its name in files and in {@code --set}
+ * @param defaultText the default, as text; may be empty if the type allows it
+ * @param doc the description for users
+ * @param <T> the type of the parsed value
  */
 public record Setting<T>(String key, ValueType<T> type, String defaultText, String doc) {
 
@@ -20,12 +19,10 @@ public record Setting<T>(String key, ValueType<T> type, String defaultText, Stri
     }
 
     /**
-     * Reads a value of this setting.
+     * Parses a value of this setting.
      *
-     * @param text   the value as written
-     * @param source where it stands, for the error
-     * @return the value
-     * @throws SettingException when the text is not what the type expects
+     * @param source where the value came from, for the error message
+     * @throws SettingException if the value is invalid
      */
     T parse(String text, String source) {
         Optional<T> value = type.parse(text);

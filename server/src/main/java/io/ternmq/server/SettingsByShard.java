@@ -12,41 +12,38 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * What the shards of a node run with: the first one as was set, the others with ports, a folder and a broker name of their own, as if each were
- * a server beside it.
+ * Derives the settings of each shard on a node. Shard 0 uses them unchanged; every other shard gets its own ports,
+ * directory and broker name, like a separate server.
  */
 final class SettingsByShard {
     private static final int PORT_MAX = 65_535;
 
-    /** Set for a shard's settings alone: the data folder that all shards of the node lie in. */
+    /** Internal, set only in derived shard settings: the node's data directory, which contains all shards. */
     private static final Setting<String> NODE_DIR =
             new Setting<>("node.dir", Text.path().orNothing(), "", "");
 
     private SettingsByShard() {}
 
-    /** @throws SettingException when there are not enough ports above those that are set */
+    /** @throws SettingException if the shards' ports would exceed the port range */
     static void check(Settings settings, int count) {
         int last = settings.get(ServerSetting.BROKER_PORT) + (count - 1) * PORTS_APART + 1;
         if (last > PORT_MAX) {
             throw new SettingException(ServerSetting.BROKER_PORT.key() + ": " + settings.get(ServerSetting.BROKER_PORT)
-                    + " (expected: one with room above it for " + count + " shards, which are " + PORTS_APART
+                    + " (expected: a port low enough for " + count + " shards, which are " + PORTS_APART
                     + " ports apart)");
         }
     }
 
-    /** @throws SettingException when the data folder has more shards: their messages would be missing */
+    /** @throws SettingException if the data directory contains more shards, whose messages would be inaccessible */
     static void checkFolder(Settings settings, int count) {
         Path next = DataFolder.ofShard(Path.of(settings.get(ServerSetting.DATA_DIR)), count);
         if (Files.exists(next)) {
             throw new SettingException(ServerSetting.CLUSTER_SHARDS.key() + ": " + count
-                    + " (expected: more, since there is " + next + ")");
+                    + " (expected: more, since the data directory contains " + next + ")");
         }
     }
 
-    /**
-     * @param settings of the first shard
-     * @param number of another one
-     */
+    /** Derives the settings of shard {@code number} from those of shard 0. */
     static Settings of(Settings settings, int number) {
         int above = number * PORTS_APART;
         Path node = Path.of(settings.get(ServerSetting.DATA_DIR));
@@ -64,21 +61,17 @@ final class SettingsByShard {
                                         .map(port -> above(port, above))
                                         .toList(),
                                 http.yields()))
-                .with(ServerSetting.MQTT_ENABLED, false) // its clients know of one server only
+                .with(ServerSetting.MQTT_ENABLED, false) // MQTT clients know only one server
                 .with(ServerSetting.BROKER_NAME, brokerName(settings.get(ServerSetting.BROKER_NAME), number))
                 .with(
                         ServerSetting.ACCESS_KEY_FILE,
                         keyFile.isEmpty() ? DataFolder.secretKey(node).toString() : keyFile)
-                .with(ServerSetting.CREATE_TOPICS, false) // the first shard makes them, and the others copy them
+                .with(ServerSetting.CREATE_TOPICS, false) // the metadata shard creates topics, and the other shards replicate them
                 .with(ServerSetting.CLUSTER_NODES, above(settings.get(ServerSetting.CLUSTER_NODES), above))
                 .with(ServerSetting.CLUSTER_JOIN, above(settings.get(ServerSetting.CLUSTER_JOIN), above));
     }
 
-    /**
-     * Says where this node answers for all shards by HTTP.
-     *
-     * @param settings of the first one
-     */
+    /** Returns this node's HTTP address for each shard, given the settings of shard 0. */
     static List<ShardAddress> addresses(Settings settings, int count) {
         InetAddress listen = ListenAddress.of(settings.get(ServerSetting.HOST));
         String host = (listen.isAnyLocalAddress() ? InetAddress.getLoopbackAddress() : listen).getHostAddress();
@@ -95,7 +88,7 @@ final class SettingsByShard {
         return number == 0 ? ofFirst : ofFirst + "-shard-" + number;
     }
 
-    /** @return the data folder of the whole node: what is there only once lies in it */
+    /** Returns the node's data directory, which holds the files that all shards share. */
     static Path nodeFolder(Settings settings) {
         String node = settings.get(NODE_DIR);
         return Path.of(node.isEmpty() ? settings.get(ServerSetting.DATA_DIR) : node);

@@ -10,7 +10,7 @@ import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Collects settings from their sources; what is read later wins. One thread. */
+/** Collects settings from their sources; later values override earlier ones. Not thread-safe. */
 public final class SettingsReader {
 
     private static final Pattern URL = Pattern.compile("(?i)(jdbc:|[a-z][a-z0-9+]+://).*", Pattern.DOTALL);
@@ -19,11 +19,9 @@ public final class SettingsReader {
     private final Map<String, Settings.Written> writtenByKey = new HashMap<>();
 
     /**
-     * Reads a properties file, UTF-8, one {@code key=value} a line.
+     * Reads a UTF-8 properties file.
      *
-     * @param file the file
-     * @return this
-     * @throws SettingException when it cannot be read or a key or value in it is wrong
+     * @throws SettingException if it cannot be read, or a key or value is invalid
      */
     public SettingsReader file(Path file) {
         Properties properties = new Properties();
@@ -45,13 +43,10 @@ public final class SettingsReader {
     }
 
     /**
-     * Takes one setting as text.
+     * Sets one value from text, ignoring surrounding whitespace.
      *
-     * @param key    a known key
-     * @param text   its value as written; blanks around it do not count
-     * @param source where it stands, for errors
-     * @return this
-     * @throws SettingException when there is no such key or the value is wrong
+     * @param source where the value came from, for error messages
+     * @throws SettingException if the key is unknown or the value is invalid
      */
     public SettingsReader text(String key, String text, String source) {
         Setting<?> setting = ServerSetting.find(key)
@@ -77,24 +72,12 @@ public final class SettingsReader {
         }
     }
 
-    /**
-     * Takes one setting whose key is known to the caller, such as a flag's.
-     *
-     * @param setting which one
-     * @param text    its value as written
-     * @param source  where it stands, for errors
-     * @return this
-     * @throws SettingException when the value is wrong
-     */
+    /** Like {@link #text}, for a setting that the caller already knows, such as a flag's. */
     public SettingsReader value(Setting<?> setting, String text, String source) {
         return text(setting.key(), text, source);
     }
 
-    /**
-     * What was read so far.
-     *
-     * @return the values, defaults where nothing was read
-     */
+    /** Returns the values read so far, with defaults for the rest. */
     public Settings settings() {
         return new Settings(valueByKey, writtenByKey);
     }

@@ -8,7 +8,7 @@ import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Tells operators what happens in a shard, and the network when a batch is answered. */
+/** Logs shard events for operators, and passes completed responses to the network layer after each batch. */
 final class ShardEvents implements ShardListener {
 
     private static final Logger LOG = LoggerFactory.getLogger(ShardEvents.class);
@@ -19,9 +19,9 @@ final class ShardEvents implements ShardListener {
     private final Predicate<Throwable> isExpectedEnd;
     private final OtherNodes otherNodes;
 
-    /** Hears of what other nodes can do better, by a thread that must not wait. */
+    /** Receives the shard events that other nodes can help with. Implementations must not block. */
     interface OtherNodes {
-        /** There is nobody who could help. */
+        /** The no-op listener of a standalone server. */
         OtherNodes ALONE = new OtherNodes() {
             @Override
             public void lead() {}
@@ -33,13 +33,13 @@ final class ShardEvents implements ShardListener {
             public void full(boolean isFull) {}
         };
 
-        /** One of them comes to lead; nothing of what ended was answered yet. */
+        /** Another node is becoming leader. Called before the aborted requests get their responses. */
         void lead();
 
-        /** A part of the log cannot be read. */
+        /** A range of the log is corrupt. */
         void damaged(long position, long bytes);
 
-        /** Messages are refused for want of room, or taken again. */
+        /** The disk became full and sends are rejected, or space is available again. */
         void full(boolean isFull);
     }
 
@@ -48,9 +48,9 @@ final class ShardEvents implements ShardListener {
     }
 
     /**
-     * For a cluster's node.
+     * Creates the listener of a cluster node.
      *
-     * @param isExpectedEnd whether the shard ended for that cause because another node comes to lead
+     * @param isExpectedEnd tests whether the shard stopped because of a leader change
      */
     ShardEvents(CommittedReplies replies, Predicate<Throwable> isExpectedEnd, OtherNodes otherNodes) {
         this.replies = replies;
@@ -70,14 +70,14 @@ final class ShardEvents implements ShardListener {
             LOG.info("Stopped serving clients: {}", cause.getMessage());
         } else {
             LOG.error(
-                    "The shard stopped: nothing is written any more, reads go on. Restart the server to recover.",
+                    "The shard stopped and is now read-only. Restart the server to recover.",
                     cause);
         }
     }
 
     @Override
     public void failed(Throwable cause) {
-        LOG.error("The log failed: nothing is written any more.", cause);
+        LOG.error("The log failed and accepts no more writes.", cause);
     }
 
     @Override
@@ -87,21 +87,21 @@ final class ShardEvents implements ShardListener {
 
     @Override
     public void damaged(long position, long bytes, String reason) {
-        LOG.error("Damage in the log at position {}, {} bytes: {}", position, bytes, reason);
+        LOG.error("Corrupt log data at position {}, {} bytes: {}", position, bytes, reason);
         otherNodes.damaged(position, bytes);
     }
 
     @Override
     public void tornTailCut(long position, long bytes) {
         LOG.warn(
-                "Cut {} bytes at position {} that nobody was told are stored: the last stop was not clean",
+                "Truncated {} unacknowledged bytes at position {} after an unclean shutdown",
                 bytes,
                 position);
     }
 
     @Override
     public void delayedMessageDropped(String topic, int queueId) {
-        LOG.warn("Dropped a delayed message: queue {} of topic {} is no more", queueId, topic);
+        LOG.warn("Dropped a delayed message: queue {} of topic {} no longer exists", queueId, topic);
     }
 
     @Override
@@ -111,14 +111,13 @@ final class ShardEvents implements ShardListener {
                 topic,
                 isKept
                         ? "It is kept in the topic " + Names.UNDELIVERED_TOPIC
-                        : "It could not be copied either, and stays where it waited until retention deletes it");
+                        : "It could not be copied either, and stays in the log until retention deletes it");
     }
 
     @Override
     public void halfMessageLost(long position, String producerGroup) {
         LOG.error(
-                "Lost a transactional message of the producer group '{}' that was not decided: it could not be read at"
-                        + " position {} when retention came to it",
+                "Lost a pending transactional message of the producer group '{}': it was unreadable at " + "position {} when retention reached it",
                 producerGroup,
                 position);
     }
@@ -129,11 +128,7 @@ final class ShardEvents implements ShardListener {
             LOG.info("The clock has caught up with the time of the log");
         } else {
             LOG.warn(
-                    "The clock is {} behind the time of the log: it was set back, or it was wrong when the log was written."
-                            + " Until it has caught up, which takes eight times as long, what waits takes an eighth longer"
-                            + " and what was sent for a moment comes by the time of the log. If the clock is wrong, set it;"
-                            + " if it was wrong and so long is too long, have everything consumed and start with an empty"
-                            + " data folder.",
+                    "The clock is {} behind the time of the log: it was set back, or was wrong when the log " + "was written. Catching up takes eight times as long; until then, delays last one eighth " + "longer and scheduled messages are delivered by log time. If the clock is wrong, correct " + "it. If it was wrong and you cannot wait, consume all messages and restart with an empty " + "data directory.",
                     Duration.ofMillis(aheadMs));
         }
     }
@@ -141,24 +136,21 @@ final class ShardEvents implements ShardListener {
     @Override
     public void timeUnseen(long unseenMs) {
         LOG.warn(
-                "The clock is {} further than when the server last saw it: it was set ahead, or the server was down for so long."
-                        + " Nothing is deleted on that account: what was written before is kept as much longer. If the"
-                        + " clock is wrong, set it.",
+                "The clock jumped {} ahead since the server last read it: it was set forward, or the " + "server was down that long. Nothing is deleted because of this: retention of earlier " + "messages is extended by the same time. If the clock is wrong, correct it.",
                 Duration.ofMillis(unseenMs));
     }
 
     @Override
     public void commandFailed(Throwable cause) {
         LOG.error(
-                "A request failed and was refused; nothing was changed, and the server goes on. Please report it.",
+                "A request failed unexpectedly and was rejected; nothing was changed, and the server " + "keeps running. Please report this.",
                 cause);
     }
 
     @Override
     public void retentionHeld(long bytes) {
         LOG.warn(
-                "The log is larger or older than its retention says: most of the {} bytes beyond are timed messages that"
-                        + " still wait, so nothing is freed until more of the log is done",
+                "The log exceeds its retention limits: most of the {} excess bytes are pending scheduled " + "messages, so no space is freed until more of them are delivered",
                 bytes);
     }
 
@@ -169,7 +161,7 @@ final class ShardEvents implements ShardListener {
 
     @Override
     public void checkpointFailed(Throwable cause) {
-        LOG.warn("A checkpoint could not be written; the next one is tried later: {}", cause.toString());
+        LOG.warn("Failed to write a checkpoint, retrying later: {}", cause.toString());
     }
 
     @Override
@@ -180,7 +172,7 @@ final class ShardEvents implements ShardListener {
     @Override
     public void segmentNotDeleted(String name, Throwable cause) {
         LOG.warn(
-                "Segment {} could not be deleted or shortened, and keeps its room; tried again later: {}",
+                "Failed to delete or truncate segment {}, retrying later: {}",
                 name,
                 cause.toString());
     }
@@ -189,9 +181,9 @@ final class ShardEvents implements ShardListener {
     public void diskFull(boolean full) {
         otherNodes.full(full);
         if (full) {
-            LOG.error("The disk is full but for its reserve: sends are refused until there is room");
+            LOG.error("The disk is full except for its reserve: sends are rejected until space is freed");
         } else {
-            LOG.info("There is room on the disk again: sends are accepted");
+            LOG.info("Disk space is available again: sends are accepted");
         }
     }
 }

@@ -40,8 +40,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A whole server in this process. It is ready when {@link #start} returns, and has stored and let go of everything when
- * {@link #close} returns. Several may run beside each other, on ports and data folders of their own.
+ * A complete server in this process. It is ready when {@link #start} returns, and has flushed its data and released
+ * all resources when {@link #close} returns. Several can run side by side, with separate ports and data directories.
  */
 public final class TernServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(TernServer.class);
@@ -73,20 +73,19 @@ public final class TernServer implements AutoCloseable {
     }
 
     /**
-     * Recovers what is in the data folder, then opens the ports.
+     * Recovers the data directory, then opens the ports.
      *
-     * @param settings what to run with; a broker port of 0 takes a free one, and a name server port of 0 the same
-     * @return a server that answers
-     * @throws IOException      when the data folder cannot be used, or another process uses it
-     * @throws SettingException when a setting names something that does not exist, or cannot be used
-     * @throws io.ternmq.log.LogRefusedException       when the log cannot be opened without losing what was written
-     * @throws io.ternmq.broker.access.CannotListenException when a port is taken
+     * @param settings a broker port of 0 picks a free port, and a name server port of 0 shares it
+     * @throws IOException if the data directory is unusable or locked by another process
+     * @throws SettingException if a setting names something missing or unusable
+     * @throws io.ternmq.log.LogRefusedException if the log cannot be opened without data loss
+     * @throws io.ternmq.broker.access.CannotListenException if a port is in use
      */
     public static TernServer start(Settings settings) throws IOException {
         return start(settings, SystemEpochClock.INSTANCE, SystemNanoClock.INSTANCE);
     }
 
-    /** The same by other clocks. */
+    /** Starts a server with the given clocks. */
     static TernServer start(Settings settings, EpochClock clock, NanoClock elapsed) throws IOException {
         RemotingSettings remotingSettings = EngineSettings.remoting(settings);
         GrpcSettings grpcSettings = EngineSettings.grpc(settings);
@@ -105,11 +104,11 @@ public final class TernServer implements AutoCloseable {
     }
 
     /**
-     * Opens the ports of a shard that was not started.
+     * Starts a shard that is not running yet, and opens its ports.
      *
-     * @param shard belongs to the server; closed when this throws
-     * @param replies what the shard's listener hands over
-     * @param cluster what there is beside this node and shard
+     * @param shard owned by the server from now on; closed if this method throws
+     * @param replies the responses that the shard's listener releases
+     * @param cluster the other nodes and shards
      */
     static TernServer serve(Settings settings, Shard shard, CommittedReplies replies, ClusterView cluster) {
         return serve(
@@ -158,7 +157,7 @@ public final class TernServer implements AutoCloseable {
             return server;
         } finally {
             if (!serves) {
-                shard.close(); // also lets go of the data folder, for whoever tries again
+                shard.close(); // also releases the data directory, so that the start can be retried
             }
         }
     }
@@ -223,7 +222,7 @@ public final class TernServer implements AutoCloseable {
         }
     }
 
-    /** What a new server has from the beginning; what the first shard has comes to the others by itself. */
+    /** Creates a new server's initial metadata on the metadata shard; other shards replicate it from there. */
     private static void fill(Settings settings, Services services, ClusterView cluster) {
         FirstShard first = cluster.first();
         if (first != null) {
@@ -252,8 +251,7 @@ public final class TernServer implements AutoCloseable {
                 !ListenAddress.of(settings.get(ServerSetting.HOST)).isLoopbackAddress();
         if (isForOthers && !broker.authentication().isRequired()) {
             LOG.warn(
-                    "Whoever reaches a RocketMQ port of this server may do everything, since it has no users. This closes"
-                            + " it: tern user create admin --role admin --save admin.credentials");
+                    "Anyone who can reach a RocketMQ port of this server has full access, because it has no " + "users. To require authentication, run: tern user create admin --role admin --save " + "admin.credentials");
         }
     }
 
@@ -262,14 +260,16 @@ public final class TernServer implements AutoCloseable {
             if (!file.isEmpty()
                     && FirstDefinitions.read(
                             Path.of(file), services.management(), services.schedules(), services.alerts())) {
-                LOG.info("Made what the definitions have: {}", file);
+                LOG.info("Imported the definitions from {}", file);
             }
         } catch (IllegalArgumentException wrong) {
             throw new SettingException(ServerSetting.DEFINITIONS.key() + ": " + wrong.getMessage());
         }
     }
 
-    /** Beside the others, on a thread of its own: it has as many classes to load as they. */
+    /**
+     * Starts HTTP in parallel on a separate thread, because it loads as many classes as all other listeners together.
+     */
     private static FutureTask<@Nullable HttpServer> openHttp(
             Settings settings, ServerTls tls, Broker broker, Services services, int brokerPort, ClusterShards shards) {
         FutureTask<@Nullable HttpServer> opening = new FutureTask<>(() -> settings.get(ServerSetting.HTTP_ENABLED)
@@ -290,14 +290,14 @@ public final class TernServer implements AutoCloseable {
             if (e.getCause() instanceof RuntimeException cannotServe) {
                 throw cannotServe;
             }
-            throw new IllegalStateException("HTTP could not be opened", e.getCause());
+            throw new IllegalStateException("Failed to start the HTTP server", e.getCause());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted while HTTP was opened", e);
+            throw new IllegalStateException("interrupted while starting the HTTP server", e);
         }
     }
 
-    /** Something else could not be opened: that is what will be told. */
+    /** Cleans up after another listener failed to start; that failure is the one reported. */
     private static void closeOpened(FutureTask<@Nullable HttpServer> opening) {
         try {
             HttpServer http = opened(opening);
@@ -305,7 +305,7 @@ public final class TernServer implements AutoCloseable {
                 http.close();
             }
         } catch (RuntimeException alsoFailed) {
-            LOG.debug("HTTP could not be opened either", alsoFailed);
+            LOG.debug("The HTTP server also failed to start", alsoFailed);
         }
     }
 
@@ -318,65 +318,34 @@ public final class TernServer implements AutoCloseable {
         }
     }
 
-    /**
-     * What it runs with.
-     *
-     * @return as given to {@link #start}
-     */
     public Settings settings() {
         return settings;
     }
 
-    /**
-     * Where clients ask for routes.
-     *
-     * @return a port
-     */
     public int nameServerPort() {
         return remoting.nameServerPort();
     }
 
-    /**
-     * Where clients send and pull.
-     *
-     * @return a port
-     */
     public int brokerPort() {
         return remoting.brokerPort();
     }
 
-    /**
-     * Where gRPC clients connect.
-     *
-     * @return a port; 0 when they are not served
-     */
+    /** Returns the gRPC port, or 0 if gRPC is disabled. */
     public int grpcPort() {
         return grpc == null ? 0 : grpc.port();
     }
 
-    /**
-     * Where it answers by HTTP.
-     *
-     * @return ports, in the order of the setting; none when HTTP is not served
-     */
+    /** Returns the HTTP ports in the configured order; empty if HTTP is disabled. */
     public List<Integer> httpPorts() {
         return http == null ? List.of() : http.ports();
     }
 
-    /**
-     * Where MQTT clients connect.
-     *
-     * @return ports, in the order of the setting; none when MQTT is not served
-     */
+    /** Returns the MQTT ports in the configured order; empty if MQTT is disabled. */
     public List<Integer> mqttPorts() {
         return mqtt == null ? List.of() : mqtt.ports();
     }
 
-    /**
-     * Everything it listens on.
-     *
-     * @return addresses with their ports
-     */
+    /** Returns all addresses that the server listens on. */
     public List<InetSocketAddress> addresses() {
         List<InetSocketAddress> addresses = new ArrayList<>(remoting.addresses());
         if (grpc != null) {
@@ -388,34 +357,23 @@ public final class TernServer implements AutoCloseable {
         return addresses;
     }
 
-    /**
-     * Says whether clients have to log in.
-     *
-     * @return false while everybody may do everything
-     */
     public boolean asksForLogin() {
         return broker.authentication().isRequired();
     }
 
-    /**
-     * Says whether requests are taken, as {@code /health/ready} does.
-     *
-     * @return false once the server has stopped because its disk failed, for example
-     */
+    /** Returns whether requests are accepted, like {@code /health/ready}. False after a disk failure, for example. */
     public boolean isReady() {
         return broker.figures().stoppedReason() == null;
     }
 
-    /**
-     * What was found in the data folder.
-     *
-     * @return the report of the start
-     */
     public RecoveryReport recoveryReport() {
         return broker.shard().recoveryReport();
     }
 
-    /** Another node leads: RocketMQ's clients take an error for the last word, but ask that node when their connection is closed. Any thread */
+    /**
+     * Closes client connections after a leader change. RocketMQ clients treat an error response as final, but retry on
+     * the new leader when their connection is closed. Thread-safe.
+     */
     void hangUp() {
         remoting.hangUp();
         if (grpc != null) {
@@ -423,7 +381,7 @@ public final class TernServer implements AutoCloseable {
         }
     }
 
-    /** Lets nobody in any more, stores what was accepted, and frees ports and data folder. */
+    /** Stops accepting clients, flushes accepted writes, and releases the ports and the data directory. */
     @Override
     public void close() {
         Registration registered = registration;

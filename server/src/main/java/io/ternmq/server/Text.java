@@ -3,7 +3,7 @@ package io.ternmq.server;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** Text that passes a check; {@code expectation} says the check in words. */
+/** A text value that must pass a check; {@code expectation} describes the check to users. */
 record Text(Predicate<String> check, String expectation) implements ValueType<String> {
 
     private static final int NAME_LENGTH_MAX = 127;
@@ -21,13 +21,13 @@ record Text(Predicate<String> check, String expectation) implements ValueType<St
         return new Text(text -> isMadeOf(text, HOST_LENGTH_MAX, ".-:%_"), "a host name or an IP address");
     }
 
-    /** The same, or nothing. */
+    /** Returns a copy that also accepts the empty string. */
     Text orNothing() {
-        return new Text(text -> text.isEmpty() || check.test(text), expectation + ", or nothing");
+        return new Text(text -> text.isEmpty() || check.test(text), expectation + ", or empty");
     }
 
     static Text path() {
-        return new Text(text -> !text.isEmpty() && text.indexOf('\0') < 0, "the path of a folder");
+        return new Text(text -> !text.isEmpty() && text.indexOf('\0') < 0, "the path of a directory");
     }
 
     static Text file() {

@@ -18,10 +18,8 @@ public final class TextFile {
     private TextFile() {}
 
     /**
-     * Reads a file.
+     * Reads a text file.
      *
-     * @param file its path
-     * @return its text
      * @throws IOException with a message for the user that names the cause, but neither the file nor its content
      */
     public static String read(Path file) throws IOException {
@@ -35,10 +33,8 @@ public final class TextFile {
     }
 
     /**
-     * Reads a stream to its end.
+     * Reads a stream to its end without closing it.
      *
-     * @param in stays open
-     * @return its text
      * @throws IOException as {@link #read(Path)} does
      */
     public static String read(InputStream in) throws IOException {
@@ -61,12 +57,7 @@ public final class TextFile {
         return text.startsWith("\uFEFF") ? text.substring(1) : text;
     }
 
-    /**
-     * Looks for the byte order mark of UTF-16.
-     *
-     * @param bytes the start of a text
-     * @return whether they begin with the mark, in either byte order
-     */
+    /** Returns whether the bytes start with a UTF-16 byte order mark, in either byte order. */
     public static boolean hasUtf16Mark(byte[] bytes) {
         int mark = bytes.length < 2
                 ? 0

@@ -3,32 +3,19 @@ package io.ternmq.server;
 import java.util.Optional;
 
 /**
- * How the text of a setting becomes a value.
+ * Parses and describes the values of a setting.
  *
- * @param <T> what the program works with
+ * @param <T> the type of the parsed value
  */
 public interface ValueType<T> {
 
-    /**
-     * Reads one value.
-     *
-     * @param text as it stands in a file or on the command line, without blanks around it
-     * @return the value; empty when the text is not {@linkplain #expectation() what is expected}
-     */
+    /** Parses a trimmed value. Returns empty if it does not meet the {@linkplain #expectation() expectation}. */
     Optional<T> parse(String text);
 
-    /**
-     * Completes the sentence "expected: …".
-     *
-     * @return kind, unit and range in a few words
-     */
+    /** Returns the kind, unit and range in a few words, to follow "expected: ". */
     String expectation();
 
-    /**
-     * Tells more to somebody whose value was refused.
-     *
-     * @return such as the units that there are; empty when the expectation says all
-     */
+    /** Returns extra help for a rejected value, such as the accepted units; empty if there is none. */
     default String hint() {
         return "";
     }

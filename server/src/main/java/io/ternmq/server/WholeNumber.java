@@ -3,9 +3,9 @@ package io.ternmq.server;
 import java.util.Optional;
 
 /**
- * A count within a range, both ends included.
+ * An integer within an inclusive range.
  *
- * @param zeroMeans what 0 stands for when it lies outside the range; empty: 0 is not allowed there
+ * @param zeroMeans the meaning of 0 when it is outside the range; empty if 0 is not special
  */
 record WholeNumber(int min, int max, String zeroMeans) implements ValueType<Integer> {
 
@@ -19,12 +19,12 @@ record WholeNumber(int min, int max, String zeroMeans) implements ValueType<Inte
         return new WholeNumber(min, max, "");
     }
 
-    /** A port that has one two below it. */
+    /** A port high enough that the port two below it is valid too. */
     static WholeNumber port() {
         return of(3, 65_535);
     }
 
-    /** The same, but 0 is allowed too. */
+    /** Returns a copy that also accepts 0. */
     WholeNumber orZeroFor(String meaning) {
         return new WholeNumber(min, max, meaning);
     }

@@ -3,7 +3,7 @@ package io.ternmq.server;
 import java.util.Locale;
 import java.util.Optional;
 
-/** {@code true} or {@code false}, in any letters; what else people write for them is understood, too. */
+/** A case-insensitive boolean; also accepts yes/no and on/off. */
 record YesNo() implements ValueType<Boolean> {
 
     @Override

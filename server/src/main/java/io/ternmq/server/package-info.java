@@ -1,14 +1,12 @@
 /**
- * The process: what can be set, and what starts and stops in which order.
- *
+ * The server process: its settings, and the startup and shutdown order.
  * <pre>
  *   defaults &lt; --config FILE &lt; --set key=value &lt; flags
  *        └──────────┬───────────────┘
  *             SettingsReader ──► Settings ──► TernServer.start ──► shard ──► listeners ──► ready
  *                                                             ◄── close: listeners ◄── shard
  * </pre>
- *
- * Start at {@link io.ternmq.server.TernServer}; every setting there is stands in {@link io.ternmq.server.ServerSetting}.
+ * Start at {@link io.ternmq.server.TernServer}; {@link io.ternmq.server.ServerSetting} defines all settings.
  */
 @NullMarked
 package io.ternmq.server;

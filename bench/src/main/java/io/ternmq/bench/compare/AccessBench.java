@@ -12,8 +12,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * What it costs a server to check who asks. The same client signs its requests to a server that has users, and to one that has none and
- * ignores signatures, in turn. Ratios are those of the server with users to the other.
+ * Measures the server-side cost of authentication. The same client sends signed requests alternately to a server with
+ * users and to one that ignores signatures. Ratios are with users divided by without.
  * <pre>
  *   --tern DIR   --work DIR   --seconds 10 each   --warmup 20   --runs 3
  * </pre>
@@ -26,7 +26,6 @@ public final class AccessBench {
     private final String seconds;
     private final String warmUpSeconds;
 
-    /** @throws IllegalArgumentException when an option is wrong */
     public AccessBench(Options options, PrintStream out) {
         this.out = out;
         work = options.folder("work");
@@ -37,7 +36,7 @@ public final class AccessBench {
         options.refuseUnknown();
     }
 
-    /** What was measured on a server, run by run. */
+    /** One server's measurements, by run. */
     private static final class Figures {
         private final double[] sends;
         private final double[] sendCpu;
@@ -52,12 +51,6 @@ public final class AccessBench {
         }
     }
 
-    /**
-     * Runs and prints.
-     *
-     * @return 0
-     * @throws InterruptedException when it shall end
-     */
     public int run() throws IOException, InterruptedException {
         Children.endWithThisProcess();
         Figures open = new Figures(runs);

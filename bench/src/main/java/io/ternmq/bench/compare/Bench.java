@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** Runs single workloads against single contenders. */
+/** Runs one workload against one contender. */
 final class Bench {
     private static final String SENDS = "--mode sync --threads 64 --size 1024";
     private static final String READS = "--mode async --size 1024 --backlog 600000";
@@ -24,7 +24,7 @@ final class Bench {
         this.durations = durations;
     }
 
-    /** Lets the server's code be compiled, in the same way for each of them. */
+    /** Warms up the server's JIT, identically for each contender. */
     void warmUp(boolean overGrpc) throws IOException {
         if (overGrpc) {
             warmUp(GRPC_SENDS);
@@ -41,7 +41,7 @@ final class Bench {
         tool.run("load", load);
     }
 
-    /** On a server that runs. */
+    /** Runs a workload against a running server. */
     JsonLine load(Workload workload, Server server) throws IOException {
         List<String> arguments = new ArrayList<>(workload.arguments());
         arguments.addAll(List.of("--pids", pids(server.processes())));
@@ -53,7 +53,7 @@ final class Bench {
         return tool.run("load", arguments);
     }
 
-    /** On a server of its own that does not know yet what it will be asked. */
+    /** Runs a workload against a fresh server that was warmed up with sends only. */
     JsonLine early(Workload workload, Contender contender) throws IOException, InterruptedException {
         try (Server server = contender.start(workload.flush())) {
             warmUp(SENDS);
@@ -61,7 +61,7 @@ final class Bench {
         }
     }
 
-    /** The client is there first, so that its own start is not in the figure. */
+    /** Starts the client first, so that its startup time is not measured. */
     JsonLine start(Contender contender) throws IOException, InterruptedException {
         try (Tool.Running client = tool.start("first-send", List.of())) {
             client.nextLine();
@@ -87,7 +87,7 @@ final class Bench {
         return new JsonLine().put("size_mb", (double) bytes / BYTES_PER_MB);
     }
 
-    /** Waits until it has come to rest, then looks at it. */
+    /** Waits for the server to settle, then measures its idle resource use. */
     private JsonLine idle(Server server) throws InterruptedException {
         TimeUnit.MILLISECONDS.sleep(durations.restMs());
         ProcessGroup processes = server.processes();

@@ -1,6 +1,6 @@
 package io.ternmq.bench.compare;
 
-/** However this process ends (but for signal 9), nothing that it started stays behind. */
+/** Kills all child processes when this process exits, except on SIGKILL. */
 final class Children {
     private Children() {}
 

@@ -10,13 +10,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * RocketMQ's client and this project's in turn against the same server: 64 threads that wait for each send of 1 KB, what this project's
- * reaches against fixed answers, and what the waiting costs alone; then its sends of 100 bytes that do not wait, which a consumer reads
- * meanwhile; then how fast its consumer by lease reads a backlog of those. The machine's speed changes from round to round, so what two
- * clients cost is compared within each.
+ * Compares RocketMQ's client with TernMQ's against the same server. Measures synchronous 1 KB sends from 64 threads,
+ * TernMQ's client against the null responder, and the cost of blocking alone; then asynchronous 100-byte sends with a
+ * concurrent consumer; then how fast a lease-based consumer reads a backlog of those. Machine speed varies between
+ * rounds, so CPU costs are compared within a round.
  * <pre>
  *   --tern DIR   --work DIR   --seconds 15 each   --warmup 15   --runs 2   --threads 64   --inflight 8192   --backlog 1500000
- *   --only backlog             leaves the other rows out, and RocketMQ's client
+ *   --only backlog             skips the other rows and RocketMQ's client
  * </pre>
  */
 public final class ClientsBench {
@@ -37,11 +37,6 @@ public final class ClientsBench {
     private final String backlog;
     private final boolean onlyBacklog;
 
-    /**
-     * Reads what shall be done.
-     *
-     * @throws IllegalArgumentException when an option is wrong
-     */
     public ClientsBench(Options options, PrintStream out) {
         this.out = out;
         work = options.folder("work");
@@ -60,12 +55,6 @@ public final class ClientsBench {
         options.refuseUnknown();
     }
 
-    /**
-     * Runs and prints.
-     *
-     * @return 0
-     * @throws InterruptedException when it shall end
-     */
     public int run() throws IOException, InterruptedException {
         Children.endWithThisProcess();
         JsonLine figures = new JsonLine().put("tool", "clients");
@@ -108,7 +97,7 @@ public final class ClientsBench {
                 .put("async_msg_s", Median.of(asyncRate));
     }
 
-    /** Each by a fresh client, from a server that has served one before. */
+    /** Each run uses a fresh client against a warmed-up server. */
     private void readBacklogs(JsonLine figures) throws IOException, InterruptedException {
         double[] rate = new double[runs];
         double[] clientCpu = new double[runs];
@@ -136,7 +125,7 @@ public final class ClientsBench {
         return load(client, server, List.of("--mode", "sync", "--threads", threads, "--size", "1024"));
     }
 
-    /** Where there are no topics to make. */
+    /** Against the null responder, which needs no topics. */
     private JsonLine fixed(Server server) throws IOException {
         return load(OWN, server, List.of("--mode", "sync", "--threads", threads, "--size", "1024", "--queues", "0"));
     }

@@ -13,9 +13,9 @@ import java.util.Locale;
 import java.util.function.ToDoubleFunction;
 
 /**
- * Three nodes of TernMQ and three brokers of RocketMQ with a controller, in turn, with the same client. Both acknowledge once two of three have
- * a message; with {@code --flush sync}, as TernMQ always does, on their disks. First 64 threads send, then one does while the node that leads is
- * killed.
+ * Compares three TernMQ nodes with three RocketMQ brokers and a controller, using the same client. Both acknowledge
+ * once two of three replicas have a message; with {@code --flush sync} after fsync, as TernMQ always does. First 64
+ * threads send; then one thread sends while the leader is killed.
  * <pre>
  *   --tern DIR   --rocketmq DIR   --work DIR   --threads 64   --size 1024   --warmup 20   --seconds 20   --runs 3   --flush sync|async
  * </pre>
@@ -29,11 +29,6 @@ public final class ClusterBench {
     private final int runs;
     private final Flush flush;
 
-    /**
-     * Reads what shall be done.
-     *
-     * @throws IllegalArgumentException when an option is wrong
-     */
     public ClusterBench(Options options, PrintStream out) {
         this.out = out;
         Path work = options.folder("work");
@@ -50,15 +45,8 @@ public final class ClusterBench {
         options.refuseUnknown();
     }
 
-    /** What one cluster did. */
     private record Figures(double sent, double sentCpu, double nodeMib, double failoverSeconds) {}
 
-    /**
-     * Runs and prints.
-     *
-     * @return 0
-     * @throws InterruptedException when it shall end
-     */
     public int run() throws IOException, InterruptedException {
         Children.endWithThisProcess();
         Figures[] ofRocketMq = new Figures[runs];

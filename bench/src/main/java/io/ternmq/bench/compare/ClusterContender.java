@@ -2,12 +2,12 @@ package io.ternmq.bench.compare;
 
 import java.io.IOException;
 
-/** Something that runs as a cluster, one of whose nodes may die. */
+/** A contender that runs as a cluster and tolerates the loss of one node. */
 interface ClusterContender extends Contender {
-    /** Where RocketMQ's clients ask for routes. */
+    /** Returns the name server address for RocketMQ clients. */
     String address();
 
-    /** How many nodes have the messages. */
+    /** Returns the number of replicas. */
     int nodeCount();
 
     @Override

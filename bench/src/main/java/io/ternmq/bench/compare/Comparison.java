@@ -12,14 +12,13 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /**
- * The whole comparison. Servers take turns, a round for each run, so that what changes on the machine meanwhile meets
- * all of them.
+ * The full comparison. Servers alternate within each round, so that changes in machine load affect all of them.
  * <pre>
  *   --tern DIR       the distribution        --rocketmq DIR   the jars of name server and broker
- *   --work DIR       for data and logs       --results DIR    gets results.jsonl
- *   --seconds 20     measured for each       --runs 3         the table shows medians
+ *   --work DIR       for data and logs       --results DIR    for results.jsonl
+ *   --seconds 20     per measurement         --runs 3         the table shows medians
  *   --only REGEX     workloads to run        --servers REGEX  TernMQ|RocketMQ|null
- *   --proxy cluster  RocketMQ's for gRPC, in a process of its own; or local, with the broker in it
+ *   --proxy cluster  RocketMQ's gRPC proxy as a separate process; or local, with an embedded broker
  * </pre>
  */
 public final class Comparison {
@@ -34,11 +33,7 @@ public final class Comparison {
     private final Results results;
     private int failureCount;
 
-    /**
-     * Reads what shall be done.
-     *
-     * @throws IOException when the folder for results can't be made
-     */
+    /** @throws IOException if the results directory cannot be created */
     public Comparison(Options options, PrintStream out) throws IOException {
         this.out = out;
         Path work = options.folder("work");
@@ -65,10 +60,9 @@ public final class Comparison {
     }
 
     /**
-     * Runs, and prints the table.
+     * Runs the comparison and prints the table.
      *
-     * @return 0, or 3 when a run failed
-     * @throws InterruptedException when it shall end
+     * @return 0, or 3 if a run failed
      */
     public int run() throws IOException, InterruptedException {
         Children.endWithThisProcess();
@@ -107,7 +101,7 @@ public final class Comparison {
                 .toList();
     }
 
-    /** All workloads of one kind of flush on a server that is started and warmed up for them. */
+    /** Runs all workloads of one flush mode on a freshly started and warmed-up server. */
     private void runWarm(Contender contender, Flush flush, List<Workload> candidates) throws InterruptedException {
         List<Workload> workloads = candidates.stream()
                 .filter(workload -> workload.flush() == flush)
@@ -137,7 +131,7 @@ public final class Comparison {
         }
     }
 
-    /** One failed run is told and leaves a gap in the table; the others go on. */
+    /** A failed run is reported and leaves a gap in the table; the other runs continue. */
     private void record(Workload workload, Contender contender, Measurement measurement) throws InterruptedException {
         try {
             JsonLine line = measurement.run();
@@ -154,7 +148,6 @@ public final class Comparison {
         out.println("  " + what + " failed: " + failure.getMessage());
     }
 
-    /** One run. */
     private interface Measurement {
         JsonLine run() throws IOException, InterruptedException;
     }

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/** The table, in Markdown. */
+/** Formats the comparison as a Markdown table. */
 final class ComparisonTable {
     private static final String HEAD = "| figure | TernMQ | RocketMQ | ratio | target | null responder | met |";
     private static final String RULE = "|---|---:|---:|---:|---|---:|---|";
@@ -15,7 +15,7 @@ final class ComparisonTable {
         this.results = results;
     }
 
-    /** A row for each figure of which something is known. */
+    /** Returns one row for each metric that has a result. */
     List<String> lines() {
         List<String> lines = new ArrayList<>(List.of(HEAD, RULE));
         for (Figure figure : Figure.values()) {

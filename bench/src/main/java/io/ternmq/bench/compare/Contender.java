@@ -4,14 +4,14 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Something that can be started as a server. */
+/** A server under test. */
 interface Contender {
-    /** As it is called in the results. */
+    /** Returns the name used in the results. */
     String name();
 
     /** Starts with an empty store and returns once clients can connect. */
     Server start(Flush flush) throws IOException, InterruptedException;
 
-    /** Files and folders it takes to run. */
+    /** Returns the files and directories needed to run it. */
     List<Path> distribution();
 }

@@ -1,6 +1,6 @@
 package io.ternmq.bench.compare;
 
-/** A row of the table. */
+/** A row of the comparison table. */
 enum Figure {
     SYNC_64_RATE(
             "64 threads sync 1 KB, async flush: sends/s", Workload.SYNC_64, "msg_s", Target.Kind.RATIO_AT_LEAST, 1.8),
@@ -99,7 +99,7 @@ enum Figure {
         return workload;
     }
 
-    /** Where the number stands in the results of the workload. */
+    /** Returns the metric's key in the workload's results. */
     String key() {
         return key;
     }

@@ -2,8 +2,8 @@ package io.ternmq.bench.compare;
 
 /** When a server acknowledges a message. */
 enum Flush {
-    /** Before it is on the disk. */
+    /** Before fsync. */
     ASYNC,
-    /** After. */
+    /** After fsync. */
     SYNC
 }

@@ -7,11 +7,11 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Emptying and weighing of folders. */
+/** Clears and measures directories. */
 final class Folders {
     private Folders() {}
 
-    /** Deletes what is in it, and makes it when it is missing. */
+    /** Empties a directory, creating it if needed. */
     static Path emptied(Path folder) throws IOException {
         if (Files.exists(folder)) {
             for (Path path : contents(folder, Comparator.reverseOrder())) {
@@ -21,7 +21,7 @@ final class Folders {
         return Files.createDirectories(folder);
     }
 
-    /** Bytes of all files in it. */
+    /** Returns the total size of its files. */
     static long bytes(Path folder) throws IOException {
         long bytes = 0;
         for (Path path : contents(folder, Comparator.naturalOrder())) {

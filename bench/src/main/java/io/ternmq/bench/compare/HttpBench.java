@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Sends of 1 KB over HTTP: to TernMQ, and by the same client to a server that answers without doing anything.
+ * Measures 1 KB sends over HTTP against TernMQ and, with the same client, against a no-op server.
  * <pre>
  *   --tern DIR   --work DIR   --seconds 10 each   --warmup 15   --runs 3   --connections 64
  * </pre>
@@ -25,7 +25,6 @@ public final class HttpBench {
     private final int runs;
     private final List<String> load;
 
-    /** @throws IllegalArgumentException when an option is wrong */
     public HttpBench(Options options, PrintStream out) {
         this.out = out;
         this.work = options.folder("work");
@@ -41,12 +40,6 @@ public final class HttpBench {
         options.refuseUnknown();
     }
 
-    /**
-     * Runs and prints.
-     *
-     * @return 0
-     * @throws InterruptedException when it shall end
-     */
     public int run() throws IOException, InterruptedException {
         Children.endWithThisProcess();
         Tool tool = new Tool(work);

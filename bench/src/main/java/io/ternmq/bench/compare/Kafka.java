@@ -14,13 +14,12 @@ import java.util.UUID;
 import java.util.stream.Stream;
 
 /**
- * Apache Kafka: one node that is broker and controller, as its own scripts run it, and its own measuring tools.
+ * Apache Kafka as one combined broker and controller, started as by its own scripts, and its performance tools.
  *
  * @param libraryFolder its jars
- * @param workFolder    for its log, configuration and output
+ * @param workFolder for its log, configuration and output
  */
 record Kafka(Path libraryFolder, Path workFolder) implements Contender {
-    /** Where clients connect. */
     static final String ADDRESS = "127.0.0.1:" + Ports.KAFKA;
 
     @Override
@@ -31,7 +30,7 @@ record Kafka(Path libraryFolder, Path workFolder) implements Contender {
     @Override
     public Server start(Flush flush) throws IOException, InterruptedException {
         if (flush != Flush.ASYNC) {
-            throw new IllegalArgumentException("flush: " + flush + " (expected: ASYNC, as Kafka forces nothing)");
+            throw new IllegalArgumentException("flush: " + flush + " (expected: ASYNC, as Kafka does not fsync before acknowledging)");
         }
         Path configuration = Folders.emptied(workFolder.resolve("kafka-conf"));
         Path properties = Files.write(
@@ -43,7 +42,7 @@ record Kafka(Path libraryFolder, Path workFolder) implements Contender {
         return server;
     }
 
-    /** Runs one of its tools to the end. @return the lines it printed */
+    /** Runs a Kafka tool to completion and returns its output lines. */
     List<String> run(String mainClass, List<String> arguments) throws IOException, InterruptedException {
         Process process = new ProcessBuilder(command("512m", mainClass, arguments))
                 .redirectErrorStream(true)
@@ -92,7 +91,7 @@ record Kafka(Path libraryFolder, Path workFolder) implements Contender {
     private static String newId() {
         UUID id = UUID.randomUUID();
         byte[] bytes = ByteBuffer.allocate(16)
-                .putLong(id.getMostSignificantBits() >>> 1) // an id that begins with '-' would be taken for an option
+                .putLong(id.getMostSignificantBits() >>> 1) // an id that starts with '-' would be parsed as an option
                 .putLong(id.getLeastSignificantBits())
                 .array();
         return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);

@@ -15,8 +15,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Apache Kafka and TernMQ in turn, each with its own client and the settings it comes with: messages are sent without waiting, to
- * four partitions, and acknowledged by the server ({@code acks=all}); then a new group reads them. Kafka is measured by its own tools.
+ * Compares Apache Kafka and TernMQ, each with its own client and default settings. Messages are sent asynchronously to
+ * four partitions with {@code acks=all}; then a new group reads them. Kafka is measured with its own tools.
  * <pre>
  *   --tern DIR   --kafka DIR   --work DIR   --messages 2000000   --size 100   --runs 3   --inflight 8192
  * </pre>
@@ -34,11 +34,6 @@ public final class KafkaBench {
     private final int runs;
     private final String inFlight;
 
-    /**
-     * Reads what shall be done.
-     *
-     * @throws IllegalArgumentException when an option is wrong
-     */
     public KafkaBench(Options options, PrintStream out) {
         this.out = out;
         work = options.folder("work");
@@ -51,15 +46,8 @@ public final class KafkaBench {
         options.refuseUnknown();
     }
 
-    /** What one server did. */
     private record Rates(double sent, double sentCpu, double read, double readCpu) {}
 
-    /**
-     * Runs and prints.
-     *
-     * @return 0
-     * @throws InterruptedException when it shall end
-     */
     public int run() throws IOException, InterruptedException {
         Children.endWithThisProcess();
         Rates[] ofKafka = new Rates[runs];
@@ -91,7 +79,7 @@ public final class KafkaBench {
     }
 
     private JsonLine sendToKafka(Server server, String topic) throws IOException, InterruptedException {
-        // As many as TernMQ's client sends before it is measured: a new process is slow at first.
+        // Matches the warm-up of TernMQ's client, since a new JVM is slow at first.
         String warmup = Integer.toString(messages / 2);
         List<String> tool = new ArrayList<>(List.of("--record-size", Integer.toString(size), "--throughput", "-1"));
         tool.addAll(List.of("--warmup-records", warmup, "--command-property", "acks=all"));
@@ -109,7 +97,7 @@ public final class KafkaBench {
         });
     }
 
-    /** Runs one of its tools, whose last line has the rate. */
+    /** Runs a Kafka tool and parses the rate from its last line. */
     private JsonLine kafka(Server server, String tool, String topic, List<String> more, UnaryOperator<String> rate)
             throws IOException, InterruptedException {
         List<String> arguments = new ArrayList<>(List.of("--topic", topic, "--bootstrap-server", Kafka.ADDRESS));
@@ -120,7 +108,7 @@ public final class KafkaBench {
         double cpuSeconds = server.processes().cpuSeconds() - cpuBefore;
         String messagesPerSecond = lines.isEmpty() ? "" : rate.apply(lines.get(lines.size() - 1));
         if (messagesPerSecond.isEmpty()) {
-            throw new IOException(tool + " told no rate: " + lines);
+            throw new IOException(tool + " reported no rate: " + lines);
         }
         return new JsonLine()
                 .put("msg_s", Double.parseDouble(messagesPerSecond))

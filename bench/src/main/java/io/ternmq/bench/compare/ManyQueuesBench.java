@@ -8,15 +8,15 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What many queues cost a whole server: sends to a topic of one queue, then to many topics of four queues each, then a
- * restart with all of them.
+ * Measures the cost of many queues for a whole server: sends to a topic with one queue, then to many topics with four
+ * queues each, then a restart with all of them.
  * <pre>
  *   --tern DIR   --work DIR   --topics 25000   --seconds 20
  * </pre>
  */
 public final class ManyQueuesBench {
     private static final long QUEUES_PER_TOPIC = 4;
-    /** In it the client asks for the route of each topic. */
+    /** Long enough for the client to fetch the route of every topic. */
     private static final String WARM_UP_SECONDS = "30";
 
     private final PrintStream out;
@@ -25,11 +25,6 @@ public final class ManyQueuesBench {
     private final int topics;
     private final String seconds;
 
-    /**
-     * Reads what shall be done.
-     *
-     * @throws IllegalArgumentException when an option is wrong
-     */
     public ManyQueuesBench(Options options, PrintStream out) {
         this.out = out;
         ternMq = new TernMq(options.folder("tern"), options.folder("work"));
@@ -39,12 +34,6 @@ public final class ManyQueuesBench {
         options.refuseUnknown();
     }
 
-    /**
-     * Runs and prints.
-     *
-     * @return 0
-     * @throws InterruptedException when it shall end
-     */
     public int run() throws IOException, InterruptedException {
         Children.endWithThisProcess();
         JsonLine line = new JsonLine().put("tool", "many-queues").put("queues", topics * QUEUES_PER_TOPIC);

@@ -5,7 +5,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
-/** The null responder: whatever the flush, it stores nothing. */
+/** The null responder, which stores nothing in any flush mode. */
 record NullServer(Tool tool, Path workFolder) implements Contender {
     @Override
     public String name() {

@@ -4,8 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Starts a process in a session of its own. Linux shares processor time between sessions first, then between the threads of each, as
- * it does between services and containers: a server with three hundred threads does not get more than its client.
+ * Starts a process in a new session. Linux divides CPU time among sessions first and then among their threads, as it
+ * does for services and containers, so a server with 300 threads gets no more than its client.
  */
 final class OwnSession {
     private OwnSession() {}

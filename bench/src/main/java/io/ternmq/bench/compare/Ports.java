@@ -5,7 +5,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 
-/** What servers listen on; the same for all, as they run one after the other. */
+/** The server ports. All contenders use the same ones, since they run one at a time. */
 final class Ports {
     static final int NAME_SERVER = 9_876;
     static final int BROKER = 10_911;

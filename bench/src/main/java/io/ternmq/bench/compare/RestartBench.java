@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Fills TernMQ's log, kills the server with signal 9 while messages come in, and times how long a new process takes until
- * it acknowledges a message.
+ * Fills TernMQ's log, kills the server with SIGKILL under load, and measures the time until a new process acknowledges
+ * a message.
  * <pre>
  *   --tern DIR   --work DIR   --gb 10   --size 1024   --rounds 3 kills
  * </pre>
@@ -27,11 +27,6 @@ public final class RestartBench {
     private final int rounds;
     private final String bodyBytes;
 
-    /**
-     * Reads what shall be done.
-     *
-     * @throws IllegalArgumentException when an option is wrong
-     */
     public RestartBench(Options options, PrintStream out) {
         this.out = out;
         Path work = options.folder("work");
@@ -43,12 +38,6 @@ public final class RestartBench {
         options.refuseUnknown();
     }
 
-    /**
-     * Runs and prints.
-     *
-     * @return 0
-     * @throws InterruptedException when it shall end
-     */
     public int run() throws IOException, InterruptedException {
         Children.endWithThisProcess();
         Server server = ternMq.start(Flush.ASYNC);

@@ -9,7 +9,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 
-/** All that was measured so far; each result is written to a file at once. Not thread-safe. */
+/** Collects results and appends each to a file immediately. Not thread-safe. */
 final class Results {
     private final List<Result> results = new ArrayList<>();
     private final Path file;
@@ -17,7 +17,7 @@ final class Results {
     /** One run of a workload against a contender. */
     private record Result(Workload workload, String contender, JsonLine line) {}
 
-    /** @param folder gets {@code results.jsonl} */
+    /** @param folder the directory for {@code results.jsonl} */
     Results(Path folder) throws IOException {
         file = Files.createDirectories(folder).resolve("results.jsonl");
     }
@@ -32,7 +32,7 @@ final class Results {
                 file, labelled + System.lineSeparator(), StandardOpenOption.CREATE, StandardOpenOption.APPEND);
     }
 
-    /** The middle one of all runs, or NaN when there was none. */
+    /** Returns the median of all runs, or NaN if there was none. */
     double median(Workload workload, String contender, String key) {
         return Median.of(results.stream()
                 .filter(result -> result.workload == workload && result.contender.equals(contender))

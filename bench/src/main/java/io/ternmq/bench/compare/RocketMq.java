@@ -9,20 +9,19 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * Apache RocketMQ: name server and broker, as its own scripts run them but for smaller heaps.
+ * Apache RocketMQ's name server and broker, started as by its own scripts but with smaller heaps.
  *
  * @param libraryFolder its jars
- * @param workFolder    for store, configuration and logs
- * @param proxy         what speaks gRPC
+ * @param workFolder for store, configuration and logs
+ * @param proxy how the gRPC proxy runs
  */
 record RocketMq(Path libraryFolder, Path workFolder, Proxy proxy) implements Contender {
-    /** How the proxy runs, in RocketMQ's words. */
+    /** RocketMQ's proxy modes. */
     enum Proxy {
-        /** Not at all. */
         NONE,
-        /** In a process of its own, as in clusters. */
+        /** A separate process. */
         CLUSTER,
-        /** The broker runs within it. */
+        /** With an embedded broker. */
         LOCAL;
 
         static Proxy parse(String mode) {

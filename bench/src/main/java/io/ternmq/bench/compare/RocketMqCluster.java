@@ -8,11 +8,11 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Apache RocketMQ in its controller mode: one name server with the controller in it, and three brokers of one name. A message is acknowledged
- * once two of them have it. Heaps are as small as in the comparison of single servers.
+ * Apache RocketMQ in controller mode: one name server with an embedded controller, and a replica group of three
+ * brokers. A message is acknowledged once two have it. Heap sizes match the single-server comparison.
  *
  * @param libraryFolder its jars
- * @param workFolder    for stores, configuration and logs
+ * @param workFolder for stores, configuration and logs
  */
 record RocketMqCluster(Path libraryFolder, Path workFolder) implements ClusterContender {
     private static final int CONTROLLER = 9_877;
@@ -102,7 +102,7 @@ record RocketMqCluster(Path libraryFolder, Path workFolder) implements ClusterCo
                 "-Xmx" + heap,
                 "-XX:+UseG1GC",
                 "-XX:MaxDirectMemorySize=1g"));
-        // the controller's serialization looks into both
+        // the controller's serialization uses reflection on both packages
         command.add("--add-opens=java.base/java.lang=ALL-UNNAMED");
         command.add("--add-opens=java.base/java.util=ALL-UNNAMED");
         command.add("-Drocketmq.home.dir=" + workFolder.resolve("rocketmq-conf"));

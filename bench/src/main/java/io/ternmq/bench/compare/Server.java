@@ -2,14 +2,14 @@ package io.ternmq.bench.compare;
 
 import io.ternmq.bench.measure.ProcessGroup;
 
-/** A server that runs. Closing it stops all its processes. */
+/** A running server. Closing it stops all its processes. */
 interface Server extends AutoCloseable {
     ProcessGroup processes();
 
-    /** When its first process was started, in milliseconds since 1970. */
+    /** Returns the start time of its first process, in epoch milliseconds. */
     long startMs();
 
-    /** Ends it at once, as a crash would. */
+    /** Kills the server, simulating a crash. */
     void kill() throws InterruptedException;
 
     @Override

@@ -64,7 +64,7 @@ final class ServerProcesses implements Server {
         processes.clear();
     }
 
-    /** Ends the one that listens there at once, as a crash would. */
+    /** Kills the process that listens on the port, simulating a crash. */
     void kill(int port) throws InterruptedException {
         Process process = byPort.get(port);
         if (process == null) {
@@ -73,7 +73,7 @@ final class ServerProcesses implements Server {
         process.destroyForcibly().waitFor();
     }
 
-    /** In the reverse of the order in which they were started. */
+    /** Stops the processes in reverse start order. */
     @Override
     public void close() {
         for (int i = processes.size() - 1; i >= 0; i--) {

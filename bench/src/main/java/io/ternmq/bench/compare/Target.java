@@ -3,22 +3,21 @@ package io.ternmq.bench.compare;
 import java.util.Locale;
 
 /**
- * What a figure shall reach.
+ * The target for a metric.
  *
- * @param kind  what the limit is compared with
- * @param limit a ratio of TernMQ's figure to RocketMQ's, or a figure
+ * @param kind how the limit is applied
+ * @param limit a ratio of TernMQ's value to RocketMQ's, or an absolute value
  */
 record Target(Kind kind, double limit) {
-    /** A throughput also counts as reached at this share of what the client does against the null responder. */
+    /** A throughput target is also met at this fraction of the client's ceiling against the null responder. */
     private static final double CEILING_SHARE = 0.85;
 
-    /** What the limit is compared with. */
     enum Kind {
         /** The ratio is at least the limit. */
         RATIO_AT_LEAST("≥ %s ×"),
         /** The ratio is at most the limit. */
         RATIO_AT_MOST("≤ %s ×"),
-        /** The figure itself is at most the limit. */
+        /** The absolute value is at most the limit. */
         FIGURE_AT_MOST("≤ %s");
 
         private final String format;
@@ -28,7 +27,7 @@ record Target(Kind kind, double limit) {
         }
     }
 
-    /** @param nullResponder NaN where there is none */
+    /** @param nullResponder NaN if it was not measured */
     boolean isMet(double ternMq, double rocketMq, double nullResponder) {
         return switch (kind) {
             case RATIO_AT_LEAST -> ternMq >= limit * rocketMq || ternMq >= CEILING_SHARE * nullResponder;
@@ -37,7 +36,7 @@ record Target(Kind kind, double limit) {
         };
     }
 
-    /** Whether it can be told without the peer's figure. */
+    /** Returns whether the target can be checked without RocketMQ's value. */
     boolean isAbsolute() {
         return kind == Kind.FIGURE_AT_MOST;
     }

@@ -8,10 +8,10 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * This project's server, from its distribution, with the settings it comes with but for the flush.
+ * The TernMQ server from its distribution, with default settings except for the flush mode.
  *
  * @param distributionFolder holds {@code bin/tern}
- * @param workFolder         for data and logs
+ * @param workFolder for data and logs
  */
 record TernMq(Path distributionFolder, Path workFolder) implements Contender {
     @Override
@@ -24,13 +24,13 @@ record TernMq(Path distributionFolder, Path workFolder) implements Contender {
         return start(flush, new String[0]);
     }
 
-    /** Starts with more settings, each as {@code KEY=VALUE}. */
+    /** Starts with additional {@code KEY=VALUE} settings. */
     Server start(Flush flush, String... settings) throws IOException, InterruptedException {
         Folders.emptied(dataFolder());
         return restart(flush, settings);
     }
 
-    /** Starts with the data there is. */
+    /** Starts with the existing data. */
     Server restart(Flush flush, String... settings) throws IOException, InterruptedException {
         ServerProcesses server = new ServerProcesses(workFolder.resolve("logs"));
         List<String> command = new ArrayList<>(List.of(

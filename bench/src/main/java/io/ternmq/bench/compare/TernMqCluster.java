@@ -7,10 +7,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Three servers of this project that are one queue, with the settings they come with.
+ * A three-node TernMQ cluster with default settings.
  *
  * @param distributionFolder holds {@code bin/tern}
- * @param workFolder         for data and logs
+ * @param workFolder for data and logs
  */
 record TernMqCluster(Path distributionFolder, Path workFolder) implements ClusterContender {
     private static final List<Integer> NODES = List.of(Ports.BROKER, Ports.BROKER + 1_000, Ports.BROKER + 2_000);

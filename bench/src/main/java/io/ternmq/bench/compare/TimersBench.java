@@ -7,14 +7,14 @@ import java.io.PrintStream;
 import java.util.List;
 
 /**
- * Many timers in TernMQ: what they cost while they wait, how late those that are due come, and how long a start takes
- * behind a kill with signal 9.
+ * Measures many scheduled messages in TernMQ: their memory cost while pending, their delivery lateness, and the
+ * restart time after SIGKILL.
  * <pre>
  *   --tern DIR   --work DIR   --pending 1000000   --due 200000   --rate 10000
  * </pre>
  */
 public final class TimersBench {
-    /** So much memory outside files a million timers may take. */
+    /** The allowed growth of anonymous memory for a million timers. */
     private static final double MIB_MAX = 64;
 
     private static final double LATE_P99_MS_MAX = 100;
@@ -27,11 +27,6 @@ public final class TimersBench {
     private final String due;
     private final String rate;
 
-    /**
-     * Reads what shall be done.
-     *
-     * @throws IllegalArgumentException when an option is wrong
-     */
     public TimersBench(Options options, PrintStream out) {
         this.out = out;
         ternMq = new TernMq(options.folder("tern"), options.folder("work"));
@@ -43,16 +38,15 @@ public final class TimersBench {
     }
 
     /**
-     * Runs and prints.
+     * Runs the benchmark.
      *
-     * @return 0, or 3 when something was early, lost, doubled or refused, or a limit was passed
-     * @throws InterruptedException when it shall end
+     * @return 0, or 3 if a message was early, lost, duplicated or rejected, or a limit was exceeded
      */
     public int run() throws IOException, InterruptedException {
         Children.endWithThisProcess();
         JsonLine line = new JsonLine().put("tool", "timers");
         Server server = ternMq.start(Flush.ASYNC);
-        JsonLine ignored = tool.run("timer-load", load("0")); // a warm server is what they are added to
+        JsonLine ignored = tool.run("timer-load", load("0")); // the memory baseline is taken on a warm server
         line.put("before_anon_mib", server.processes().anonymousMib());
         line.putAll(tool.run("timer-load", load(pending)));
         line.put("after_anon_mib", server.processes().anonymousMib())
@@ -81,7 +75,7 @@ public final class TimersBench {
                 && number(line, "duplicates") + number(line, "early") + number(line, "errors") == 0;
     }
 
-    /** Not a number where it is missing, which meets nothing. */
+    /** Returns NaN for a missing value, which fails every limit. */
     private static double number(JsonLine line, String name) {
         return line.number(name).orElse(Double.NaN);
     }

@@ -15,10 +15,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Starts this module's tools in a process of their own, so that each run has a fresh client.
+ * Starts this module's tools in separate processes, so that each run has a fresh client.
  *
- * @param workFolder for what the client writes, its errors too
- * @param classPath  of the tools
+ * @param workFolder for the client's files and error output
+ * @param classPath the tools' class path
  */
 record Tool(Path workFolder, String classPath) {
 
@@ -27,8 +27,8 @@ record Tool(Path workFolder, String classPath) {
     }
 
     /**
-     * The same with some libraries in the place of those whose names begin alike: this project's client needs another Netty than RocketMQ's,
-     * and finds no native one where both are there.
+     * Returns a copy in which the libraries with the given name prefix are replaced by those in a directory. TernMQ's
+     * client needs a different Netty than RocketMQ's, and finds no native transport if both are present.
      */
     Tool with(Path folder, String prefix) throws IOException {
         try (Stream<Path> libraries = Files.list(folder)) {
@@ -71,14 +71,14 @@ record Tool(Path workFolder, String classPath) {
         return new Running(tool, process);
     }
 
-    /** Runs to the end. @return the last line it printed */
+    /** Runs a tool to completion and returns its last result line. */
     JsonLine run(String tool, List<String> arguments) throws IOException {
         try (Running running = start(tool, arguments)) {
             return running.lastLine();
         }
     }
 
-    /** A tool that runs. Closing it ends it. */
+    /** A running tool. Closing it kills the process. */
     static final class Running implements AutoCloseable {
         private final String tool;
         private final Process process;
@@ -90,16 +90,16 @@ record Tool(Path workFolder, String classPath) {
             lines = process.inputReader(StandardCharsets.UTF_8);
         }
 
-        /** Waits for it. */
+        /** Blocks until the next result line. */
         JsonLine nextLine() throws IOException {
             String line = nextResult();
             if (line == null) {
-                throw new IOException(tool + " ended without a result; see its .err file in the work folder");
+                throw new IOException(tool + " ended without a result; see its .err file in the work directory");
             }
             return JsonLine.parse(line);
         }
 
-        /** Past what the clients' libraries print. */
+        /** Skips the output of client libraries. */
         private @Nullable String nextResult() throws IOException {
             String line = lines.readLine();
             while (line != null && !line.startsWith("{")) {

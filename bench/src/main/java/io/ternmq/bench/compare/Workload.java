@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 
-/** What is run against each server. Results are kept under the name in lower case, with dashes. */
+/** A workload that is run against each server. Results are labelled with its name in lower case, with dashes. */
 enum Workload {
     SYNC_64(Flush.ASYNC, Kind.LOAD, "--mode sync --threads 64 --size 1024"),
     SYNC_1(Flush.ASYNC, Kind.LOAD, "--mode sync --threads 1 --size 1024"),
@@ -31,21 +31,21 @@ enum Workload {
 
     /** How a workload is run. */
     enum Kind {
-        /** For a number of seconds, against a server that is warm. */
+        /** Timed, against a warm server. */
         LOAD,
-        /** For a number of seconds, in the first minutes of a server and of a client: only sends were made before. */
+        /** Timed, in the first minutes of a server and a client, after a send-only warm-up. */
         EARLY,
-        /** Until a number of messages was read. */
+        /** Until a fixed number of messages is read. */
         BACKLOG,
-        /** A fresh server: time to the first acknowledged message, then what it takes when nothing happens. */
+        /** A fresh server: time to the first acknowledged message, then idle resource use. */
         START,
-        /** A fresh server: what it takes when nothing happens after many topics were used. */
+        /** A fresh server: idle resource use after many topics were used. */
         TOPICS,
-        /** Nothing runs: the files it takes. */
+        /** The size of the distribution; nothing runs. */
         SIZE
     }
 
-    /** What fixed answers cannot give. */
+    /** Workloads that the null responder cannot serve. */
     private static final Set<Workload> NEEDS_A_QUEUE =
             EnumSet.of(END_TO_END, ORDERLY, POP, TRANSACTIONS, GRPC_SYNC_64, GRPC_END_TO_END);
 
@@ -81,24 +81,24 @@ enum Workload {
     }
 
     /**
-     * Whether the client's own compiling would be what is measured. The gRPC client cannot keep up with what it shall receive
-     * until it is over, and at a thousand messages a second every compiled method is seen in one message of a hundred.
+     * Returns whether the client's JIT compilation would distort the result. The gRPC client cannot keep up until it
+     * is compiled, and at 1,000 messages per second each compilation shows in the 99th percentile.
      */
     boolean needsWarmClient() {
         return isOverGrpc() || this == END_TO_END;
     }
 
-    /** Whether it is one of many on a server that was warmed up once. */
+    /** Returns whether it shares a server that was warmed up once. */
     boolean runsOnWarmServer() {
         return kind == Kind.LOAD || kind == Kind.BACKLOG;
     }
 
-    /** Whether it is run against the null responder, which knows no flush. */
+    /** Returns whether it also runs against the null responder, which has no flush mode. */
     boolean showsCeiling() {
         return runsOnWarmServer() && flush == Flush.ASYNC && !NEEDS_A_QUEUE.contains(this);
     }
 
-    /** Where the client's ceiling for this workload is found. */
+    /** Returns the workload whose null responder result is the client's ceiling for this one. */
     Workload ceiling() {
         return switch (this) {
             case SYNC_64_FORCED -> SYNC_64;

@@ -1,7 +1,7 @@
 /**
- * Runs TernMQ, Apache RocketMQ and the null responder in turn, each with the same load, and prints how they compare.
- * Start at {@link io.ternmq.bench.compare.Comparison}; the rows of the table are in
- * {@link io.ternmq.bench.compare.Figure}, what is run for them in {@link io.ternmq.bench.compare.Workload}.
+ * Runs the same load against TernMQ, Apache RocketMQ and the null responder in turn, and prints a comparison. Start at
+ * {@link io.ternmq.bench.compare.Comparison}; {@link io.ternmq.bench.compare.Figure} defines the table rows and
+ * {@link io.ternmq.bench.compare.Workload} their workloads.
  */
 @NullMarked
 package io.ternmq.bench.compare;

@@ -7,8 +7,8 @@ import java.io.IOException;
 import java.io.PrintStream;
 
 /**
- * How much of the disk's plain sequential speed is left when the same bytes are appended as messages. Both take turns,
- * since disks have moods.
+ * Measures log appends as a fraction of the disk's plain sequential write speed. The two alternate, because disk speed
+ * varies over time.
  * <pre>
  *   --work DIR   --mib 1024 in each round   --rounds 5   --size 1024
  * </pre>
@@ -19,17 +19,11 @@ public final class AppendBench {
     private final Options options;
     private final PrintStream out;
 
-    /** Reads nothing yet. */
     public AppendBench(Options options, PrintStream out) {
         this.options = options;
         this.out = out;
     }
 
-    /**
-     * Runs and prints.
-     *
-     * @return 0
-     */
     public int run() throws IOException {
         long bytes = (long) options.count("mib", 1_024) << 20;
         int bodyBytes = options.count("size", 1_024);

@@ -22,8 +22,8 @@ import org.agrona.concurrent.SystemEpochClock;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * A log that is written as the shard writes it without waiting for the disk: encode, append, one key each, write and
- * publish a batch, let the background force. One thread.
+ * Writes a log as a shard does with asynchronous flush: encode, append with one key each, write and publish the batch,
+ * fsync in the background. Single-threaded.
  */
 final class AppendingLog implements AutoCloseable {
     private static final int BATCH_COUNT = 64;
@@ -99,7 +99,7 @@ final class AppendingLog implements AutoCloseable {
         log.close();
     }
 
-    /** There are only messages. */
+    /** A log state without control records. */
     private static final class NoState implements LogState {
         @Override
         public void apply(int kind, DirectBuffer buffer, int index, int length, long position, long timeMs) {

@@ -9,8 +9,8 @@ import java.io.PrintStream;
 import java.util.List;
 
 /**
- * Whether the ten-millionth message costs what the first did: a line for each tenth, then how the last compares with the
- * second (in the first the JVM still compiles).
+ * Checks that the cost per message stays constant over ten million messages. Prints a line for each tenth, then
+ * compares the last with the second (the first includes JIT warm-up).
  * <pre>
  *   --work DIR   --messages 10000000   --size 100   --queues 4
  * </pre>
@@ -21,17 +21,11 @@ public final class CostBench {
     private final Options options;
     private final PrintStream out;
 
-    /** Reads nothing yet. */
     public CostBench(Options options, PrintStream out) {
         this.options = options;
         this.out = out;
     }
 
-    /**
-     * Runs and prints.
-     *
-     * @return 0
-     */
     public int run() throws IOException {
         long partCount = options.count("messages", 10_000_000) / PARTS;
         int queues = options.count("queues", 4);

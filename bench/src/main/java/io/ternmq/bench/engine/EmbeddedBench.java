@@ -16,10 +16,10 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * A queue in this process against the file below it: sends of one thread that do not wait, without waiting for the disk, against
- * plain writes of the same bodies, one by one and 256 KiB at a time; sends of eight threads that wait for the disk, against eight
- * threads that share one force a batch and have nothing else to do, and against eight messages for each force of a lone thread. They
- * take turns.
+ * Compares an embedded queue with raw file I/O, in alternating rounds. Asynchronous sends from one thread without
+ * fsync are compared with plain writes of the same bodies, singly and 256 KiB at a time. Synchronous sends from eight
+ * threads are compared with an ideal group commit of eight threads, and with one thread that writes eight messages per
+ * fsync.
  * <pre>
  *   --work DIR   --count 500000 messages a round   --forces 2000 a round   --rounds 3   --size 1024
  * </pre>
@@ -30,23 +30,17 @@ public final class EmbeddedBench {
     private static final int THREADS = 8;
     private static final int OPENINGS = 11;
 
-    /** So many sends come to their end before who waits for room is told. */
+    /** In-flight permits are released in chunks of this many sends. */
     private static final int LOT = 256;
 
     private final Options options;
     private final PrintStream out;
 
-    /** Reads nothing yet. */
     public EmbeddedBench(Options options, PrintStream out) {
         this.options = options;
         this.out = out;
     }
 
-    /**
-     * Runs and prints.
-     *
-     * @return 0
-     */
     public int run() throws IOException, InterruptedException {
         int rounds = options.count("rounds", 3);
         int count = options.count("count", 500_000) / LOT * LOT;
@@ -70,7 +64,7 @@ public final class EmbeddedBench {
                     large[round] = count / file.write((long) count * bodyBytes);
                     async[round] = count / sendAsync(mq, message, count);
                 }
-            } // closing forces what was sent, so that it does not disturb what follows
+            } // closing flushes the sent data, so that it does not disturb the next measurement
             try (TernMQ mq = open(folder.path().resolve("sync"), "sync")) {
                 sendWaiting(mq, message, forces);
                 for (int round = 0; round < rounds; round++) {
@@ -111,7 +105,7 @@ public final class EmbeddedBench {
                 .open();
     }
 
-    /** @return seconds */
+    /** Returns the elapsed seconds. */
     private static double sendAsync(TernMQ mq, Message message, int count) throws InterruptedException {
         Semaphore lots = new Semaphore(UNDER_WAY_MAX / LOT);
         AtomicInteger done = new AtomicInteger();
@@ -126,11 +120,11 @@ public final class EmbeddedBench {
                 }
             });
         }
-        lots.acquire(UNDER_WAY_MAX / LOT); // the count is in whole lots
+        lots.acquire(UNDER_WAY_MAX / LOT); // the count is a multiple of the chunk size
         return stopwatch.seconds();
     }
 
-    /** Each thread sends so many, and waits for each. @return seconds */
+    /** Sends synchronously from each thread and returns the elapsed seconds. */
     private static double sendWaiting(TernMQ mq, Message message, int countEach) throws InterruptedException {
         List<Thread> threads = new ArrayList<>();
         Stopwatch stopwatch = new Stopwatch();

@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.SplittableRandom;
 
-/** The floor: the same bytes written from front to back into one file, and forced at the end. */
+/** The baseline: the same bytes written sequentially to one file, with an fsync at the end. */
 final class PlainFile {
     private static final int WRITE_BYTES = 256 << 10;
 
@@ -18,12 +18,12 @@ final class PlainFile {
         this.file = file;
     }
 
-    /** @return how long it took, in seconds, with as few writes as make sense */
+    /** Writes in large chunks and returns the elapsed seconds. */
     double write(long bytes) throws IOException {
         return write(bytes, WRITE_BYTES);
     }
 
-    /** @return how long it took, in seconds, with so many bytes a write */
+    /** Writes in chunks of the given size and returns the elapsed seconds. */
     double write(long bytes, int writeBytes) throws IOException {
         byte[] content = new byte[writeBytes];
         new SplittableRandom(writeBytes).nextBytes(content);
@@ -43,12 +43,12 @@ final class PlainFile {
         }
     }
 
-    /** @return how many times a second so many bytes can be written and forced, one after the other */
+    /** Returns the rate of sequential write-and-fsync cycles of the given size. */
     double forcesPerSecond(int bytes, int count) throws IOException {
         ByteBuffer buffer = ByteBuffer.allocateDirect(bytes);
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
             long end = (long) bytes * count;
-            for (long at = 0; at < end; at += bytes) { // a log's file is filled with zeros ahead, too
+            for (long at = 0; at < end; at += bytes) { // log segments are also preallocated with zeros
                 channel.write(buffer.clear(), at);
             }
             channel.force(true);

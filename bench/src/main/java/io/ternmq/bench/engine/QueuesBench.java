@@ -9,30 +9,24 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * What many queues cost the engine: appends to all of them in turn against appends to one, and how long the log takes to
- * open again.
+ * Measures the engine's cost of many queues: round-robin appends to all of them against appends to one, and the time
+ * to reopen the log.
  * <pre>
  *   --work DIR   --queues 100000   --messages 2000000   --size 1024
  * </pre>
  */
 public final class QueuesBench {
-    /** Coprime to any number of queues that is not a multiple of it, so that neighbours in time are none in number. */
+    /** A prime, so that consecutive messages go to non-adjacent queues and all queues are reached. */
     private static final int STRIDE = 7_919;
 
     private final Options options;
     private final PrintStream out;
 
-    /** Reads nothing yet. */
     public QueuesBench(Options options, PrintStream out) {
         this.options = options;
         this.out = out;
     }
 
-    /**
-     * Runs and prints.
-     *
-     * @return 0
-     */
     public int run() throws IOException {
         int queues = options.count("queues", 100_000);
         long messages = options.count("messages", 2_000_000);
@@ -40,7 +34,7 @@ public final class QueuesBench {
         try (WorkFolder folder = WorkFolder.of(options)) {
             options.refuseUnknown();
             Path path = folder.path();
-            // Once more than needed: the first time, the JVM still compiles.
+            // An extra run for JIT warm-up.
             rate(path.resolve("warm-up"), bodyBytes, messages / 4, 1);
             double rateOfOne = rate(path.resolve("one"), bodyBytes, messages, 1);
             double rateOfMany = rate(path.resolve("many"), bodyBytes, messages, queues);

@@ -1,6 +1,6 @@
 package io.ternmq.bench.engine;
 
-/** Seconds since it was made. */
+/** Measures the seconds since its creation. */
 final class Stopwatch {
     private final long startNs = System.nanoTime();
 

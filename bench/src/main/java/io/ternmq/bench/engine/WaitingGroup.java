@@ -12,8 +12,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * What one force for each batch allows threads that wait for it, if nothing else had to be done: one thread writes and forces a group's
- * bytes once all of the group wait, and wakes them up again.
+ * The upper bound for group commit: once all threads wait, one thread writes and fsyncs their bytes and wakes them,
+ * with no other work.
  */
 final class WaitingGroup {
     private final Path file;
@@ -26,7 +26,7 @@ final class WaitingGroup {
         this.threads = threads;
     }
 
-    /** @return how many times a second one of the group was answered, of so many forces of so many bytes */
+    /** Returns the acknowledgements per second over the given number of fsyncs. */
     double answersPerSecond(int bytes, int forces) throws IOException {
         ByteBuffer buffer = ByteBuffer.allocateDirect(bytes);
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
@@ -68,7 +68,7 @@ final class WaitingGroup {
         }
     }
 
-    @SuppressWarnings("ThreadPriorityCheck") // those waited for may need this core
+    @SuppressWarnings("ThreadPriorityCheck") // the awaited threads may need this core
     private void awaitSent(int count) {
         while (sent.get() < count) {
             Thread.yield();

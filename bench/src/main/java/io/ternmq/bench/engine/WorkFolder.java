@@ -8,13 +8,13 @@ import java.util.Comparator;
 import java.util.stream.Stream;
 
 /**
- * A folder of its own that is gone afterwards.
+ * A temporary directory that is deleted on close.
  *
- * @param path exists and is empty at first
+ * @param path exists and is initially empty
  */
 record WorkFolder(Path path) implements AutoCloseable {
 
-    /** On the disk of {@code --work}, which is the disk that is measured. */
+    /** Creates the directory under {@code --work}, which selects the disk to measure. */
     static WorkFolder of(Options options) throws IOException {
         Path parent = Files.createDirectories(Path.of(options.text("work", "bench-work")));
         return new WorkFolder(Files.createTempDirectory(parent, "engine-"));

@@ -1,6 +1,6 @@
 /**
- * The storage engine alone, in this process and without a network: against what the disk does with plain writes, over
- * ten million messages, and over a hundred thousand queues.
+ * In-process benchmarks of the storage engine without a network: against plain disk writes, over ten million messages,
+ * and over a hundred thousand queues.
  */
 @NullMarked
 package io.ternmq.bench.engine;

@@ -23,7 +23,7 @@ import java.util.concurrent.TimeUnit;
 import org.HdrHistogram.Histogram;
 
 /**
- * Sends messages over connections that stay open, each connection one after the other.
+ * Sends messages over keep-alive connections, one request at a time on each.
  * <pre>
  *   --port 8080   --connections 64   --size 1024   --warmup 10   --seconds 10   --pids SERVER
  * </pre>
@@ -40,12 +40,11 @@ public final class HttpLoad {
     private final long measuredMs;
     private final ProcessGroup server;
     private final PrintStream out;
-    /** Both: event loop only, and this thread once the loop is told to hand them over. */
+    /** This field and the next are confined to the event loop until the run ends. */
     private final Histogram latenciesUs = new Histogram(LATENCY_US_MAX, 3);
 
     private long failed;
 
-    /** @throws IllegalArgumentException when an option is wrong */
     public HttpLoad(Options options, PrintStream out) {
         this.port = options.count("port", 8_080);
         this.connections = options.count("connections", 64);
@@ -63,12 +62,11 @@ public final class HttpLoad {
     }
 
     /**
-     * Runs and prints.
+     * Runs the load and prints the result.
      *
-     * @return 0 when everything was answered with success
-     * @throws InterruptedException when it shall end
+     * @return 0 if all requests succeeded
      */
-    @SuppressWarnings("deprecation") // the replacement is missing in the Netty that RocketMQ's client brings
+    @SuppressWarnings("deprecation") // the replacement is missing in the Netty version of RocketMQ's client
     public int run() throws InterruptedException {
         EventLoopGroup loop = new NioEventLoopGroup(1);
         List<Channel> open = new ArrayList<>();
@@ -114,7 +112,6 @@ public final class HttpLoad {
         out.flush();
     }
 
-    /** One connection. */
     private final class Sender extends SimpleChannelInboundHandler<String> {
         private long sentNs;
 

@@ -7,7 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
 
-/** Finds where a request or an answer ends that has a Content-Length, and hands over its first line. */
+/** Frames HTTP requests or responses by Content-Length and emits their first line. */
 final class HttpMessages extends ByteToMessageDecoder {
     private static final String LENGTH = "\r\ncontent-length:";
     private static final String HEAD_END = "\r\n\r\n";

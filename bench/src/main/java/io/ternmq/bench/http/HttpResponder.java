@@ -14,7 +14,7 @@ import io.ternmq.bench.measure.Options;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 
-/** Answers each request at once with the same few bytes, as a server would that did nothing: what is left is the client and the network. */
+/** Responds to every request immediately with the same bytes, so that only the client and the network are measured. */
 public final class HttpResponder {
     private static final ByteBuf ANSWER = Unpooled.unreleasableBuffer(Unpooled.copiedBuffer(
             "HTTP/1.1 201 Created\r\ncontent-length: 85\r\n\r\n" + "x".repeat(85), StandardCharsets.US_ASCII));
@@ -29,13 +29,8 @@ public final class HttpResponder {
         options.refuseUnknown();
     }
 
-    /**
-     * Serves.
-     *
-     * @return 0, once the process is told to end
-     * @throws InterruptedException when it shall end
-     */
-    @SuppressWarnings("deprecation") // the replacement is missing in the Netty that RocketMQ's client brings
+    /** Serves until the process is stopped. */
+    @SuppressWarnings("deprecation") // the replacement is missing in the Netty version of RocketMQ's client
     public int run() throws InterruptedException {
         Channel server = new ServerBootstrap()
                 .group(new NioEventLoopGroup(1))

@@ -1,4 +1,4 @@
-/** Sending over HTTP: a client that costs little itself, against the server and against answers that cost nothing. */
+/** HTTP send benchmarks: a lightweight client, run against the server and against a no-op responder. */
 @NullMarked
 package io.ternmq.bench.http;
 

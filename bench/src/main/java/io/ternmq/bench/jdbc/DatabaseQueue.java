@@ -3,20 +3,20 @@ package io.ternmq.bench.jdbc;
 import java.sql.SQLException;
 import java.util.function.LongConsumer;
 
-/** One of the queues that are compared. Thread-safe. */
+/** A queue under test. Thread-safe. */
 interface DatabaseQueue extends AutoCloseable {
 
     /**
-     * Has what is sent from now on handled.
+     * Starts consuming.
      *
-     * @param handler takes the moment, in nanoseconds, at which each message was sent
+     * @param handler receives each message's send time in nanoseconds
      */
     void consume(LongConsumer handler) throws Exception;
 
     /** Sends a message, and returns when it is stored. */
     void send(long sentNanos) throws Exception;
 
-    /** Sends a message without waiting, where the queue can. */
+    /** Sends a message asynchronously, if the queue supports it. */
     void sendAsync(long sentNanos, Runnable stored) throws Exception;
 
     @Override

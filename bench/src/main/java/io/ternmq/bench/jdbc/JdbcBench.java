@@ -23,9 +23,10 @@ import org.HdrHistogram.ConcurrentHistogram;
 import org.HdrHistogram.Histogram;
 
 /**
- * A queue in a database against what else there is: a table that is polled, and db-scheduler. Each has a private server of its own, which forces what is
- * committed to the disk; senders and consumers are in this process. One line for each queue and load; cpu_us and database_cpu_us are what a message costs
- * of a processor here and there, which tells queues apart on a busy machine, too.
+ * Compares TernMQ's database queue with a polled table and with db-scheduler. Each gets a private database server with
+ * durable commits; producers and consumers run in this process. Prints one line per queue and load. cpu_us and
+ * database_cpu_us are the CPU time per message in this process and in the database, which stay comparable on a busy
+ * machine.
  * <pre>
  *   --seconds 6 a load   --size 1024   --databases postgresql,mariadb
  *   --queues ternmq,polled-table,db-scheduler   --loads async,waiting,steady,held
@@ -41,49 +42,40 @@ public final class JdbcBench {
     private final Options options;
     private final PrintStream out;
 
-    /** Reads nothing yet. */
     public JdbcBench(Options options, PrintStream out) {
         this.options = options;
         this.out = out;
     }
 
-    /** Makes a queue in a database. */
     @FunctionalInterface
     private interface Making {
         DatabaseQueue in(String url) throws Exception;
     }
 
-    /** What is sent, and how. */
     private enum Load {
-        /** Eight threads, each with 64 sends under way. */
+        /** Eight threads, each with 64 sends in flight. */
         ASYNC,
-        /** 64 threads that wait for each send. */
+        /** 64 threads that send synchronously. */
         WAITING,
         /** A thousand messages a second. */
         STEADY,
-        /** As {@link #ASYNC}, while somebody holds a transaction open from before the first message on. */
+        /** Like {@link #ASYNC}, with a transaction held open from before the first message. */
         HELD
     }
 
-    /** What is compared. */
     private enum Queue {
         TERNMQ,
         POLLED_TABLE,
         DB_SCHEDULER
     }
 
-    /**
-     * Runs and prints.
-     *
-     * @return 0
-     */
     public int run() throws Exception {
         int seconds = options.count("seconds", 6);
         int bodyBytes = options.count("size", 1_024);
         List<DatabaseKind> databases = databases(options);
         List<Queue> queues = chosen(options, Queue.class, "queues", "ternmq,polled-table,db-scheduler");
         List<Load> loads = chosen(options, Load.class, "loads", "async,waiting,steady,held");
-        String unused = options.text("work", ""); // each server has a temporary folder of its own
+        String unused = options.text("work", ""); // each server uses its own temporary directory
         options.refuseUnknown();
         for (DatabaseKind kind : databases) {
             for (Queue queue : queues) {
@@ -100,7 +92,6 @@ public final class JdbcBench {
         return 0;
     }
 
-    /** Which databases to measure. */
     static List<DatabaseKind> databases(Options options) {
         return chosen(options, DatabaseKind.class, "databases", "postgresql,mariadb");
     }
@@ -179,7 +170,7 @@ public final class JdbcBench {
         return after.minus(before).toNanos() / 1e3 / Math.max(1, messages);
     }
 
-    /** It has read and written something, so the database keeps for it whatever others change. */
+    /** Opens a transaction that has read and written, so that the database must retain old row versions for it. */
     static void hold(Connection connection) throws SQLException {
         try (Statement statement = connection.createStatement()) {
             statement.execute("CREATE TABLE held (n int)");
@@ -190,7 +181,7 @@ public final class JdbcBench {
         }
     }
 
-    /** @return how many were stored */
+    /** Returns the number of messages stored. */
     private static long send(DatabaseQueue queue, Load load, int seconds) throws InterruptedException {
         long endNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
         AtomicLong sent = new AtomicLong();
@@ -216,7 +207,7 @@ public final class JdbcBench {
         return sent.get();
     }
 
-    /** @param pauseNanos between two sends at least */
+    /** @param pauseNanos the minimum interval between sends */
     static void sendAsync(DatabaseQueue queue, long endNanos, AtomicLong sent, long pauseNanos) throws Exception {
         Semaphore room = new Semaphore(UNDER_WAY_EACH);
         for (long next = System.nanoTime(); System.nanoTime() < endNanos; next += pauseNanos) {

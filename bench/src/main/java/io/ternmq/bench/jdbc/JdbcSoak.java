@@ -14,9 +14,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Whether a queue in a database gets slower while somebody holds a transaction open: as many messages as the queue takes at the beginning, as many at the
- * end, and the rest spread over the time between. One line for each database; a private server of its own forces to the disk what is committed.
- * On a busy machine compare the processor time of a message, by ratio_database_cpu, where less than 1 is better.
+ * Checks whether a database queue slows down during a long-running transaction: measures peak throughput at the start
+ * and at the end, and spreads the remaining messages in between. Prints one line per database, each a private server
+ * with durable commits. On a busy machine, compare the CPU time per message with ratio_database_cpu, where below 1 is
+ * better.
  * <pre>
  *   --seconds 3600   --messages 10000000 in all   --measured 60 seconds at the beginning and at the end
  *   --size 1024   --databases postgresql,mariadb   --held false to compare with no such transaction
@@ -27,35 +28,29 @@ public final class JdbcSoak {
     private static final int WARM_UP_SECONDS = 10;
     private static final int REPORT_SECONDS = 60;
 
-    /** Longer than a send may take, and than it takes until others get what a consumer had that was cut off. */
+    /** Longer than the send timeout, and than the redelivery of a disconnected consumer's messages. */
     private static final long SILENCE_NANOS = TimeUnit.MINUTES.toNanos(2);
 
     private final Options options;
     private final PrintStream out;
 
-    /** Reads nothing yet. */
     public JdbcSoak(Options options, PrintStream out) {
         this.options = options;
         this.out = out;
     }
 
     /**
-     * What was reached while as much was sent as the queue took.
+     * The result of a phase at peak load.
      *
-     * @param perSecond      messages that were sent and handled
-     * @param cpuMicros      of a processor for each, in this process
-     * @param databaseMicros of a processor for each, in the database
+     * @param perSecond messages sent and consumed
+     * @param cpuMicros CPU time per message in this process
+     * @param databaseMicros CPU time per message in the database
      */
     private record Speed(double perSecond, double cpuMicros, double databaseMicros) {}
 
-    /** A queue with its database, and how much went through it. */
+    /** A queue with its database and message counters. */
     private record Soaked(DatabaseServer server, DatabaseQueue queue, AtomicLong sent, AtomicLong handled) {}
 
-    /**
-     * Runs and prints.
-     *
-     * @return 0
-     */
     public int run() throws Exception {
         int seconds = options.count("seconds", 3_600);
         int messages = options.count("messages", 10_000_000);
@@ -63,7 +58,7 @@ public final class JdbcSoak {
         int bodyBytes = options.count("size", 1_024);
         boolean isHeld = options.text("held", "true").equals("true");
         List<DatabaseKind> databases = JdbcBench.databases(options);
-        String unused = options.text("work", ""); // each server has a temporary folder of its own
+        String unused = options.text("work", ""); // each server uses its own temporary directory
         options.refuseUnknown();
         if (seconds < WARM_UP_SECONDS + 2 * measured) {
             throw new IllegalArgumentException("--seconds: " + seconds + " (expected: at least "
@@ -114,7 +109,10 @@ public final class JdbcSoak {
         out.flush();
     }
 
-    /** Sends for a while what is left, evenly over the time that is left; as fast as it can when that is over. */
+    /**
+     * Sends for one report interval at the rate that spreads the remaining messages over the remaining time; at full
+     * speed once the time is up.
+     */
     private static void spread(Soaked soaked, long messagesLeft, long nanosLeft) throws InterruptedException {
         long now = Math.max(1, Math.min(REPORT_SECONDS, TimeUnit.NANOSECONDS.toSeconds(nanosLeft)));
         if (messagesLeft <= 0) {
@@ -142,7 +140,7 @@ public final class JdbcSoak {
         return ProcessHandle.current().info().totalCpuDuration().orElse(Duration.ZERO);
     }
 
-    /** Returns when all that was sent is handled. */
+    /** Returns once all sent messages are consumed. */
     private static void send(Soaked soaked, long seconds, long pauseNanos) throws InterruptedException {
         long endNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
         List<Thread> threads = new ArrayList<>();

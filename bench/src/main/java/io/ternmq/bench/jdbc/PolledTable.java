@@ -12,8 +12,8 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.LongConsumer;
 
 /**
- * As simple libraries do it: a row with a rising number for each send, and a reader that asks for what lies behind the last number it saw, 100 rows every two
- * seconds. It misses rows whose transactions end in another order than their numbers.
+ * The approach of simple libraries: one auto-increment row per send, and a reader that polls for 100 rows after the
+ * last id every two seconds. It misses rows whose transactions commit out of id order.
  */
 final class PolledTable implements DatabaseQueue {
 

@@ -16,7 +16,7 @@ import java.util.function.LongConsumer;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
-/** db-scheduler, as a queue: a row for each task, which is picked, locked and deleted. */
+/** db-scheduler used as a queue: one row per task, which is picked, locked and deleted. */
 final class SchedulerTable implements DatabaseQueue {
 
     private static final int THREADS = 16;
@@ -31,7 +31,6 @@ final class SchedulerTable implements DatabaseQueue {
     private @Nullable Scheduler scheduler;
     private final SchedulerClient client;
 
-    /** What is stored with a task. */
     static final class Job implements Serializable {
         private static final long serialVersionUID = 1;
         final long sentNanos;
@@ -68,7 +67,7 @@ final class SchedulerTable implements DatabaseQueue {
         handler = newHandler;
         SchedulerBuilder builder =
                 Scheduler.create(source, task).threads(THREADS).pollingInterval(Duration.ofMillis(100));
-        // It locks and fetches at once only where it knows that the database can.
+        // db-scheduler supports lock-and-fetch only on some databases.
         Scheduler made =
                 (locksAndFetches ? builder.pollUsingLockAndFetch(1.0, 4.0) : builder.pollUsingFetch(1.0, 4.0)).build();
         scheduler = made;

@@ -12,7 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongConsumer;
 
-/** This project's: engines of their own for senders and consumers, as if they were processes. */
+/** TernMQ's database queue. Producers and consumers use separate engines, to simulate separate processes. */
 final class TernQueue implements DatabaseQueue {
 
     private static final int SENDING = 4;

@@ -1,4 +1,4 @@
-/** Queues in a database, side by side. Start at {@link io.ternmq.bench.jdbc.JdbcBench}. */
+/** Compares database-backed queues. Start at {@link io.ternmq.bench.jdbc.JdbcBench}. */
 @NullMarked
 package io.ternmq.bench.jdbc;
 

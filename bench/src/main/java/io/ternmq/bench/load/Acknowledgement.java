@@ -1,6 +1,6 @@
 package io.ternmq.bench.load;
 
-/** Where the answer to one request goes; exactly one of the two is called, on a thread of the client. */
+/** The callback for one send. Exactly one method is called, on a client thread. */
 interface Acknowledgement {
     void succeeded();
 

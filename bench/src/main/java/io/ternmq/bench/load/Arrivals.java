@@ -12,10 +12,10 @@ import org.apache.rocketmq.client.exception.MQClientException;
 import org.apache.rocketmq.common.consumer.ConsumeFromWhere;
 import org.apache.rocketmq.remoting.exception.RemotingException;
 
-/** A consumer in a group of its own that counts into the tally; RocketMQ's own push consumer can be made here. */
+/** A consumer in a dedicated group that records arrivals in the tally. Also creates RocketMQ's push consumer. */
 final class Arrivals {
     static final int THREADS = 20;
-    /** As many as RocketMQ's broker gives at once. */
+    /** The maximum that RocketMQ's broker returns per POP. */
     private static final int POP_COUNT = 32;
 
     private static final int PROBES_EACH_TIME = 8;
@@ -26,7 +26,7 @@ final class Arrivals {
 
     private final Tally tally;
 
-    /** @param tally is told of each message by a consumer, which runs until the process ends */
+    /** @param tally receives each message from a consumer that runs until the process exits */
     Arrivals(Tally tally) {
         this.tally = tally;
     }
@@ -67,11 +67,11 @@ final class Arrivals {
         try {
             producers.readByLease(consumer.getConsumerGroup());
         } catch (RemotingException | MQBrokerException failure) {
-            throw new MQClientException("consume-mode: pop was refused", failure);
+            throw new MQClientException("consume-mode: pop was rejected", failure);
         }
     }
 
-    /** Sends probes until one round of them has arrived: from then on nothing is measured but the way. */
+    /** Sends probes until a full round has arrived, so that consumer startup is not measured. */
     void awaitReady(LoadClient client, Payload payload) throws InterruptedException {
         for (int round = 0; round < PROBE_ROUNDS_MAX; round++) {
             for (int i = 0; i < PROBES_EACH_TIME; i++) {
@@ -79,7 +79,7 @@ final class Arrivals {
                     client.send(payload.body(Payload.PROBE, System.nanoTime()));
                 } catch (InterruptedException stop) {
                     throw stop;
-                } catch (Exception notYet) { // each client has its own
+                } catch (Exception notYet) { // each client throws its own exception types
                     TimeUnit.MILLISECONDS.sleep(LOOK_MS);
                 }
             }
@@ -94,7 +94,7 @@ final class Arrivals {
         throw new IllegalStateException("the consumer received " + tally.probeCount() + " probes");
     }
 
-    /** Until everything acknowledged has come, or nothing has for a while. */
+    /** Waits until all acknowledged messages have arrived, or none has for a while. */
     void awaitAll() throws InterruptedException {
         long lastCount = -1;
         for (long silentMs = 0; silentMs < SILENCE_MS; silentMs += LOOK_MS) {

@@ -6,9 +6,9 @@ import java.util.Locale;
 enum ConsumeMode {
     /** By offset, many messages at a time. */
     PUSH,
-    /** By offset, a queue's messages one after the other, under the queue's lock. */
+    /** By offset, in order within a queue, under the queue's lock. */
     ORDERLY,
-    /** By lease, each message acknowledged by itself. */
+    /** By lease, with individual acknowledgements. */
     POP;
 
     static ConsumeMode parse(String text) {

@@ -12,8 +12,9 @@ import org.apache.rocketmq.common.message.Message;
 import org.apache.rocketmq.remoting.exception.RemotingException;
 
 /**
- * Sends one message after the other to a cluster that loses its leader, as an application does: with the client's own retries, and again when
- * they are used up. Prints {@code leader} once it sends steadily, and in the end the longest time without an acknowledgement.
+ * Sends sequentially to a cluster during a leader failover, as an application would: with the client's retries, and
+ * again once they are exhausted. Prints {@code leader} once sends succeed steadily, and finally the longest gap
+ * between acknowledgements.
  */
 public final class FailoverLoad {
     private static final int STEADY_COUNT = 200;
@@ -29,18 +30,21 @@ public final class FailoverLoad {
     private long longestNanos;
     private long failures;
 
-    /** @param options {@code --connect}; {@code --seconds}: how long the cluster has at most; {@code --routes-every-ms}: how often routes are asked for */
+    /**
+     * @param options {@code --connect}; {@code --seconds}: the time limit; {@code --routes-every-ms}: the route
+     *     refresh interval
+     */
     public FailoverLoad(Options options, PrintStream out) {
         this.options = options;
         this.out = out;
     }
 
     /**
-     * Runs and prints.
+     * Runs the load and prints the result.
      *
-     * @return 0, or 3 when nothing was acknowledged any more
+     * @return 0, or 3 if the cluster did not recover
      */
-    @SuppressWarnings("deprecation") // the client has no other way to say where it sends
+    @SuppressWarnings("deprecation") // the client has no other API for the broker address
     public int run() throws MQClientException, InterruptedException {
         long limitMs = options.secondsAsMs("seconds", 120);
         int routesEveryMs = options.count("routes-every-ms", 1_000);
@@ -58,7 +62,7 @@ public final class FailoverLoad {
         print(new JsonLine().put("leader", String.valueOf(leader)));
         longestNanos = 0;
         long beginNanos = System.nanoTime();
-        // until it was gone and is back for a while, or is not coming back
+        // runs until the cluster has recovered for a while, or the time limit is reached
         long quietNanos = TimeUnit.SECONDS.toNanos(SECONDS_AFTER);
         long limitNanos = TimeUnit.MILLISECONDS.toNanos(limitMs);
         while (System.nanoTime() - beginNanos < limitNanos
@@ -81,7 +85,7 @@ public final class FailoverLoad {
         lastNanos = System.nanoTime();
         for (int sent = 0; sent < STEADY_COUNT; ) {
             if (System.nanoTime() > endNanos) {
-                throw new MQClientException("nothing is acknowledged steadily", null);
+                throw new MQClientException("sends do not succeed steadily", null);
             }
             sent = send(producer, topic) ? sent + 1 : 0;
         }

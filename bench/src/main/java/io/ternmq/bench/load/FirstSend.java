@@ -11,8 +11,8 @@ import org.apache.rocketmq.common.message.Message;
 import org.apache.rocketmq.remoting.exception.RemotingException;
 
 /**
- * Started before the server, tries until one message is acknowledged: {@code ready_ms} when it begins to try,
- * {@code first_send_ms} when it succeeded, both in milliseconds since 1970.
+ * Started before the server; retries until one message is acknowledged. Prints {@code ready_ms} when it starts trying
+ * and {@code first_send_ms} on success, both in epoch milliseconds.
  */
 public final class FirstSend {
     private static final long PAUSE_MS = 5;
@@ -28,9 +28,9 @@ public final class FirstSend {
     }
 
     /**
-     * Runs and prints.
+     * Runs the probe.
      *
-     * @return 0, or 3 when no message was acknowledged in time
+     * @return 0, or 3 if no message was acknowledged in time
      */
     public int run() throws MQClientException, InterruptedException {
         String topic = options.text("topic", "bench_first_" + System.currentTimeMillis());
@@ -46,7 +46,7 @@ public final class FirstSend {
                         .put("tries", tries));
                 return 0;
             } catch (MQClientException | RemotingException | MQBrokerException | IllegalStateException notYet) {
-                // The client says it cannot connect by an IllegalStateException.
+                // The client reports a failed connection as an IllegalStateException.
                 TimeUnit.MILLISECONDS.sleep(PAUSE_MS);
             }
         }

@@ -18,7 +18,10 @@ import org.apache.rocketmq.client.consumer.listener.MessageListenerConcurrently;
 import org.apache.rocketmq.client.exception.MQClientException;
 import org.apache.rocketmq.client.producer.TransactionMQProducer;
 
-/** The official gRPC client, over plain text. Its topic and group are made with the other protocol, as it can make none. */
+/**
+ * The official gRPC client, without TLS. It cannot create topics or groups, so those are created over the remoting
+ * protocol.
+ */
 final class GrpcClient implements LoadClient {
     private static final ClientServiceProvider PROVIDER = ClientServiceProvider.loadService();
 
@@ -68,7 +71,7 @@ final class GrpcClient implements LoadClient {
         return PROVIDER.newMessageBuilder().setTopic(topic).setBody(body).build();
     }
 
-    /** A group comes into being by its first member, if that speaks the other protocol. */
+    /** A group is auto-created when its first member joins over the remoting protocol. */
     private static void createGroup(Options options, String topic, String group) throws MQClientException {
         DefaultMQPushConsumer first = new DefaultMQPushConsumer(group);
         first.setNamesrvAddr(options.text("connect", "127.0.0.1:9876"));

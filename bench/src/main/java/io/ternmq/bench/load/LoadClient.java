@@ -3,10 +3,10 @@ package io.ternmq.bench.load;
 import io.ternmq.bench.measure.Options;
 import java.util.List;
 
-/** A client that is measured, connected to a server where its topics are. Any thread. */
+/** A connected client under test. Thread-safe. */
 interface LoadClient {
 
-    /** Connects the client that was asked for, and makes what it sends to. */
+    /** Connects the client selected by {@code --client} and creates its topics. */
     static LoadClient start(Options options, String topic, String name) throws Exception {
         String client = options.text("client", "remoting");
         return switch (client) {
@@ -24,7 +24,7 @@ interface LoadClient {
 
     void sendAsync(byte[] body, Acknowledgement done) throws Exception;
 
-    /** Starts a consumer in a group of its own, which counts into the tally. */
+    /** Starts a consumer in a dedicated group that records arrivals in the tally. */
     Arrivals consume(Options options, String topic, String group, Tally tally) throws Exception;
 
     default void sendOneWay(byte[] body) throws Exception {

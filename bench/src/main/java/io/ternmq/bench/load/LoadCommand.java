@@ -7,31 +7,30 @@ import java.io.PrintStream;
 import java.util.concurrent.TimeUnit;
 
 /**
- * One run against one server, and one line of JSON that says how it went.
+ * Runs one load against one server and prints the result as a line of JSON.
  * <pre>
- *   --client remoting          RocketMQ's; or grpc, RocketMQ's too; or tern, this project's, behind its own Netty on the class path;
- *                              or none: senders are put to sleep and woken, and nothing else
+ *   --client remoting          or grpc (both RocketMQ's); or tern, with its own Netty first on the class path;
+ *                              or none, which only parks and unparks the senders
  *   --connect HOST:PORT        127.0.0.1:9876
- *   --endpoint HOST:PORT       127.0.0.1:8081, of gRPC
- *   --topic NAME               a new one when not given
- *   --topics 1                 so many, sent to in turn
- *   --queues 4                 of each topic; 0: made by the first send
+ *   --endpoint HOST:PORT       127.0.0.1:8081, for gRPC
+ *   --topic NAME               a new topic by default
+ *   --topics 1                 number of topics, used round-robin
+ *   --queues 4                 per topic; 0: auto-created by the first send
  *   --mode sync                transaction, async, one-way, batch or batch-async
  *   --threads 1                --size 1024   --inflight 1000   --batch 32
  *   --rate N                   messages per second, open loop
  *   --warmup 5 --seconds 20
- *   --warmup-rate N            messages per second while it warms up, when there is a rate: at a low one the client's code would not be
- *                              compiled by the time it is measured
- *   --consume                  also reads it back: end to end, losses, duplicates
+ *   --warmup-rate N            messages per second during warm-up; a low --rate would leave the client's code uncompiled
+ *   --consume                  also consumes: end-to-end latency, losses, duplicates
  *   --backlog N                sends N, then times how fast a fresh group reads them
  *   --consume-threads 20       --consume-mode push   orderly or pop
- *   --delay-ms N               each message comes so much later
- *   --credentials FILE         of the user who RocketMQ's client signs as: the lines user=NAME and secret=SECRET
- *   --pids 12,34               the server's processes, whose CPU, memory and threads are told
+ *   --delay-ms N               the delivery delay of each message
+ *   --credentials FILE         for RocketMQ's client: the lines user=NAME and secret=SECRET
+ *   --pids 12,34               the server's processes, whose CPU, memory and threads are reported
  * </pre>
  */
 public final class LoadCommand {
-    /** What a faster warm-up has left under way is over by then. */
+    /** Time for the backlog of a faster warm-up to drain. */
     private static final long SETTLE_MS = 2_000;
 
     private final Options options;
@@ -45,11 +44,6 @@ public final class LoadCommand {
     private final int warmUpRate;
     private final PrintStream out;
 
-    /**
-     * Reads what shall be done.
-     *
-     * @throws IllegalArgumentException when an option is wrong
-     */
     public LoadCommand(Options options, PrintStream out) {
         this.options = options;
         this.out = out;
@@ -63,10 +57,9 @@ public final class LoadCommand {
     }
 
     /**
-     * Runs and prints.
+     * Runs the load and prints the result.
      *
-     * @return 0, or 3 when there were errors or losses
-     * @throws Exception when there is no server that answers, or it shall end
+     * @return 0, or 3 if there were errors or losses
      */
     public int run() throws Exception {
         JsonLine line = new JsonLine().put("mode", shape.mode().text()).put("threads", shape.threadCount());
@@ -76,7 +69,7 @@ public final class LoadCommand {
         options.text("endpoint", "127.0.0.1:8081");
         boolean consumes = options.flag("consume");
         Tally tally = new Tally(window, payload, consumes || backlogCount > 0);
-        // Not closed: the client takes seconds to, and the process ends anyway.
+        // Not closed: that takes seconds, and the process exits anyway.
         LoadClient client = LoadClient.start(options, topic, name);
         SendJob job = new SendJob(shape, client, payload, tally, backlogCount > 0 ? backlogCount : Long.MAX_VALUE);
         options.refuseUnknown();

@@ -12,11 +12,14 @@ import org.apache.rocketmq.acl.common.SessionCredentials;
 import org.apache.rocketmq.remoting.RPCHook;
 import org.jspecify.annotations.Nullable;
 
-/** By which user RocketMQ's client signs its requests. */
+/** Supplies the credentials with which RocketMQ's client signs its requests. */
 final class Login {
     private Login() {}
 
-    /** @return what signs by {@code --credentials FILE}, a file as {@code tern user create --save} writes it; null without that option */
+    /**
+     * Returns the signing hook for {@code --credentials FILE}, as written by {@code tern user create --save}; null
+     * without that option.
+     */
     static @Nullable RPCHook of(Options options) {
         String file = options.text("credentials", "");
         if (file.isEmpty()) {

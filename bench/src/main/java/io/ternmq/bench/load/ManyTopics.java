@@ -12,7 +12,7 @@ import org.apache.rocketmq.client.producer.DefaultMQProducer;
 import org.apache.rocketmq.common.message.Message;
 import org.apache.rocketmq.remoting.exception.RemotingException;
 
-/** Uses many topics once: each is made by the message that is sent to it. */
+/** Sends one message to each of many topics, which auto-creates them. */
 public final class ManyTopics {
     private static final int BODY_BYTES = 100;
 
@@ -28,9 +28,9 @@ public final class ManyTopics {
     }
 
     /**
-     * Runs and prints.
+     * Runs the load and prints the result.
      *
-     * @return 0, or 3 when there were errors
+     * @return 0, or 3 if there were errors
      */
     public int run() throws MQClientException, InterruptedException {
         int topics = options.count("topics", 10_000);

@@ -6,8 +6,8 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Sends nothing: another thread wakes the sender, and all that wait with it. Any client whose callers wait for their answers pays for this
- * much.
+ * A baseline that sends nothing: each sender parks and another thread unparks it. Every synchronous client pays at
+ * least this cost.
  */
 final class NoClient implements LoadClient {
     private final Queue<Waiting> waiting = new ConcurrentLinkedQueue<>();

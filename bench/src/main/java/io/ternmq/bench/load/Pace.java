@@ -2,7 +2,7 @@ package io.ternmq.bench.load;
 
 import java.util.concurrent.locks.LockSupport;
 
-/** When the next request of one thread is due. Not thread-safe. */
+/** Paces the requests of one sender thread. Not thread-safe. */
 final class Pace {
     private static final long LATE_NS = 1_000_000;
 
@@ -31,8 +31,8 @@ final class Pace {
     }
 
     /**
-     * From when on the request's time counts: a request that had to wait for earlier ones counts from when it was due,
-     * or a slow server would be measured less often than a fast one.
+     * Returns the start time for the request's latency. A delayed request counts from when it was due, to avoid
+     * coordinated omission.
      */
     long startNs() {
         long nowNs = System.nanoTime();

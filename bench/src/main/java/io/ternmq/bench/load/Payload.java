@@ -6,7 +6,7 @@ import java.nio.ByteOrder;
 import java.util.SplittableRandom;
 
 /**
- * Bodies that say which message they are and when they were sent; the rest is bytes that don't compress.
+ * Creates message bodies that carry a sequence number and the send time, padded with incompressible bytes.
  * <pre>
  *   0        8          16        24
  *   +--------+----------+---------+-----------
@@ -16,7 +16,7 @@ import java.util.SplittableRandom;
  */
 final class Payload {
     static final int HEADER_BYTES = 24;
-    /** The sequence of messages that only ask whether the consumer is there. */
+    /** The sequence number of probes, which only check that the consumer is ready. */
     static final long PROBE = -1;
 
     private static final int SEQUENCE = 8;

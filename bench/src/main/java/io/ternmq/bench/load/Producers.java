@@ -25,7 +25,10 @@ import org.apache.rocketmq.remoting.RPCHook;
 import org.apache.rocketmq.remoting.exception.RemotingException;
 import org.jspecify.annotations.Nullable;
 
-/** The official producer, with what would blur a measurement (retries, compression) switched off. Any thread. */
+/**
+ * RocketMQ's remoting producer, with retries and compression disabled because they would distort measurements.
+ * Thread-safe.
+ */
 final class Producers implements LoadClient, AutoCloseable {
     private static final int TIMEOUT_MS = 10_000;
     private static final int ROUTES_EVERY_MS = 600_000;
@@ -43,7 +46,7 @@ final class Producers implements LoadClient, AutoCloseable {
         this.delayMs = delayMs;
     }
 
-    /** Connects, and makes the topic, or as many as there shall be, unless told not to. */
+    /** Connects and creates the topics, unless {@code --queues} is 0. */
     static Producers start(Options options, String topic, String name) throws MQClientException, InterruptedException {
         TransactionMQProducer producer =
                 connect(options.text("connect", "127.0.0.1:9876"), name, Login.of(options), made -> {});
@@ -65,7 +68,7 @@ final class Producers implements LoadClient, AutoCloseable {
         return connect(nameServer, name, null, producer -> {});
     }
 
-    /** @param more sets what is different from other measurements */
+    /** @param more customizes the producer before it starts */
     static TransactionMQProducer connect(String nameServer, String name, Consumer<TransactionMQProducer> more)
             throws MQClientException {
         return connect(nameServer, name, null, more);
@@ -81,7 +84,7 @@ final class Producers implements LoadClient, AutoCloseable {
         producer.setSendMsgTimeout(TIMEOUT_MS);
         producer.setRetryTimesWhenSendFailed(0);
         producer.setRetryTimesWhenSendAsyncFailed(0);
-        // With many topics, asking again for their routes would be most of the load.
+        // With many topics, route refreshes would dominate the load.
         producer.setPollNameServerInterval(ROUTES_EVERY_MS);
         producer.setCompressMsgBodyOverHowmuch(Integer.MAX_VALUE);
         more.accept(producer);
@@ -89,7 +92,7 @@ final class Producers implements LoadClient, AutoCloseable {
         return producer;
     }
 
-    @SuppressWarnings("deprecation") // the client has no other way without its administration tools
+    @SuppressWarnings("deprecation") // the only API for this outside RocketMQ's admin tools
     static void createTopic(TransactionMQProducer producer, String topic, int queues)
             throws MQClientException, InterruptedException {
         for (int tries = 1; ; tries++) {
@@ -115,8 +118,8 @@ final class Producers implements LoadClient, AutoCloseable {
         check(producer.sendMessageInTransaction(message(body), null));
     }
 
-    /** Has a group read a topic by lease instead of by offset; the group comes into being where it is new. */
-    @SuppressWarnings("deprecation") // the client has no other way without its administration tools
+    /** Switches a group to POP mode for the topics, creating the group if needed. */
+    @SuppressWarnings("deprecation") // the only API for this outside RocketMQ's admin tools
     void readByLease(String group)
             throws MQClientException, RemotingException, MQBrokerException, InterruptedException {
         for (String topic : topics) {
@@ -158,7 +161,7 @@ final class Producers implements LoadClient, AutoCloseable {
         return Arrivals.start(options, topic, group, tally, this);
     }
 
-    /** Each in turn. */
+    /** Returns the next topic, round-robin. */
     private String topic() {
         return topics.size() == 1
                 ? topics.get(0)
@@ -184,7 +187,7 @@ final class Producers implements LoadClient, AutoCloseable {
 
     private static void check(SendResult result) throws MQBrokerException {
         if (result.getSendStatus() != SendStatus.SEND_OK) {
-            throw new MQBrokerException(0, "answered " + result.getSendStatus());
+            throw new MQBrokerException(0, "send status: " + result.getSendStatus());
         }
     }
 
@@ -195,7 +198,7 @@ final class Producers implements LoadClient, AutoCloseable {
                 if (result.getSendStatus() == SendStatus.SEND_OK) {
                     done.succeeded();
                 } else {
-                    done.failed(new MQBrokerException(0, "answered " + result.getSendStatus()));
+                    done.failed(new MQBrokerException(0, "send status: " + result.getSendStatus()));
                 }
             }
 

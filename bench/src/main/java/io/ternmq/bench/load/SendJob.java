@@ -6,7 +6,10 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** What all senders of a run share. Any thread, but for {@link #start} and {@link #finish}: the thread that runs the test. */
+/**
+ * The state shared by all senders of a run. Thread-safe, except that {@link #start} and {@link #finish} belong to the
+ * main thread.
+ */
 final class SendJob {
     private static final long ANSWERS_WAIT_S = 30;
 
@@ -21,7 +24,7 @@ final class SendJob {
     private volatile double intervalNs;
     private volatile boolean stopped;
 
-    /** @param sequenceMax how many messages are sent at most */
+    /** @param sequenceMax the maximum number of messages to send */
     SendJob(SendShape shape, LoadClient client, Payload payload, Tally tally, long sequenceMax) {
         this.shape = shape;
         this.client = client;
@@ -32,12 +35,12 @@ final class SendJob {
         intervalNs = shape.intervalNs(shape.ratePerSecond());
     }
 
-    /** From now on at this rate, whatever the shape's is. */
+    /** Overrides the configured send rate. */
     void sendAt(int messagesPerSecond) {
         intervalNs = shape.intervalNs(messagesPerSecond);
     }
 
-    /** Between two requests of one thread; 0 when there is no rate. */
+    /** Returns the interval between requests of one thread; 0 if the rate is unlimited. */
     double intervalNs() {
         return intervalNs;
     }
@@ -54,17 +57,17 @@ final class SendJob {
         stopped = true;
     }
 
-    /** Waits until the senders have ended and their answers have come. */
+    /** Waits for the senders to exit and for all outstanding responses. */
     void finish() throws InterruptedException {
         for (Thread thread : threads) {
             thread.join();
         }
         if (!permits.tryAcquire(shape.requestsInFlightMax(), ANSWERS_WAIT_S, TimeUnit.SECONDS)) {
-            tally.onFailed(new IllegalStateException("requests without an answer"), 0);
+            tally.onFailed(new IllegalStateException("requests without a response"), 0);
         }
     }
 
-    /** @return the first of the next request's sequence numbers, or -1 when all were taken */
+    /** Returns the first sequence number of the next request, or -1 if all are used. */
     long takeSequence() {
         long sequence = nextSequence.getAndAdd(shape.batchCount());
         return sequence + shape.batchCount() <= sequenceMax ? sequence : -1;

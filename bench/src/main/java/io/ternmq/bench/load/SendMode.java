@@ -2,11 +2,11 @@ package io.ternmq.bench.load;
 
 import java.util.Locale;
 
-/** How messages are handed to the client. */
+/** The client's send API to use. */
 enum SendMode {
     /** One message, waits for its acknowledgement. */
     SYNC,
-    /** One message in a transaction that is committed at once, waits for the answer to the half message. */
+    /** One message in a transaction that commits immediately; waits for the response to the half message. */
     TRANSACTION,
     /** One message, the acknowledgement comes by callback. */
     ASYNC,

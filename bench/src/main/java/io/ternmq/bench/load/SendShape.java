@@ -3,14 +3,14 @@ package io.ternmq.bench.load;
 import io.ternmq.bench.measure.Options;
 
 /**
- * What is sent, and by how many hands.
+ * The parameters of a send load.
  *
- * @param mode          how each message or batch is handed over
- * @param threadCount   threads that send
- * @param bodyBytes     size of each body
- * @param inFlightMax   messages without an answer at any time, all threads together; for modes with a callback
- * @param batchCount    messages in a request; 1 unless the mode is a batch
- * @param ratePerSecond messages per second in an open loop; 0 sends as fast as answers come
+ * @param mode the send API
+ * @param threadCount the number of sender threads
+ * @param bodyBytes the size of each body
+ * @param inFlightMax the limit on in-flight messages across all threads, for asynchronous modes
+ * @param batchCount messages per request; 1 except in batch modes
+ * @param ratePerSecond messages per second in an open loop; 0 for a closed loop
  */
 record SendShape(SendMode mode, int threadCount, int bodyBytes, int inFlightMax, int batchCount, int ratePerSecond) {
 
@@ -19,7 +19,7 @@ record SendShape(SendMode mode, int threadCount, int bodyBytes, int inFlightMax,
             throw new IllegalArgumentException("threads: " + threadCount + " (expected: at least 1)");
         }
         if (mode == SendMode.ONE_WAY && ratePerSecond == 0) {
-            // Without answers nothing slows the client down until its heap is full.
+            // Without responses there is no back-pressure, so the client would fill its heap.
             throw new IllegalArgumentException("rate: 0 (expected: a rate, when mode is one-way)");
         }
     }
@@ -36,12 +36,12 @@ record SendShape(SendMode mode, int threadCount, int bodyBytes, int inFlightMax,
                 options.count("rate", 0));
     }
 
-    /** Requests without an answer at any time. */
+    /** Returns the limit on in-flight requests. */
     int requestsInFlightMax() {
         return Math.max(1, inFlightMax / batchCount);
     }
 
-    /** Between two requests of one thread, when all send so many messages a second; 0 for 0, which is no rate. */
+    /** Returns the interval between requests of one thread for a total rate; 0 for rate 0, which is unlimited. */
     double intervalNs(int messagesPerSecond) {
         return messagesPerSecond == 0 ? 0 : 1e9 * threadCount * batchCount / messagesPerSecond;
     }

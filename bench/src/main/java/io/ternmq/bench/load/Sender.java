@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
-/** One thread that sends until it is told to stop or all is sent. */
+/** A thread that sends until it is stopped or all messages are sent. */
 final class Sender implements Runnable {
     private static final long PERMIT_WAIT_MS = 100;
 
@@ -69,7 +69,7 @@ final class Sender implements Runnable {
             }
         } catch (InterruptedException stop) {
             throw stop;
-        } catch (Exception failure) { // each client has its own
+        } catch (Exception failure) { // each client throws its own exception types
             done.failed(failure);
         }
     }
@@ -82,7 +82,7 @@ final class Sender implements Runnable {
         return bodies;
     }
 
-    /** Counts what became of one request. */
+    /** Records the outcome of one request. */
     private final class Outcome implements Acknowledgement {
         private final long sequence;
         private final long startNs;

@@ -3,14 +3,14 @@ package io.ternmq.bench.load;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 
-/** Which sequence numbers were seen: a bit for each, in pieces made when they are first needed. Any thread. */
+/** A bit set of sequence numbers, allocated lazily in chunks. Thread-safe. */
 final class SequenceSet {
     private static final int PIECE_BITS = 1 << 20;
     private static final int PIECES_MAX = 2_048;
 
     private final AtomicReferenceArray<AtomicLongArray> pieces = new AtomicReferenceArray<>(PIECES_MAX);
 
-    /** @return false when it was there already */
+    /** Returns false if the number was already present. */
     boolean add(long sequence) {
         AtomicLongArray piece = piece((int) (sequence / PIECE_BITS));
         int bit = (int) (sequence % PIECE_BITS);

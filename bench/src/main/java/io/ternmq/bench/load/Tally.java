@@ -8,7 +8,7 @@ import org.HdrHistogram.ConcurrentHistogram;
 import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
 
-/** Counts what was acknowledged and what arrived. Any thread. */
+/** Counts acknowledged and received messages. Thread-safe. */
 final class Tally {
     private static final long LATENCY_NS_MAX = 600_000_000_000L;
     private static final int LATENCY_DIGITS = 3;
@@ -30,7 +30,7 @@ final class Tally {
     private final AtomicLong lastArrivalNs = new AtomicLong(Long.MIN_VALUE);
     private final AtomicReference<@Nullable Throwable> firstFailure = new AtomicReference<>();
 
-    /** @param checksArrivals whether each message must be remembered, to find what got lost */
+    /** @param checksArrivals whether to track each message in order to detect losses */
     Tally(Window window, Payload payload, boolean checksArrivals) {
         this.window = window;
         this.payload = payload;
@@ -99,7 +99,7 @@ final class Tally {
         return failedCount.sum();
     }
 
-    /** Of the first message that arrived; only after one has. */
+    /** Valid only after a message has arrived. */
     long firstArrivalNs() {
         return firstArrivalNs.get();
     }
@@ -108,7 +108,7 @@ final class Tally {
         return lastArrivalNs.get();
     }
 
-    /** Acknowledged, but never received. */
+    /** Counts the messages that were acknowledged but never received. */
     long lostCount(long sequenceEnd) {
         long lost = 0;
         for (long sequence = 0; sequence < sequenceEnd; sequence++) {

@@ -9,7 +9,7 @@ import io.ternmq.bench.measure.Options;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
-/** This project's own client. */
+/** TernMQ's own client. */
 final class TernClient implements LoadClient {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 

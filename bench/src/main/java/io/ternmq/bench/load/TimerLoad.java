@@ -20,13 +20,13 @@ import org.apache.rocketmq.common.message.Message;
 import org.apache.rocketmq.remoting.exception.RemotingException;
 
 /**
- * Sends timed messages and, of those that come due while it runs, measures how late each comes.
+ * Sends scheduled messages and measures the lateness of those that come due during the run.
  * <pre>
  *   --connect HOST:PORT
- *   --pending 1000000    due during the day that begins in an hour
- *   --due 200000         due one after the other while this runs
- *   --rate 10000         so many of these each second
- *   --lead 30            seconds until the first of these is due; must suffice to send them all
+ *   --pending 1000000    due within the day that starts in an hour
+ *   --due 200000         due one after the other during the run
+ *   --rate 10000         how many of these come due per second
+ *   --lead 30            seconds until the first is due; must suffice to send them all
  *   --size 100           --inflight 2000
  * </pre>
  */
@@ -55,11 +55,6 @@ public final class TimerLoad {
     private final AtomicLong earlyCount = new AtomicLong();
     private final Histogram lateness = new ConcurrentHistogram(LATENESS_MS_MAX, 3);
 
-    /**
-     * Reads what shall be done.
-     *
-     * @throws IllegalArgumentException when an option is wrong
-     */
     public TimerLoad(Options options, PrintStream out) {
         this.out = out;
         nameServer = options.text("connect", "127.0.0.1:9876");
@@ -74,10 +69,9 @@ public final class TimerLoad {
     }
 
     /**
-     * Runs and prints.
+     * Runs the load and prints the result.
      *
-     * @return 0, or 3 when something failed, was lost, came twice or came early
-     * @throws InterruptedException when it shall end
+     * @return 0, or 3 if a message failed or was lost, duplicated or early
      */
     public int run() throws MQClientException, InterruptedException {
         DefaultMQProducer producer = Producers.connect(nameServer, name);
@@ -179,6 +173,6 @@ public final class TimerLoad {
             silentMs = receivedCount.get() == lastCount ? silentMs + LOOK_MS : 0;
             lastCount = receivedCount.get();
         }
-        TimeUnit.MILLISECONDS.sleep(LOOK_MS * 20); // for duplicates
+        TimeUnit.MILLISECONDS.sleep(LOOK_MS * 20); // waits for late duplicates
     }
 }

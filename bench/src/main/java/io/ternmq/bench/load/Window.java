@@ -6,8 +6,8 @@ import io.ternmq.bench.measure.ProcessGroup;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The part of a run that counts, between warm-up and end, and what was used in it. {@link #contains} from any thread;
- * all else belongs to the thread that runs the test.
+ * The measured interval of a run and its resource use. {@link #contains} is thread-safe; everything else belongs to
+ * the main thread.
  */
 final class Window {
     private final ProcessGroup servers;
@@ -29,7 +29,7 @@ final class Window {
         return (endNs - startNs) / 1e9;
     }
 
-    /** Opens, waits, closes. */
+    /** Keeps the window open for the given time. */
     void pass(long measuredMs) throws InterruptedException {
         open();
         TimeUnit.MILLISECONDS.sleep(measuredMs);
@@ -50,13 +50,13 @@ final class Window {
         busyCpu += MachineCpu.busySeconds();
     }
 
-    /** For when the end is known only afterwards. */
+    /** Adjusts the bounds when they are known only afterwards. */
     void narrow(long firstNs, long lastNs) {
         startNs = firstNs;
         endNs = Math.max(firstNs + 1, lastNs);
     }
 
-    /** Adds throughput and what it cost. */
+    /** Adds throughput and resource use to the result. */
     void report(JsonLine line, long messageCount) {
         double messages = Math.max(1, messageCount);
         line.put("window_s", seconds())

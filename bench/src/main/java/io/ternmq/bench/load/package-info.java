@@ -1,6 +1,6 @@
 /**
- * The load generator, on the official RocketMQ client, so that every server that speaks its protocol is measured with
- * the same hands. Start at {@link io.ternmq.bench.load.LoadCommand}.
+ * The load generator. It uses the official RocketMQ client, so that all servers with that protocol are measured
+ * identically. Start at {@link io.ternmq.bench.load.LoadCommand}.
  */
 @NullMarked
 package io.ternmq.bench.load;

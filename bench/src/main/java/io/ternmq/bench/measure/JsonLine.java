@@ -13,26 +13,24 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.OptionalDouble;
 
-/** One result: a flat JSON object on one line, in the order in which it was filled. Not thread-safe. */
+/** One result: a flat JSON object on one line, in insertion order. Not thread-safe. */
 public final class JsonLine {
     private static final JsonFactory JSON = new JsonFactory();
     private static final MathContext FIVE_DIGITS = new MathContext(5);
 
     private final Map<String, Object> fields = new LinkedHashMap<>();
 
-    /** Adds or replaces a text. */
     public JsonLine put(String key, String value) {
         fields.put(key, value);
         return this;
     }
 
-    /** Adds or replaces a whole number. */
     public JsonLine put(String key, long value) {
         fields.put(key, value);
         return this;
     }
 
-    /** Adds or replaces a number, kept to five digits; left out when it is not finite. */
+    /** Adds or replaces a number, rounded to five significant digits; ignored if it is not finite. */
     public JsonLine put(String key, double value) {
         if (Double.isFinite(value)) {
             fields.put(key, new BigDecimal(value).round(FIVE_DIGITS));
@@ -40,27 +38,25 @@ public final class JsonLine {
         return this;
     }
 
-    /** Adds all fields of another. */
     public JsonLine putAll(JsonLine other) {
         fields.putAll(other.fields);
         return this;
     }
 
-    /** The number under a key, or nothing. */
     public OptionalDouble number(String key) {
         Object value = fields.get(key);
         return value instanceof Number number ? OptionalDouble.of(number.doubleValue()) : OptionalDouble.empty();
     }
 
-    /** The text under a key, or the empty one. */
+    /** Returns the value as text, or an empty string if the key is absent. */
     public String text(String key) {
         return String.valueOf(fields.getOrDefault(key, ""));
     }
 
     /**
-     * Reads a line that {@link #toString} wrote.
+     * Parses a line written by {@link #toString}.
      *
-     * @throws IllegalArgumentException when it is no flat JSON object
+     * @throws IllegalArgumentException if it is not a flat JSON object
      */
     public static JsonLine parse(String line) {
         JsonLine parsed = new JsonLine();

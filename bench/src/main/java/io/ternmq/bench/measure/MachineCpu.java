@@ -19,7 +19,9 @@ public final class MachineCpu {
         return system.getProcessCpuTime() / NS_PER_SECOND;
     }
 
-    /** CPU seconds of all cores that were not idle so far: what neither client nor server used disturbed the run. */
+    /**
+     * Returns the total busy CPU seconds of all cores. Time used by neither client nor server indicates interference.
+     */
     public static double busySeconds() {
         String total;
         try {

@@ -2,11 +2,11 @@ package io.ternmq.bench.measure;
 
 import java.util.Arrays;
 
-/** The middle one of several measurements: one that was disturbed does not count. */
+/** The median of several measurements, which ignores outliers. */
 public final class Median {
     private Median() {}
 
-    /** @return the middle one, of an even number the mean of the middle two; NaN of none */
+    /** Returns the median, or NaN for no values. */
     public static double of(double... values) {
         double[] sorted = values.clone();
         Arrays.sort(sorted);

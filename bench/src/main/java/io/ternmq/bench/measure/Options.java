@@ -13,10 +13,9 @@ public final class Options {
     private final Set<String> unread = new LinkedHashSet<>();
 
     /**
-     * Reads the pairs.
+     * Parses the arguments. A key without a value is {@code true}.
      *
-     * @param arguments {@code --key value}; a key without a value is {@code true}
-     * @throws IllegalArgumentException when an argument is neither a key nor a key's value
+     * @throws IllegalArgumentException if an argument is neither a key nor a value
      */
     public Options(List<String> arguments) {
         for (int i = 0; i < arguments.size(); i++) {
@@ -31,10 +30,9 @@ public final class Options {
     }
 
     /**
-     * A text.
+     * Returns a string option.
      *
-     * @param key          without its dashes
-     * @param defaultValue when it was not given
+     * @param key without its dashes
      */
     public String text(String key, String defaultValue) {
         unread.remove(key);
@@ -42,9 +40,9 @@ public final class Options {
     }
 
     /**
-     * A whole number that is not negative.
+     * Returns a non-negative integer option.
      *
-     * @throws IllegalArgumentException when it is not one
+     * @throws IllegalArgumentException if the value is invalid
      */
     public int count(String key, int defaultValue) {
         String value = text(key, Integer.toString(defaultValue));
@@ -55,9 +53,9 @@ public final class Options {
     }
 
     /**
-     * Seconds, in milliseconds.
+     * Returns an option given in seconds as milliseconds.
      *
-     * @throws IllegalArgumentException when it is no number
+     * @throws IllegalArgumentException if the value is not a number
      */
     public long secondsAsMs(String key, double defaultSeconds) {
         String value = text(key, Double.toString(defaultSeconds));
@@ -68,15 +66,14 @@ public final class Options {
     }
 
     /**
-     * A folder that must be named.
+     * Returns a required directory option as an absolute path, which need not exist.
      *
-     * @return absolute; it need not exist
-     * @throws IllegalArgumentException when it was not given
+     * @throws IllegalArgumentException if it is missing
      */
     public Path folder(String key) {
         String folder = text(key, "");
         if (folder.isEmpty()) {
-            throw new IllegalArgumentException("--" + key + ": '' (expected: a folder)");
+            throw new IllegalArgumentException("--" + key + ": '' (expected: a directory)");
         }
         return Path.of(folder).toAbsolutePath();
     }
@@ -87,9 +84,9 @@ public final class Options {
     }
 
     /**
-     * To be called once everything was read.
+     * Call after reading all options.
      *
-     * @throws IllegalArgumentException when there are options nobody asked for
+     * @throws IllegalArgumentException if any option was not read
      */
     public void refuseUnknown() {
         if (!unread.isEmpty()) {

@@ -8,9 +8,9 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * The processes that make up a server, as {@code /proc} shows them. Linux only.
+ * Reads statistics of a server's processes from {@code /proc}. Linux only.
  *
- * @param pids their numbers; none measures nothing
+ * @param pids the process ids; may be empty
  */
 public record ProcessGroup(List<Long> pids) {
     private static final double TICKS_PER_SECOND = 100;
@@ -18,15 +18,14 @@ public record ProcessGroup(List<Long> pids) {
     private static final int SYSTEM_TICKS = 12;
     private static final double KIB_PER_MIB = 1_024;
 
-    /** Checks nothing: a process may have ended already. */
     public ProcessGroup {
         pids = List.copyOf(pids);
     }
 
     /**
-     * Reads a list such as {@code 12,34}.
+     * Parses a list such as {@code 12,34}.
      *
-     * @throws NumberFormatException when it is none
+     * @throws NumberFormatException if it is invalid
      */
     public static ProcessGroup parse(String commaSeparated) {
         return new ProcessGroup(Arrays.stream(commaSeparated.split(",", -1))
@@ -35,34 +34,32 @@ public record ProcessGroup(List<Long> pids) {
                 .toList());
     }
 
-    /** Whether there is nothing to measure. */
     public boolean isEmpty() {
         return pids.isEmpty();
     }
 
-    /** CPU seconds all of them have used so far, in user and in kernel mode. */
+    /** Returns the total user and system CPU seconds. */
     public double cpuSeconds() {
         double seconds = 0;
         for (long pid : pids) {
             String stat = read(pid, "stat");
-            // The name in brackets may hold blanks, so fields are counted from behind it.
+            // The name in parentheses may contain spaces, so fields are counted after it.
             String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
             seconds += (Long.parseLong(fields[USER_TICKS]) + Long.parseLong(fields[SYSTEM_TICKS])) / TICKS_PER_SECOND;
         }
         return seconds;
     }
 
-    /** Resident memory of all of them, files they have mapped included. */
+    /** Returns the total resident memory, including mapped files. */
     public double residentMib() {
         return sum("VmRSS") / KIB_PER_MIB;
     }
 
-    /** Resident memory of all of them without mapped files. */
+    /** Returns the total resident memory, excluding mapped files. */
     public double anonymousMib() {
         return sum("RssAnon") / KIB_PER_MIB;
     }
 
-    /** Threads of all of them. */
     public long threadCount() {
         return sum("Threads");
     }

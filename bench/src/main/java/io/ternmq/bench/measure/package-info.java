@@ -1,4 +1,4 @@
-/** What all tools share: options, results as lines of JSON, what {@code /proc} says of a process. */
+/** Shared by all tools: options, results as JSON lines, and process statistics from {@code /proc}. */
 @NullMarked
 package io.ternmq.bench.measure;
 

@@ -4,7 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import java.nio.charset.StandardCharsets;
 
-/** The frames that go back. Event loop only. */
+/** Builds response frames. Event loop only. */
 final class Answers {
     static final int QUEUE_COUNT = 4;
 
@@ -28,7 +28,7 @@ final class Answers {
         return answer(allocator, 0, "", opaque, bytes(route));
     }
 
-    /** The same for every message: who it was for is all that changes. */
+    /** Returns a send response; only the opaque value varies. */
     ByteBuf sent(ByteBufAllocator allocator, int opaque) {
         ByteBuf frame = allocator.directBuffer(LENGTH_AND_HEADER_WORD_BYTES + SENT.length + DIGITS_MAX + END.length);
         frame.writerIndex(LENGTH_AND_HEADER_WORD_BYTES);

@@ -6,8 +6,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * Remembers only how many messages went to each queue, and makes records for a consumer of that number: each says that
- * it is of the last producer's run, with a sequence number that is different for each queue and offset. Event loop only.
+ * Counts the messages per queue and synthesizes that many records for a consumer. Each carries the last producer's run
+ * id and a sequence number unique to its queue and offset. Event loop only.
  */
 final class FakeQueues {
     private static final int MAGIC = 0xDAA320A7;
@@ -26,7 +26,7 @@ final class FakeQueues {
         runId = body.getLong(body.readerIndex());
     }
 
-    /** So that a consumer has as much to decode as with a real server, which adds the region. */
+    /** Gives consumers as much to decode as a real server does, which adds the region property. */
     void properties(byte[] ofEachMessage) {
         properties = Arrays.copyOf(REGION, REGION.length + ofEachMessage.length);
         System.arraycopy(ofEachMessage, 0, properties, REGION.length, ofEachMessage.length);
@@ -36,7 +36,7 @@ final class FakeQueues {
         return properties.length > 0;
     }
 
-    /** A new topic is a new run. */
+    /** Called for a new topic, which starts a new run. */
     void clear() {
         properties = new byte[0];
         Arrays.fill(counts, 0);
@@ -46,7 +46,7 @@ final class FakeQueues {
         return counts[queueId];
     }
 
-    /** Records from {@code offset} on, as a pull answer holds them. */
+    /** Returns records from {@code offset} on, in pull response format. */
     ByteBuf records(ByteBufAllocator allocator, String topic, int queueId, long offset, int count) {
         byte[] topicBytes = topic.getBytes(StandardCharsets.UTF_8);
         int recordBytes = RECORD_FIXED_BYTES + bodyBytes + topicBytes.length + properties.length;

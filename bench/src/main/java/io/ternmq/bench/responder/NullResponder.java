@@ -29,18 +29,12 @@ public final class NullResponder {
         this.out = out;
     }
 
-    /**
-     * Serves.
-     *
-     * @return 0, once the process is told to end
-     * @throws InterruptedException when it shall end
-     */
     public int run() throws InterruptedException {
         int port = options.count("port", 9_876);
         options.refuseUnknown();
         Answers answers = new Answers(HOST, port);
         FakeQueues queues = new FakeQueues();
-        // One thread, as there is one connection that counts: so nothing in here needs a lock.
+        // One thread suffices for the single busy connection, so no locking is needed.
         EventLoopGroup loop = Epoll.isAvailable() ? new EpollEventLoopGroup(1) : new NioEventLoopGroup(1);
         Class<? extends ServerChannel> channel =
                 Epoll.isAvailable() ? EpollServerSocketChannel.class : NioServerSocketChannel.class;

@@ -5,9 +5,9 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Finds fields in a JSON header without reading it: enough for headers that the official Java client wrote. Of a binary header,
- * which this project's client writes, it finds what kind of request it is and whom to answer. Event loop only; one is used for
- * all requests.
+ * Scans a JSON header for fields without parsing it, which suffices for headers from the official Java client. From a
+ * binary header, which TernMQ's client writes, it reads only the request code and the opaque value. Event loop only;
+ * one instance is reused for all requests.
  */
 final class RequestHeader {
     private static final byte[] CODE = key("\"code\":");
@@ -15,14 +15,14 @@ final class RequestHeader {
     private static final int HEADER_LENGTH_MASK = 0xFF_FFFF;
     private static final int HEADER_LENGTH_BITS = 24;
 
-    /** In a binary header: a code of 2 bytes, a language of 1, a version of 2, an opaque number of 4. */
+    /** The offset in a binary header: code (2 bytes), language (1), version (2), opaque (4). */
     private static final int BINARY_OPAQUE = 5;
 
     private byte[] bytes = new byte[1_024];
     private int length;
     private boolean binary;
 
-    /** Takes the header out of a frame; what is left of the frame is the body. */
+    /** Consumes the header, leaving the body in the frame. */
     void read(ByteBuf frame) {
         int word = frame.readInt();
         binary = word >>> HEADER_LENGTH_BITS != 0;
@@ -40,7 +40,7 @@ final class RequestHeader {
         return (int) numberAt(indexAfter(CODE, 0));
     }
 
-    /** It stands near the end, behind the properties. */
+    /** Searches backwards, because the field is near the end, after the properties. */
     int opaque() {
         if (binary) {
             return ByteBuffer.wrap(bytes).getInt(BINARY_OPAQUE);
@@ -53,12 +53,12 @@ final class RequestHeader {
         return 0;
     }
 
-    /** A number that is written as a text, as all the fields of a request are. */
+    /** Returns a numeric field; request fields are encoded as strings. */
     long number(String name) {
         return numberAt(indexAfter(key("\"" + name + "\":\""), 0));
     }
 
-    /** A text as JSON holds it, up to the next quotation mark. */
+    /** Returns a string field without unescaping, up to the next quotation mark. */
     String text(String name) {
         int start = indexAfter(key("\"" + name + "\":\""), 0);
         int end = start;
@@ -68,7 +68,7 @@ final class RequestHeader {
         return new String(bytes, start, end - start, StandardCharsets.UTF_8);
     }
 
-    /** The properties of a send, with the separators that JSON has to escape. */
+    /** Returns the properties of a send, with the separators unescaped. */
     byte[] properties() {
         return text("i").replace("\\u0001", "\1").replace("\\u0002", "\2").getBytes(StandardCharsets.UTF_8);
     }
@@ -77,7 +77,7 @@ final class RequestHeader {
         return text.getBytes(StandardCharsets.UTF_8);
     }
 
-    /** The queue of a send; asked for each message, so its key is not made each time. */
+    /** Returns the queue id of a send. The key is passed in to avoid an allocation per message. */
     int queueOfSend(byte[] key) {
         return (int) numberAt(indexAfter(key, 0));
     }

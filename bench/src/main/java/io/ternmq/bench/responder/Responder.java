@@ -8,7 +8,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Answers one connection. Event loop only. */
+/** Handles the requests of one connection. Event loop only. */
 final class Responder extends SimpleChannelInboundHandler<ByteBuf> {
     private static final int PULL = 11;
     private static final int QUERY_OFFSET = 14;
@@ -68,7 +68,7 @@ final class Responder extends SimpleChannelInboundHandler<ByteBuf> {
             case HEARTBEAT -> heartbeat(context, frame, opaque);
             case CONSUMERS_OF_GROUP -> answer(context, 0, "", opaque, consumers());
             case COMMIT_OFFSET -> {
-                // Sent one-way: there is nobody to answer.
+                // One-way, so there is no response.
             }
             case CREATE_TOPIC -> {
                 queues.clear();
@@ -83,12 +83,12 @@ final class Responder extends SimpleChannelInboundHandler<ByteBuf> {
         context.flush();
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // a pull of a client that has gone needs no answer
+    @SuppressWarnings("FutureReturnValueIgnored") // a disconnected client needs no response
     private void pull(ChannelHandlerContext context, int opaque) {
         int queueId = (int) header.number("queueId");
         long offset = header.number("queueOffset");
         String topic = header.text("topic");
-        // Every consumer also asks for the retries of its group.
+        // Every consumer also pulls its group's retry topic.
         long end = topic.startsWith(RETRY_PREFIX) ? 0 : queues.count(queueId);
         int count = (int) Math.min(header.number("maxMsgNums"), end - offset);
         if (count > 0) {
@@ -124,7 +124,7 @@ final class Responder extends SimpleChannelInboundHandler<ByteBuf> {
         write(context, answers.answer(context.alloc(), code, fields, opaque, body));
     }
 
-    /** A client that has gone needs no answer. */
+    /** A disconnected client needs no response. */
     @SuppressWarnings("FutureReturnValueIgnored")
     private static void write(ChannelHandlerContext context, ByteBuf frame) {
         context.write(frame, context.voidPromise());

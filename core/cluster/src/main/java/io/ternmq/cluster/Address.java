@@ -3,18 +3,17 @@ package io.ternmq.cluster;
 import java.util.Comparator;
 
 /**
- * Where a node's clients connect; nodes reach each other one port above.
+ * The client address of a node. Inter-node traffic uses the next higher port.
  *
- * @param host name or IP address
+ * @param host host name or IP address
  * @param port 1 to 65,535
  */
 public record Address(String host, int port) {
-    /** The same on all nodes. */
+    /** An ordering that all nodes agree on. */
     static final Comparator<Address> ORDER = Comparator.comparing(Address::host).thenComparingInt(Address::port);
 
     private static final int PORT_MAX = 65_535;
 
-    /** Checks both. */
     public Address {
         if (host.isEmpty() || port < 1 || port > PORT_MAX) {
             throw new IllegalArgumentException(
@@ -23,9 +22,9 @@ public record Address(String host, int port) {
     }
 
     /**
-     * Reads what was written as {@code HOST:PORT}; an IPv6 address stands in brackets.
+     * Parses {@code HOST:PORT}; an IPv6 address must be in brackets.
      *
-     * @throws IllegalArgumentException when it is no address
+     * @throws IllegalArgumentException if the text is not a valid address
      */
     public static Address parse(String text) {
         int colon = text.lastIndexOf(':');
@@ -38,12 +37,12 @@ public record Address(String host, int port) {
                 isBracketed ? host.substring(1, host.length() - 1) : host, Integer.parseInt(text.substring(colon + 1)));
     }
 
-    /** @return where other nodes reach it */
+    /** Returns the inter-node address for this client address. */
     Address betweenNodes() {
         return new Address(host, port + 1);
     }
 
-    /** @return where clients reach the node that others reach here */
+    /** Returns the client address for this inter-node address. */
     Address forClients() {
         return new Address(host, port - 1);
     }

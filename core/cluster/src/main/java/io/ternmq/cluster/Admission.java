@@ -25,9 +25,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds out whether a node without a cluster begins one or joins one. A cluster begins only when none of its nodes knows one: a node whose
- * disk was replaced must neither begin a second one nor vote as if it remembered. A node that brings data bootstraps alone and the
- * others join it: Raft does not know of that data, and could elect an empty node.
+ * Decides whether a node without a cluster bootstraps one or joins one. A cluster is bootstrapped only if none of its
+ * nodes knows of an existing one: a node whose disk was replaced must neither bootstrap a second cluster nor vote as
+ * if it still had its Raft state. A node with existing data bootstraps alone and the others join it, because Raft does
+ * not know about that data and could elect an empty node.
  */
 final class Admission {
     private static final Logger LOG = LoggerFactory.getLogger(Admission.class);
@@ -46,7 +47,7 @@ final class Admission {
         this.stopped = stopped;
     }
 
-    /** @return the nodes that have the shard of the cluster that these begin together; each of them comes to the same */
+    /** Returns the shard's initial Raft group. All bootstrap nodes compute the same result. */
     RaftGroup founded() {
         List<String> names =
                 settings.first().stream().map(Address::toString).sorted().toList();
@@ -58,13 +59,13 @@ final class Admission {
                         .toList());
     }
 
-    /** @return the same group with this node as its only member */
+    /** Returns the initial Raft group with this node as its only member. */
     RaftGroup foundedAlone() {
         return RaftGroup.valueOf(
                 founded().getGroupId(), Membership.peer(Membership.firstId(settings.own()), settings.own()));
     }
 
-    /** @return equal for equal logs; empty for an empty log */
+    /** Returns a fingerprint that is equal for equal logs, and empty for an empty log. */
     static String summary(CommitLog log) {
         LogEnd end = log.end();
         return end.position() == 0
@@ -74,18 +75,18 @@ final class Admission {
     }
 
     /**
-     * Waits until it is clear.
+     * Blocks until it is known whether to join or to bootstrap.
      *
      * @param ownData the {@link #summary} of this node's log
-     * @return the running cluster that one of the nodes belongs to, or null when this node is to bootstrap
-     * @throws DifferentSettingsException when another node was told to begin another one, or brings different data
+     * @return the running cluster that one of the nodes belongs to, or null if this node must bootstrap
+     * @throws DifferentSettingsException if another node has different bootstrap settings or different data
      */
     @Nullable
     RaftGroup findRunning(String ownData) throws IOException {
         List<Address> others = new ArrayList<>(settings.first());
         others.addAll(settings.join());
         others.remove(settings.own());
-        Set<Address> ready = new HashSet<>(); // have answered, and are not asked again before all have
+        Set<Address> ready = new HashSet<>(); // have responded, and are not queried again until all nodes have
         NavigableMap<Address, String> data = new TreeMap<>(Address.ORDER);
         data.compute(settings.own(), (node, none) -> ownData.isEmpty() ? null : ownData);
         String difference = null;
@@ -117,7 +118,7 @@ final class Admission {
                 ready.clear();
             }
             if (difference != null) {
-                if (++differsFor == DIFFERENT_ROUNDS) { // the other one asks as well, and shall learn of it
+                if (++differsFor == DIFFERENT_ROUNDS) { // delayed, so that the other node detects the mismatch too
                     throw new DifferentSettingsException(difference);
                 }
             } else if (isUnanimous && (data.isEmpty() || data.firstKey().equals(settings.own()))) {
@@ -138,7 +139,7 @@ final class Admission {
                         + " (expected: data on one node; start the others with empty data directories)";
     }
 
-    /** @return the node's group, unless it has none or is in a bootstrap that includes this node */
+    /** Returns the node's Raft group, or null if it has none or is in a bootstrap that includes this node. */
     private @Nullable RaftGroup joinable(Address node) throws IOException {
         GroupInfoReply info = ShardNodes.ask(node, settings.identity(), ANSWER_MS_MAX);
         if (info == null) {
@@ -153,7 +154,10 @@ final class Admission {
         return hasEntries(info) || isWithoutThisNode ? info.getGroup() : null;
     }
 
-    /** Waits for a node that says how the running cluster keeps its messages: while it is new, none does before a first one leads. */
+    /**
+     * Blocks until a node reports the layout of the running cluster. In a new cluster, no node does so before the
+     * first election.
+     */
     ClusterLayout layout(RaftGroup running) throws IOException {
         try (var peers = new Peers(running, settings.identity())) {
             while (true) {
@@ -169,7 +173,7 @@ final class Admission {
         }
     }
 
-    /** @return what is wrong with the settings where a node that is to begin the same cluster was told something else */
+    /** Describes how another node's bootstrap settings differ from the local ones; null if they match. */
     private @Nullable String difference(Address node) throws IOException {
         if (settings.first().isEmpty()) {
             return null;
@@ -180,13 +184,13 @@ final class Admission {
 
     private void tell(List<Address> silent) {
         if (settings.join().isEmpty()) {
-            LOG.info("Waiting for {}: a new cluster begins when all its nodes are there", silent);
+            LOG.info("Waiting for {}: a new cluster is bootstrapped once all its nodes are reachable", silent);
         } else {
-            LOG.info("Waiting for {} to answer and to belong to a cluster", settings.join());
+            LOG.info("Waiting for {} to respond and to belong to a cluster", settings.join());
         }
     }
 
-    /** @return the nodes that have the shard for which this one answers; null where there are none yet */
+    /** Returns the Raft group of the shard served at the given address, or null if it does not exist yet. */
     static @Nullable RaftGroup running(Address node, @Nullable NodeIdentity identity) throws IOException {
         GroupInfoReply info = ShardNodes.ask(node, identity, ANSWER_MS_MAX);
         return info != null && hasEntries(info) ? info.getGroup() : null;
@@ -198,11 +202,12 @@ final class Admission {
     }
 
     /**
-     * Has the cluster add this node, in place of one with its address. Retries while there is no leader or another change is in progress.
+     * Adds this node to the cluster, replacing any member with the same address. Retries while there is no leader or
+     * another change is in progress.
      *
-     * @param needsVote gets the configuration when a group without a leader already counts this node
+     * @param needsVote receives the configuration if a leaderless group already counts this node as a member
      * @return the committed configuration
-     * @throws IOException when this node was told to stop
+     * @throws IOException if this node is stopped
      */
     RaftGroup join(Membership joining, Consumer<RaftGroup> needsVote) throws IOException {
         var reconfiguration = new Reconfiguration(settings.identity());
@@ -227,7 +232,7 @@ final class Admission {
     private static void pause(long ms) throws IOException {
 
         try {
-            // Other machines tell nobody when they are up: they have to be asked again.
+            // Polling: other machines send no notification when they are up.
             Thread.sleep(ms);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

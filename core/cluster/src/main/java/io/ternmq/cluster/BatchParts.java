@@ -7,9 +7,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Cuts a large batch into parts, which are ordered one after the other, and joins them again: the buffers between nodes need not be as large as
- * the largest command. A part begins with 8 bytes: the term of the leader who made the batch, and in the highest two bits whether more parts follow
- * and whether there were some before. {@link #join} belongs to the thread that tells what is ordered.
+ * Splits a large batch into consecutive Raft entries and reassembles them, so that inter-node buffers can be smaller
+ * than the largest command. Each part starts with 8 bytes: the term of the leader that created the batch, with the two
+ * highest bits flagging following and preceding parts. {@link #join} is confined to the Ratis apply thread.
  */
 final class BatchParts {
     private static final long MORE_FOLLOW = 1L << 63;
@@ -20,10 +20,10 @@ final class BatchParts {
     private long partsTerm;
 
     /**
-     * Cuts a batch.
+     * Splits a batch into parts.
      *
-     * @param batch its term and what it contains
-     * @param partBytesMax of what it contains in one part
+     * @param batch the term followed by the payload
+     * @param partBytesMax maximum payload size of a part
      */
     static List<byte[]> cut(byte[] batch, int partBytesMax) {
         int contentBytes = batch.length - Replica.FRAME_HEADER_BYTES;
@@ -45,10 +45,10 @@ final class BatchParts {
     }
 
     /**
-     * Takes what is ordered next.
+     * Consumes the next committed Raft entry.
      *
-     * @param term in which it was ordered
-     * @return the batch that is whole with it; null when parts of it are still missing, or never came because their leader lost the lead
+     * @param term the term of the Raft entry
+     * @return the batch that this part completes; null if parts are still missing, or were lost in a leader change
      */
     @Nullable
     Applied join(long term, long index, byte[] part) {
@@ -67,7 +67,7 @@ final class BatchParts {
             parts.clear();
             partsTerm = term;
         } else if (parts.isEmpty() || partsTerm != term) {
-            throw new IllegalStateException("batch " + index + " continues one whose begin is not there");
+            throw new IllegalStateException("batch " + index + " continues a batch whose first part is missing");
         }
         parts.add(part);
         return (header & MORE_FOLLOW) == 0 ? new Applied(term, index, joined(term)) : null;

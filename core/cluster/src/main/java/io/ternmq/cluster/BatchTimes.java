@@ -1,8 +1,8 @@
 package io.ternmq.cluster;
 
 /**
- * Knows when batches were committed: of one every {@value #INTERVAL_MS} ms, for the last minutes. Whoever lacks older ones lacks them at
- * least for as long. Thread-safe.
+ * Samples the commit time of one batch every {@value #INTERVAL_MS} ms over the last few minutes, to compute follower
+ * lag. For older batches the result is a lower bound. Thread-safe.
  */
 final class BatchTimes {
     private static final int INTERVAL_MS = 250;
@@ -11,10 +11,10 @@ final class BatchTimes {
     private final long[] indexes = new long[COUNT_MAX];
     private final long[] timesMs = new long[COUNT_MAX];
     private long count;
-    /** The writer's own: a batch costs nothing more. */
+    /** Confined to the writer, so an unsampled batch takes no lock. */
     private long nextMs;
 
-    /** One thread, which commits. */
+    /** Called only by the committing thread. */
     void committed(long index, long nowMs) {
         if (nowMs >= nextMs || nowMs < nextMs - INTERVAL_MS) {
             nextMs = nowMs + INTERVAL_MS;
@@ -29,7 +29,7 @@ final class BatchTimes {
         count++;
     }
 
-    /** @return how long ago the first known batch behind that one was committed; 0 when there is none */
+    /** Returns the time since the first sampled batch after {@code index} was committed, or 0 if there is none. */
     synchronized long behindMs(long index, long nowMs) {
         long behindMs = 0;
         for (long i = count - 1; i >= Math.max(0, count - COUNT_MAX); i--) {

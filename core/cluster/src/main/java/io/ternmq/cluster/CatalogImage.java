@@ -20,18 +20,18 @@ import java.util.function.Function;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * The topics, groups and settings of a shard as bytes, for nodes that do not have the shard: deletions of topics and of groups, then
- * topics, groups and settings, each list a count with its items as the log has them.
+ * A serialized snapshot of a shard's catalog, for nodes without a replica. Layout: deleted topics, deleted groups,
+ * topics, groups, settings. Each list is a count followed by its items in log encoding.
  */
 final class CatalogImage {
-    /** A text takes 4 bytes at least. */
+    /** A string takes at least 4 bytes. */
     private static final int ITEM_BYTES_MIN = Integer.BYTES;
 
     private CatalogImage() {}
 
     static byte[] encode(Catalog catalog) {
         var out = new RecordOutput();
-        encode(catalog.deletedTopics(), out); // before what was made anew under the same names
+        encode(catalog.deletedTopics(), out); // deletions precede anything re-created under the same name
         encode(catalog.deletedGroups(), out);
         List<Topic> topics = List.copyOf(catalog.topics());
         out.intValue(topics.size());
@@ -55,10 +55,10 @@ final class CatalogImage {
     }
 
     /**
-     * Makes a catalog what the image shows. Whoever reads it meanwhile sees old and new.
+     * Updates a catalog to match the image. Not atomic: concurrent readers see a mix of old and new.
      *
-     * @param target nobody else writes to it
-     * @throws IllegalArgumentException when the bytes are no image
+     * @param target must have no other writer
+     * @throws IllegalArgumentException if the bytes are not a valid image
      */
     static void show(byte[] image, Catalog target) {
         var in = new RecordInput(new UnsafeBuffer(image), 0, image.length);

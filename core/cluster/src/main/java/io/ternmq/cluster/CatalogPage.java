@@ -3,13 +3,13 @@ package io.ternmq.cluster;
 import java.nio.ByteBuffer;
 
 /**
- * A part of a {@link CatalogImage}, as one node gives it to another.
+ * A chunk of a {@link CatalogImage}, sent between nodes.
  *
- * @param serves whether the node leads and answers clients
- * @param position up to where its log is committed; the image shows at least that
- * @param version of the image; any number
- * @param imageBytes how large the image is as a whole
- * @param bytes from where was asked; none where the other node has them, or the version is another one
+ * @param serves whether the sender is the leader and serves clients
+ * @param position the sender's committed log position; the image is at least that recent
+ * @param version opaque version of the image
+ * @param imageBytes total size of the image
+ * @param bytes the data from the requested offset; empty if the requester is up to date or the version has changed
  */
 @SuppressWarnings("ArrayRecordComponent") // read once; never compared
 record CatalogPage(boolean serves, long position, long version, int imageBytes, byte[] bytes) {

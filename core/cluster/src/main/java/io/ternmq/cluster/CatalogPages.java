@@ -9,7 +9,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Gives nodes without a shard its topics, groups and settings, where they have changed. One thread. */
+/** Serves a shard's catalog to nodes without a replica whenever it has changed. Single-threaded. */
 final class CatalogPages {
     private final Supplier<Catalog> catalog;
     private final Spectators spectators;
@@ -20,15 +20,15 @@ final class CatalogPages {
     private long version;
 
     /**
-     * @param catalog what is given; another one now and then
-     * @param spectators hears who asked
+     * @param catalog supplies the current catalog; the instance may change
+     * @param spectators records the requesting nodes
      */
     CatalogPages(Supplier<Catalog> catalog, Spectators spectators) {
         this.spectators = spectators;
         this.catalog = catalog;
     }
 
-    /** @param status of this node, from before */
+    /** @param status this node's status, taken before the image so that the image is at least as recent */
     ByteBuffer answer(ByteBuffer request, NodeStatus status) {
         int offset = (int) request.getLong();
         long knownVersion = request.getLong();
@@ -49,7 +49,7 @@ final class CatalogPages {
         if (current != shown || topicsNow != topicsVersion || settingsNow != settingsVersion) {
             image = CatalogImage.encode(current);
             version = ThreadLocalRandom.current()
-                    .nextLong(); // those of another node, or from before a restart, are others
+                    .nextLong(); // random, so it differs between nodes and across restarts
             shown = current;
             topicsVersion = topicsNow;
             settingsVersion = settingsNow;

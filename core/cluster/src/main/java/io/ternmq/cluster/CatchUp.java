@@ -14,9 +14,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Copies to this node's log what Ratis does not bring. For as long as it runs, Ratis sends a follower nothing when the next batch is the first one
- * that the leader still has: the leader cannot name the batch before it, which each message must. Such a follower copies what it lacks, and starts
- * Ratis anew behind that.
+ * Copies log entries that Ratis fails to replicate. If the next entry a follower needs is the first one the leader
+ * retains, Ratis never sends it, because AppendEntries must name the preceding entry. Such a follower copies the
+ * missing data itself and restarts Ratis after it.
  */
 final class CatchUp {
     private static final Logger LOG = LoggerFactory.getLogger(CatchUp.class);
@@ -29,10 +29,10 @@ final class CatchUp {
     private final Filling filling;
     private final Order order;
     private final Stall stall;
-    /** This node is about to copy batches. */
+    /** A copy is scheduled or running. */
     private volatile boolean copies;
 
-    /** Starts Ratis anew, behind what the log has. */
+    /** Restarts Ratis from the end of the shard's log. */
     @FunctionalInterface
     interface Order {
         void beginAgain() throws IOException;
@@ -58,10 +58,10 @@ final class CatchUp {
     }
 
     /**
-     * Notices when this node gets nothing for too long; one thread, which asks the leader again and again.
+     * Detects that replication to this node has stalled. Called by the thread that polls the leader.
      *
-     * @param leader what it has just said
-     * @param canCopy whether this node has the shard, a part in the order, and room on its disk
+     * @param leader the leader's latest status
+     * @param canCopy whether this node has a replica, is in the Raft group and has free disk space
      */
     void look(NodeStatus leader, boolean canCopy) {
         long index = marks.written().index();
@@ -75,7 +75,7 @@ final class CatchUp {
     private void copyAndBeginAgain(long stalledIndex) {
         try {
             if (marks.written().index() == stalledIndex) {
-                LOG.warn("This node lacks batches and gets none from the leader: it copies them");
+                LOG.warn("This follower lags and receives no entries from the leader; copying the missing entries");
                 Mark unused = copy(ratis.division().getInfo().getLeaderId());
                 replica.reopen();
                 order.beginAgain();
@@ -88,10 +88,10 @@ final class CatchUp {
     }
 
     /**
-     * The replica's thread; the log is closed afterwards.
+     * Copies the missing data on the replica thread and leaves the log closed.
      *
-     * @param first is asked before the other nodes; null when it does not matter
-     * @return up to where the log goes now
+     * @param first the node to try first, or null for any
+     * @return the new applied index
      */
     Mark copy(@Nullable RaftPeerId first) throws IOException {
         RaftGroup configured = ratis.division().getGroup(); // empty while this node joins

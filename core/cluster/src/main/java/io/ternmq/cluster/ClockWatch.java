@@ -12,19 +12,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Compares this node's clock with those of the others from time to time. All nodes write the leader's time into the log, so one whose clock is wrong
- * should not lead: what waits for a moment would come early, or late. Its own thread, but for {@link #isOff}.
+ * Periodically checks this node's clock for skew against its peers. All replicas log the leader's time, so a node with
+ * a skewed clock should not be leader: scheduled messages and timeouts would fire early or late. Runs on a dedicated
+ * thread, except for {@link #isOff}.
  */
 final class ClockWatch implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ClockWatch.class);
-    /** More than clocks differ that are set by a time server. */
+    /** More than the skew between clocks synchronized by NTP. */
     private static final long OFF_MS_MAX = 1_000;
 
     private static final long INTERVAL_MS = 10_000;
-    /** Of two clocks nobody knows which one is wrong. */
+    /** With only two clocks, the wrong one cannot be identified. */
     private static final int CLOCKS_MIN = 3;
 
-    /** The nodes, and which of them this one is. */
+    /** The Raft group and the local node's id. */
     record Nodes(RaftGroup group, RaftPeerId own) {}
 
     private final Supplier<@Nullable Nodes> nodes;
@@ -33,20 +34,20 @@ final class ClockWatch implements AutoCloseable {
     private volatile boolean isOff;
 
     /**
-     * @param nodes null while this node belongs to no cluster
-     * @param identity who asks; null where nodes do not encrypt
+     * @param nodes supplies null while this node belongs to no cluster
+     * @param identity the local TLS identity; null without inter-node TLS
      */
     ClockWatch(Supplier<@Nullable Nodes> nodes, EpochClock clock, @Nullable NodeIdentity identity) {
         this.nodes = nodes;
         this.clock = clock;
-        this.rounds = new PeerRounds("tern-clock-watch", identity, Peers.ANSWER_MS_MAX);
+        this.rounds = new PeerRounds("tern-clock-monitor", identity, Peers.ANSWER_MS_MAX);
     }
 
     void start() {
         rounds.start(this::look, INTERVAL_MS);
     }
 
-    /** @return whether most nodes agree that this one's clock is wrong. Any thread */
+    /** Returns whether this node's clock is skewed against the majority. Thread-safe. */
     boolean isOff() {
         return isOff;
     }
@@ -60,13 +61,13 @@ final class ClockWatch implements AutoCloseable {
 
     private void compare(Nodes current, Peers peers) {
         var aheadMs = new long[current.group().getPeers().size()];
-        int count = 1; // this node is not ahead of itself
+        int count = 1; // slot 0 is this node, with offset 0
         for (RaftPeer other : Peers.others(current.group(), current.own())) {
-            long unusedMs = peers.timeMs(other.getId()); // connects where that has to be done
+            long unusedMs = peers.timeMs(other.getId()); // connects first, so that the measurement excludes connection setup
             long askedMs = clock.time();
             long otherMs = peers.timeMs(other.getId());
             long answeredMs = clock.time();
-            if (otherMs > 0) { // it looked at its clock at some moment between the two
+            if (otherMs > 0) { // the peer read its clock between the request and the response
                 aheadMs[count++] = askedMs > otherMs ? askedMs - otherMs : Math.min(answeredMs - otherMs, 0);
             }
         }
@@ -74,10 +75,10 @@ final class ClockWatch implements AutoCloseable {
     }
 
     /**
-     * Finds out how wrong this node's clock is.
+     * Computes this node's clock skew.
      *
-     * @param aheadMs by how much it is ahead of each node's, this one included
-     * @return by how much it is ahead of the one in the middle; 0 when it is one of those that agree, or when there are too few
+     * @param aheadMs how far the local clock is ahead of each node's, including itself
+     * @return the offset from the median clock; 0 if it is within tolerance or there are too few clocks
      */
     static long offMs(long... aheadMs) {
         if (aheadMs.length < CLOCKS_MIN) {
@@ -94,11 +95,11 @@ final class ClockWatch implements AutoCloseable {
     private void note(long offMs) {
         if (offMs != 0 && !isOff) {
             LOG.error(
-                    "This node's clock is {} {} those of the others, so it does not lead as long as another node can. Set the clock",
+                    "This node's clock is {} {} those of the other nodes, so it avoids leadership while " + "another node is eligible. Synchronize the clock",
                     Duration.ofMillis(Math.abs(offMs)),
                     offMs > 0 ? "ahead of" : "behind");
         } else if (offMs == 0 && isOff) {
-            LOG.info("This node's clock agrees with the others, or they do not answer");
+            LOG.info("This node's clock is in sync with the other nodes, or they are unreachable");
         }
         isOff = offMs != 0;
     }

@@ -10,7 +10,7 @@ import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftPeer;
 import org.jspecify.annotations.Nullable;
 
-/** What operators do with a shard of a cluster, through any of its nodes. One thread. */
+/** Administrative operations on one shard of a cluster, through any of its nodes. Not thread-safe. */
 public final class ClusterControl implements AutoCloseable {
     static final String SILENT = "silent";
     private static final String FOLLOWER = "follower";
@@ -35,10 +35,10 @@ public final class ClusterControl implements AutoCloseable {
     }
 
     /**
-     * Asks a node for the others.
+     * Discovers the Raft group through one node.
      *
-     * @param identity one that the nodes know; null where they do not encrypt
-     * @throws IOException when it does not answer, or belongs to no cluster
+     * @param identity a TLS identity that the nodes trust; null without inter-node TLS
+     * @throws IOException if the node is unreachable or belongs to no cluster
      */
     public static ClusterControl connect(Address node, @Nullable NodeIdentity identity) throws IOException {
         GroupInfoReply info = ShardNodes.ask(node, identity, ANSWER_MS_MAX);
@@ -48,7 +48,6 @@ public final class ClusterControl implements AutoCloseable {
         return new ClusterControl(info.getGroup(), identity);
     }
 
-    /** @return how the cluster keeps its messages */
     ClusterLayout layout() throws IOException {
         return peers.layout(group.getPeers());
     }
@@ -61,28 +60,28 @@ public final class ClusterControl implements AutoCloseable {
         return Peers.find(group, address) != null;
     }
 
-    /** @return where the nodes that have the shard answer for it */
+    /** Returns the shard-specific addresses of the replicas. */
     List<Address> members() {
         return Membership.addresses(group.getPeers());
     }
 
     /**
-     * Has a node give up the shard, also one that leads it.
+     * Removes a node's replica, first transferring leadership if it is the leader.
      *
-     * @throws IOException when no majority agrees, or no other node takes the lead
+     * @throws IOException if there is no quorum or the transfer fails
      */
     void release(Address node) throws IOException {
         if (isServing(member(node))) {
             transfer(nodes().stream()
                     .filter(other -> other.role().equals(FOLLOWER))
                     .min(Comparator.comparingLong(NodeView::behind))
-                    .orElseThrow(() -> new IOException("no other node with the shard answers"))
+                    .orElseThrow(() -> new IOException("no other replica of the shard is reachable"))
                     .address());
         }
         remove(node);
     }
 
-    /** @return all nodes that have the shard, by address, then those that copy it to have it soon */
+    /** Returns all replicas sorted by address, followed by the learners that are still copying the shard. */
     public List<NodeView> nodes() {
         List<NodeStatus> answers = new ArrayList<>();
         List<String> problems = new ArrayList<>();
@@ -132,9 +131,9 @@ public final class ClusterControl implements AutoCloseable {
     }
 
     /**
-     * Lets a node lead. The one that led finishes what is under way first.
+     * Transfers leadership to a node. The old leader first completes in-flight requests.
      *
-     * @throws IOException when there is no such node, when none leads, or when the other one did not take over in time
+     * @throws IOException if the node is unknown, there is no leader, or the transfer times out
      */
     public void transfer(Address to) throws IOException {
         RaftPeer target = member(to);
@@ -143,7 +142,7 @@ public final class ClusterControl implements AutoCloseable {
             return;
         }
         if (!peers.handOver(leader.getId(), target.getId())) {
-            throw new IOException(Membership.address(leader) + " does not lead any more; try again");
+            throw new IOException(Membership.address(leader) + " is no longer the leader; try again");
         }
         for (int round = 0; round < TRANSFER_ROUNDS_MAX; round++) {
             if (isServing(target)) {
@@ -151,19 +150,19 @@ public final class ClusterControl implements AutoCloseable {
             }
             pause(ROUND_MS);
         }
-        throw new IOException(to + " did not take the lead; 'tern cluster status' says who did");
+        throw new IOException(to + " did not become leader; 'tern cluster status' shows the current leader");
     }
 
     /**
-     * Takes a node out of the cluster, one that is gone for good as a rule.
+     * Removes a node from the cluster, typically one that is permanently lost.
      *
-     * @throws IOException when there is no such node, when it leads, or when no majority agrees
+     * @throws IOException if the node is unknown or is the leader, or there is no quorum
      */
     public void remove(Address node) throws IOException {
         RaftPeer gone = member(node);
         if (isServing(gone)) {
             throw new IOException(
-                    node + " leads (expected: one that follows; 'tern cluster transfer' lets another lead)");
+                    node + " is the leader (expected: a follower; transfer leadership with 'tern cluster transfer')");
         }
         var reconfiguration = new Reconfiguration(identity);
         for (int round = 1; ; round++) {
@@ -188,7 +187,7 @@ public final class ClusterControl implements AutoCloseable {
         return group.getPeers().stream()
                 .filter(peer -> Membership.address(peer).equals(address))
                 .findFirst()
-                .orElseThrow(() -> new IOException(address + " is no node of the cluster (expected: one of "
+                .orElseThrow(() -> new IOException(address + " is not a member of the cluster (expected: one of "
                         + group.getPeers().stream().map(Membership::address).toList() + ")"));
     }
 

@@ -1,16 +1,16 @@
 package io.ternmq.cluster;
 
 /**
- * How a cluster keeps its messages: decided when it is new, and the same on all nodes.
+ * The sharding and replication of a cluster, fixed at bootstrap and identical on all nodes.
  *
- * @param shards how many logs it has
- * @param replicas how many nodes have each of them; {@link #EVERY_NODE} when all have
+ * @param shards number of shards (logs)
+ * @param replicas replication factor, or {@link #EVERY_NODE}
  */
 public record ClusterLayout(int shards, int replicas) {
-    /** Nodes that join have all shards, too. */
+    /** Every node, including those that join later, has a replica of every shard. */
     public static final int EVERY_NODE = 0;
 
-    /** @return whether there may be nodes without some of the shards */
+    /** Returns whether some nodes may lack a replica of some shards. */
     public boolean isSpread() {
         return replicas != EVERY_NODE;
     }

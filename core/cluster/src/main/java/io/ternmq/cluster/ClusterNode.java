@@ -36,18 +36,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One node of a cluster, for one shard: follows or leads until it is closed. Where the shard is on other nodes only, it is a
- * {@link RemoteShard} to this one. Any thread.
+ * A cluster node's runtime for one shard: leader or follower until closed. Without a local replica, the shard is
+ * accessed as a {@link RemoteShard}. Thread-safe.
  */
 public final class ClusterNode implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterNode.class);
-    /** Nothing can be read of the log at the moment. */
+    /** The log is currently unreadable. */
     public static final long NOT_OPEN = -1;
 
     private static final long ROUND_MS = 100;
     private static final long KEY_MS_MAX = 2_000;
 
-    /** So many election timeouts a leader may store nothing, and a follower get nothing, before something is done about it. */
+    /** Number of election timeouts without progress after which a leader or follower counts as stalled. */
     static final long STALLED_TIMEOUTS_MAX = 5;
 
     private final ClusterSettings settings;
@@ -80,14 +80,14 @@ public final class ClusterNode implements AutoCloseable {
     private final CountDownLatch ended = new CountDownLatch(1);
     private volatile boolean closing;
 
-    /** Ratis could not write, and will not try again before it is started anew. */
+    /** A Raft log write failed; Ratis does not retry until it is restarted. */
     private volatile boolean orderFailed;
 
     private volatile ClusterLayout layout;
 
-    /** What this node's log brings to a bootstrap: see {@link Admission#summary}. */
+    /** Fingerprint of the local log for bootstrap; see {@link Admission#summary}. */
     private volatile String bootstrapData = "";
-    /** What this node knows of the shard when it does not have it. */
+    /** Set while this node has no replica of the shard. */
     private volatile @Nullable RemoteShard remote;
 
     private ClusterNode(
@@ -142,12 +142,13 @@ public final class ClusterNode implements AutoCloseable {
     }
 
     /**
-     * Begins a cluster with others, joins one, or goes on in the one that the folder knows. Waits for other nodes where that needs them.
+     * Bootstraps a cluster, joins one, or resumes the membership stored in the directory. Blocks while waiting for
+     * other nodes.
      *
-     * @param stopped asked while this node waits for others; true lets the start end with an {@link IOException}
+     * @param stopped polled while waiting; true aborts the start with an {@link IOException}
      * @param clock wall-clock milliseconds
-     * @param nanoClock tells how much time passes
-     * @throws IOException when the folders cannot be used, or the port between nodes is taken
+     * @param nanoClock monotonic time
+     * @throws IOException if the directories are unusable or the inter-node port is in use
      */
     public static ClusterNode start(
             ClusterSettings settings, ShardHost host, BooleanSupplier stopped, EpochClock clock, NanoClock nanoClock)
@@ -163,12 +164,12 @@ public final class ClusterNode implements AutoCloseable {
         return node;
     }
 
-    /** @return whether this node is to begin a cluster with others, as far as its folder knows */
+    /** Returns whether this node has bootstrap settings and no stored membership. */
     public static boolean isNew(ClusterSettings settings) {
         return !settings.first().isEmpty() && LocalMembership.isAbsent(settings.folder());
     }
 
-    /** Removes what is left of a shard that has moved to other nodes, or of a join that never got an id. */
+    /** Deletes the leftovers of a replica that has moved to other nodes, or of a join that never got an id. */
     private static void dropReplica(ClusterSettings settings, boolean hasMoved) throws IOException {
         if (hasMoved) {
             ShardFiles.delete(settings);
@@ -213,7 +214,7 @@ public final class ClusterNode implements AutoCloseable {
         if (thread.getState() != Thread.State.NEW) {
             return;
         }
-        thread.start(); // before the join: the leader may ask this node to catch up, or Ratis may need a restart
+        thread.start(); // before the join: the leader may request a catch-up, or Ratis may need a restart
         if (membership.isJoining()) {
             RaftGroup members = new Admission(settings, () -> isStopped() || replica.isFailed())
                     .join(membership.get(), this::voteIn);
@@ -243,7 +244,7 @@ public final class ClusterNode implements AutoCloseable {
         RaftPeerId firstId = RaftPeerId.valueOf(Membership.firstId(settings.own()));
         if (!settings.first().isEmpty()) {
             bootstrapData = settings.first().size() == 1 ? "" : summarizeLog(admission.founded());
-            ratis.listen(firstId); // so that the others see that it is new, too
+            ratis.listen(firstId); // so that peers see that this node is new too
         }
         RaftGroup running = admission.findRunning(bootstrapData);
         RaftGroup nodes;
@@ -277,16 +278,19 @@ public final class ClusterNode implements AutoCloseable {
         }
     }
 
-    /** Those of a single server would be nobody's. */
+    /** The data of a standalone server would be orphaned. */
     private void requireNoMessages(RaftGroup nodes) throws DifferentSettingsException {
         if (Files.exists(settings.shardFolder().resolve("log"))) {
             throw new DifferentSettingsException(settings.shardFolder() + ": has messages, and the shard is on "
                     + Membership.addresses(nodes.getPeers())
-                    + " (expected: an empty folder; a server with messages begins a cluster alone)");
+                    + " (expected: an empty directory; a server with messages must bootstrap a cluster alone)");
         }
     }
 
-    /** Other nodes have the shard. This one answers on the same ports, for those who look for them. */
+    /**
+     * Starts as an observer without a replica. It listens on the same ports, so that callers can discover the
+     * replicas.
+     */
     private void watch(Membership elsewhere) throws IOException {
         if (!ratis.isStarted()) {
             ratis.listen(elsewhere.id());
@@ -300,7 +304,7 @@ public final class ClusterNode implements AutoCloseable {
         }
     }
 
-    /** The shard is to be on this node, too. Any thread */
+    /** Handles a request to add a replica on this node. Thread-safe. */
     private String take() {
         if (remote == null) {
             return "has it";
@@ -309,7 +313,7 @@ public final class ClusterNode implements AutoCloseable {
         return "copies it";
     }
 
-    /** Another node has said that this one is to have the shard. */
+    /** Callbacks for a replica that was assigned to this node. */
     private final class CopyActions implements ReplicaCopy.Actions {
         @Override
         public void join() throws IOException {
@@ -343,7 +347,7 @@ public final class ClusterNode implements AutoCloseable {
         serve();
     }
 
-    /** What is damaged here is whole on the others. */
+    /** Opens the log; if it is corrupt, restores it from another replica. */
     private void openWhole(Membership known) throws IOException {
         List<RaftPeer> others = Peers.without(known.group(), settings.own());
         String problem;
@@ -360,7 +364,7 @@ public final class ClusterNode implements AutoCloseable {
         if (problem == null || others.isEmpty()) {
             return;
         }
-        LOG.error("The log is damaged and is copied from another node: {}", problem);
+        LOG.error("The log is corrupt; copying it from another replica: {}", problem);
         replica.closeLog();
         try (var peers = new Peers(known.group(), settings.identity())) {
             Mark unused = filling.run(others, peers);
@@ -419,7 +423,7 @@ public final class ClusterNode implements AutoCloseable {
         return shard == null ? "" : shard.membership().text();
     }
 
-    // ---- the replica's thread
+    // ---- replica thread
 
     private void run() {
         try {
@@ -442,7 +446,7 @@ public final class ClusterNode implements AutoCloseable {
             } else {
                 host.failed("its replica thread ended", e);
                 orderFailed = true;
-                ratis.leave(); // else it might lead on without a shard
+                ratis.leave(); // otherwise it could remain leader without a running shard
             }
         } finally {
             ended.countDown();
@@ -453,7 +457,7 @@ public final class ClusterNode implements AutoCloseable {
         try {
             membership.update(ratis.nodes());
         } catch (IOException | IllegalStateException e) {
-            LOG.debug("The members are stored later", e); // Ratis restarts, or the disk is full
+            LOG.debug("Failed to persist the membership, retrying later", e); // Ratis is restarting, or the disk is full
         }
     }
 
@@ -469,11 +473,11 @@ public final class ClusterNode implements AutoCloseable {
                 damagedPlaces.mend((position, bytes) -> Healing.run(log, position, bytes, others, peers));
             }
         } catch (IOException | IllegalStateException e) {
-            LOG.debug("This node takes no part just now, and mends nothing", e);
+            LOG.debug("Log repair skipped: this node is currently not in the Raft group", e);
         }
     }
 
-    /** A clock may have been set while this node leads. */
+    /** The clock may have been changed after this node became leader. */
     private void leaveLeadWithWrongClock() throws IOException {
         if (clockWatch.isOff() && replica.isLeading()) {
             transfer.to(null);
@@ -487,7 +491,7 @@ public final class ClusterNode implements AutoCloseable {
         Address successor = balance.successor(followers());
         if (successor != null && hasRoom(successor)) {
             LOG.info(
-                    "{} gets its share: it should lead shard {}",
+                    "Rebalancing leaders: {} is the preferred leader of shard {}",
                     successor,
                     settings.shard().number());
             RaftPeerId id = Peers.find(ratis.nodes(), successor);
@@ -495,7 +499,7 @@ public final class ClusterNode implements AutoCloseable {
         }
     }
 
-    /** It would hand back what it cannot write. */
+    /** A new leader without free space would transfer leadership straight back. */
     private boolean hasRoom(Address node) throws IOException {
         RaftGroup group = ratis.nodes();
         try (var peers = new Peers(group, settings.identity())) {
@@ -504,7 +508,7 @@ public final class ClusterNode implements AutoCloseable {
         }
     }
 
-    /** Gives batches to Ratis. */
+    /** Proposes batches to Ratis. */
     private final class RatisOrderer implements Orderer {
         @Override
         public void propose(byte[] frame) {
@@ -524,7 +528,7 @@ public final class ClusterNode implements AutoCloseable {
 
         @Override
         public boolean leavesLeadToOthers() {
-            fsyncVote(); // its vote for itself, before it writes anything in this term
+            fsyncVote(); // persists the vote for itself before writing anything in this term
             boolean isOff = clockWatch.isOff();
             if (isOff) {
                 transfer.beforeServing();
@@ -533,7 +537,7 @@ public final class ClusterNode implements AutoCloseable {
         }
     }
 
-    /** What Ratis tells beside batches. */
+    /** Ratis notifications other than committed entries. */
     private final class RatisEvents implements Events {
         @Override
         public void leaderChanged(RaftPeerId leader) {
@@ -541,7 +545,7 @@ public final class ClusterNode implements AutoCloseable {
                 RaftServer.Division division = ratis.division();
                 leaderLog.changed(leader, division.getId(), division.getInfo().getCurrentTerm());
             } catch (IOException | IllegalStateException e) {
-                LOG.debug("{} leads", leader, e); // while the node starts or ends
+                LOG.debug("The leader is now {}", leader, e); // during startup or shutdown
             }
         }
 
@@ -549,8 +553,8 @@ public final class ClusterNode implements AutoCloseable {
         public void failed(Throwable cause) {
             if (!orderFailed) {
                 orderFailed = true;
-                LOG.error("Batches cannot be written: this node takes no part until that goes again", cause);
-                ratis.leave(); // after a failed write Ratis writes nothing more, but holds more and more in memory
+                LOG.error("Cannot write the Raft log; replication is paused until writes succeed", cause);
+                ratis.leave(); // after a failed write Ratis stops writing, but keeps buffering entries in memory
 
                 replica.lost();
             }
@@ -579,19 +583,19 @@ public final class ClusterNode implements AutoCloseable {
     private void beginAgain() throws IOException {
         if (!replica.isFailed()) {
             ratis.close();
-            orderFailed = false; // it may fail again at once
+            orderFailed = false; // reset before the restart, which may fail again immediately
             serve();
         }
     }
 
-    /** Replica thread. */
+    /** Called on the replica thread. */
     private final class SupervisedRatis implements RatisSupervisor.Actions {
         @Override
         public boolean isRunning() {
             return !orderFailed && ratis.isRunning();
         }
 
-        /** Where shards move, removal is routine, and {@link MembershipWatch} handles it. */
+        /** Where replicas can move, removal is routine and is handled by {@link MembershipWatch}. */
         @Override
         public boolean isWaiting() {
             return !diskWatch.hasRoom() || (layout.isSpread() && lacksThisNode());
@@ -633,22 +637,22 @@ public final class ClusterNode implements AutoCloseable {
     }
 
     /**
-     * The log refuses messages since its disk is full, or takes them again: another node leads meanwhile if it has room. Any thread, which does
-     * not wait.
+     * Reports that the log has started or stopped rejecting messages because the disk is full. While it is full,
+     * leadership moves to a node with free space. Thread-safe and non-blocking.
      */
     public void diskFull(boolean isFull) {
         diskWatch.refuses(isFull);
     }
 
     /**
-     * Has a damaged part of the log replaced by what other nodes have there; soon, and the log tells what came of it. Any thread, which does not
-     * wait.
+     * Schedules the repair of a corrupt log range from another replica; the outcome is logged. Thread-safe and
+     * non-blocking.
      */
     public void heal(long position, long bytes) {
         damagedPlaces.add(position, bytes);
     }
 
-    // ---- for operators and other nodes
+    // ---- status for operators and peers
 
     private NodeStatus status() {
         CommitLog log = replica.log();
@@ -670,20 +674,23 @@ public final class ClusterNode implements AutoCloseable {
     }
 
     /**
-     * Sends a request about the key of users' secrets to another node's host. Encrypted only where nodes use TLS. Blocks for up to two seconds.
+     * Sends a request about the encryption key for user secrets to another node. Encrypted only with inter-node TLS.
+     * Blocks for up to two seconds.
      *
-     * @return null when that node runs an earlier version
+     * @return null if that node runs an earlier version
      */
     public @Nullable String requestKeyExchange(Address node, String request) throws IOException {
         return NodeQuestion.KEY.ask(node, settings.identity(), request, KEY_MS_MAX);
     }
 
-    /** @return how the cluster keeps its messages */
     public ClusterLayout layout() {
         return layout;
     }
 
-    /** @return the nodes that have the shard, as this one knows them, named as in {@link Placement}; none while it belongs to no cluster */
+    /**
+     * Returns the shard's replicas as known locally, addressed as in {@link Placement}; empty while this node belongs
+     * to no cluster.
+     */
     public List<Address> members() {
         RemoteShard shard = remote;
         try {
@@ -696,13 +703,13 @@ public final class ClusterNode implements AutoCloseable {
         }
     }
 
-    /** @return the shard's committed topics, groups and settings, as this node has them; another one now and then. Any thread */
+    /** Returns the local view of the shard's committed catalog. The instance may change between calls. Thread-safe. */
     public Catalog catalog() {
         RemoteShard shard = remote;
         return shard == null ? replica.catalog() : shard.catalog();
     }
 
-    /** @return up to where this node knows the shard's committed log, in bytes; 0 while it opens it. Any thread */
+    /** Returns the locally known committed log position in bytes, or 0 while the log is opening. Thread-safe. */
     public long position() {
         RemoteShard shard = remote;
         if (shard != null) {
@@ -712,7 +719,10 @@ public final class ClusterNode implements AutoCloseable {
         return log == null ? 0 : log.committedPosition();
     }
 
-    /** @return up to where {@link #read} finds messages, in bytes, or a little further; {@link #NOT_OPEN} while it does not. Any thread */
+    /**
+     * Returns the position up to which {@link #read} finds messages (possibly slightly beyond), or {@link #NOT_OPEN}.
+     * Thread-safe.
+     */
     public long readableTo() {
         RemoteShard shard = remote;
         if (shard != null) {
@@ -723,15 +733,15 @@ public final class ClusterNode implements AutoCloseable {
     }
 
     /**
-     * Reads committed messages of the shard as they come: here, or where this node does not have it, at the one that leads. Any thread that may
-     * wait for the disk and for other nodes.
+     * Tails the shard's committed messages, from the local replica or else from the leader. Thread-safe; may block on
+     * disk or network I/O.
      *
-     * @param tail says which; of one reader
-     * @param from all before that position was read
-     * @param taker gets each message, those of a queue in their order; the record is valid only during the call
-     * @param scratch of the thread
-     * @return where to go on; {@code from} itself where there is no more, or this node lacks it yet; less when the log has lost its end;
-     *     {@link #NOT_OPEN} when nothing could be read
+     * @param tail selects the messages; owned by one reader
+     * @param from the position to resume from
+     * @param taker receives each message, in order within a queue; the record is valid only during the call
+     * @param scratch the calling thread's buffers
+     * @return the next position; {@code from} if nothing new is available on this node; less if the log was truncated;
+     *     {@link #NOT_OPEN} if the read failed
      */
     public long read(LogTail tail, long from, Consumer<MessageRecord> taker, ReadScratch scratch) {
         RemoteShard shard = remote;
@@ -741,10 +751,10 @@ public final class ClusterNode implements AutoCloseable {
     }
 
     /**
-     * Finds messages by their positions, in the same way. Any thread that may wait.
+     * Looks up messages by log position, locally or at the leader. Thread-safe; may block.
      *
-     * @param found takes each that is still there
-     * @return whether all were looked for; false to try again, since this node lacks some yet, or nobody answers
+     * @param found receives each message that still exists
+     * @return false if the caller must retry because this replica lags or no node responds
      */
     public boolean find(long[] positions, FoundRecord found, ReadScratch scratch) {
         RemoteShard shard = remote;
@@ -753,12 +763,12 @@ public final class ClusterNode implements AutoCloseable {
                 : shard.messages().find(positions, found);
     }
 
-    /** @return whether the shard is on other nodes only. Any thread */
+    /** Returns whether this node has no replica of the shard. Thread-safe. */
     public boolean isElsewhere() {
         return remote != null;
     }
 
-    /** @return how often somebody was elected, or tried to be; 0 while this node belongs to no cluster */
+    /** Returns the current Raft term, or 0 while this node belongs to no cluster. */
     public long term() {
         try {
             return ratis.division().getInfo().getCurrentTerm();
@@ -767,7 +777,7 @@ public final class ClusterNode implements AutoCloseable {
         }
     }
 
-    /** @return the nodes that follow this one, those first that were heard of last; none when it does not lead */
+    /** Returns the followers, most recent heartbeat first; empty unless this node is the leader. */
     public List<FollowerView> followers() {
         return ratis.followers(replica::behindMs);
     }
@@ -780,11 +790,11 @@ public final class ClusterNode implements AutoCloseable {
         try {
             return new ClockWatch.Nodes(ratis.nodes(), ratis.division().getId());
         } catch (IOException | IllegalStateException e) {
-            return null; // it belongs to none yet
+            return null; // not a member of a cluster yet
         }
     }
 
-    /** By a thread that does not wait for the disk. */
+    /** Runs on a thread that never blocks on the disk. */
     private LeaderWatch.@Nullable Leader watchLeader() {
         RemoteShard shard = remote;
         if (shard != null) {
@@ -793,7 +803,7 @@ public final class ClusterNode implements AutoCloseable {
         Mark ordered = marks.written();
         boolean isIdle = !replica.isLeading() || (!replica.isCommitting() && position() >= ordered.position());
         if (diskStall.isStalled(isIdle, ordered.index() + position()) && diskWatch.hasRoom()) {
-            LOG.error("Nothing can be stored, as when a disk hangs: another node shall lead");
+            LOG.error("Writes are stalled, possibly on a hung disk; stepping down as leader");
             ratis.stepDown();
             replica.lost();
         }
@@ -801,9 +811,10 @@ public final class ClusterNode implements AutoCloseable {
     }
 
     /**
-     * Hands over when this node leads, and stores what it has. Until it is closed it goes on telling who leads.
+     * Transfers leadership if this node is the leader, and flushes its state. The node keeps reporting the current
+     * leader until it is closed.
      *
-     * @return whether another node has taken the lead from this one
+     * @return whether leadership was transferred
      */
     public boolean handOver() {
         closing = true;
@@ -817,7 +828,7 @@ public final class ClusterNode implements AutoCloseable {
         return transfer.hasSucceeded();
     }
 
-    /** Hands over when this node leads, and stores what it has. */
+    /** Transfers leadership if this node is the leader, flushes its state and stops. */
     @Override
     public void close() {
         closing = true;

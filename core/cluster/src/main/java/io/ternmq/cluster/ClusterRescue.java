@@ -11,23 +11,23 @@ import java.nio.file.Path;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 
 /**
- * Makes the folder of a stopped node one from which a new cluster can begin, for the day on which most nodes are lost for good. What was on its
- * way to the log becomes part of it. One thread.
+ * Forced (unclean) recovery after the permanent loss of a quorum: prepares a stopped node's directory so that it can
+ * bootstrap a new cluster. Unapplied Raft entries are appended to the shard's log. Not thread-safe.
  */
 public final class ClusterRescue {
     private ClusterRescue() {}
 
     /**
-     * Finds out whether a node has a shard at all.
+     * Returns whether the node has a replica of the shard.
      *
-     * @param folder of the cluster, beside where the shard's log would be
+     * @param folder the cluster directory, next to the shard's log
      */
     public static boolean hasShard(Path folder) throws IOException {
         Membership membership = Membership.read(folder);
         return membership == null || membership.hasReplica();
     }
 
-    /** @return how many nodes should have each shard of the folder's cluster, as in {@link ClusterLayout} */
+    /** Returns the stored replication factor, as in {@link ClusterLayout}. */
     public static int replicas(Path folder) throws IOException {
         Membership membership = Membership.read(folder);
         return membership == null
@@ -36,15 +36,15 @@ public final class ClusterRescue {
     }
 
     /**
-     * Appends batches to the log that only the cluster's own files have. Some of them may never have been acknowledged.
+     * Appends the batches that exist only in the Raft log to the shard's log. Some may never have been acknowledged.
      *
-     * @param folder of the cluster, beside the log's
-     * @return how many there were
-     * @throws IOException when the folder is none of a cluster's node, or the disk has no room
+     * @param folder the cluster directory, next to the shard's log
+     * @return the number of batches appended
+     * @throws IOException if the directory does not belong to a cluster node, or the disk is full
      */
     public static int complete(Path folder, CommitLog log) throws IOException {
         if (Membership.read(folder) == null) {
-            throw new IOException(folder + ": no node of a cluster (expected: a folder that one has written)");
+            throw new IOException(folder + ": not a cluster node (expected: a directory written by a cluster node)");
         }
         long knownIndex = new MarkFile(DiskDirectory.open(folder)).read().index();
         int count = 0;
@@ -68,17 +68,17 @@ public final class ClusterRescue {
     private static void append(ByteBuffer entries, CommitLog log) throws IOException {
         try {
             if (!log.follow(entries)) {
-                throw new IOException(log.space() + ": full (expected: room for what was on its way to the log)");
+                throw new IOException(log.space() + ": full (expected: free space for the unapplied Raft entries)");
             }
         } catch (ForeignEntryException e) {
-            throw new IOException("what was on its way does not continue the log: " + e.getMessage(), e);
+            throw new IOException("the unapplied Raft entries do not continue the log: " + e.getMessage(), e);
         }
     }
 
     /**
-     * Forgets the cluster, so that the log can begin another one. Its files are kept beside.
+     * Moves the cluster directory aside, so that the log can bootstrap a new cluster.
      *
-     * @return where
+     * @return the directory's new path
      */
     public static Path leave(Path folder) throws IOException {
         Path aside = folder.resolveSibling(folder.getFileName() + ".lost");

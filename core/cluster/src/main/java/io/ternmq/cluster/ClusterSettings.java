@@ -5,17 +5,17 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node must know.
+ * The cluster configuration of one node for one shard.
  *
- * @param own where its clients connect, as other nodes write it
- * @param first the nodes that begin a new cluster, this one among them; read only while the folder knows no cluster. None when it joins
- * @param join a node of a running cluster, while the folder knows none; none when it begins one
- * @param folder what the cluster needs beside the log; made when it does not exist
- * @param shardFolder of the log
- * @param ports that it listens on, in an order that is the same on all nodes
- * @param identity by what nodes know each other; null where they do not encrypt
- * @param electionTimeoutMs a leader that is silent for half to all of it is replaced; 200 to 60,000
- * @param shard which one this is
+ * @param own this node's advertised client address
+ * @param first the bootstrap nodes, including this one; used only while no membership is stored; empty when joining
+ * @param join nodes of a running cluster; used only while no membership is stored; empty when bootstrapping
+ * @param folder directory for Raft and membership state; created if missing
+ * @param shardFolder directory of the shard's log
+ * @param ports the listener ports, in the same order on all nodes
+ * @param identity the inter-node TLS identity; null without TLS
+ * @param electionTimeoutMs a leader is replaced after half to all of this time without a heartbeat; 200 to 60,000
+ * @param shard the shard's configuration
  */
 public record ClusterSettings(
         Address own,
@@ -27,7 +27,6 @@ public record ClusterSettings(
         @Nullable NodeIdentity identity,
         long electionTimeoutMs,
         ShardPlace shard) {
-    /** Checks that there is a way into a cluster. */
     public ClusterSettings {
         if (first.isEmpty() == join.isEmpty()) {
             throw new IllegalArgumentException(

@@ -7,8 +7,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Places of the log that other nodes have whole. Nodes may be away when one is found, so it is tried until it is mended. The log reports a limited
- * number of places. One thread, but for {@link #add}.
+ * Corrupt log ranges awaiting repair from other replicas. Those may be offline, so a range is retried until it is
+ * repaired. The log bounds the number of ranges it reports. Single-threaded, except for {@link #add}.
  */
 final class DamagedPlaces {
     private static final Logger LOG = LoggerFactory.getLogger(DamagedPlaces.class);
@@ -21,10 +21,9 @@ final class DamagedPlaces {
 
     private record Place(long position, long bytes) {}
 
-    /** Mends a place. */
     @FunctionalInterface
     interface Mender {
-        /** @return whether there is nothing left to try */
+        /** Returns true if the range needs no further attempt. */
         boolean mend(long position, long bytes);
     }
 
@@ -32,25 +31,22 @@ final class DamagedPlaces {
         this.clock = clock;
     }
 
-    /** Any thread. */
+    /** Thread-safe. */
     void add(long position, long bytes) {
         places.add(new Place(position, bytes));
     }
 
-    /** @return whether some should be tried now */
     boolean isDue() {
         long sinceMs = clock.time() - triedMs;
         return !places.isEmpty() && (!triesAgain || sinceMs >= AGAIN_MS || sinceMs < 0);
     }
 
-    /** Tries each. */
     void mend(Mender mender) {
         places.removeIf(place -> mender.mend(place.position(), place.bytes()));
         boolean isLeft = !places.isEmpty();
         if (isLeft && !triesAgain) {
             LOG.error(
-                    "{} damaged places of the log, the first at position {}, could not be mended from other nodes; tried"
-                            + " again every {} s",
+                    "Failed to repair {} corrupt log ranges (the first at position {}) from other replicas; " + "retrying every {} s",
                     places.size(),
                     places.element().position(),
                     AGAIN_MS / 1_000);

@@ -2,7 +2,10 @@ package io.ternmq.cluster;
 
 import java.io.IOException;
 
-/** Nodes cannot begin a cluster together as they were told to. The message names the setting or folder, and what was expected. */
+/**
+ * The bootstrap settings or data of the nodes conflict. The message names the setting or directory and the expected
+ * value.
+ */
 public final class DifferentSettingsException extends IOException {
     private static final long serialVersionUID = 1L;
 

@@ -15,9 +15,9 @@ final class DiskWatch {
     private static final long LOOK_MS = 1_000;
 
     private static final long MIB = 1024 * 1024;
-    /** A few batches of the largest size. */
+    /** Enough for a few batches of the maximum size. */
     private static final long ROOM_BYTES_MIN = 32 * MIB;
-    /** Another node leads only if it has so much more, or they would take turns. */
+    /** The extra free space that a new leader must have, to prevent leadership from flapping. */
     static final long MORE_BYTES = 128 * MIB;
 
     private final Path folder;
@@ -27,9 +27,8 @@ final class DiskWatch {
 
     private long nextMs;
 
-    /** What can be done about it. */
     interface Actions {
-        /** Lets a node lead whose disk takes more than that, if there is one. */
+        /** Transfers leadership to a node with more than the given free space, if there is one. */
         void letLeadWhoHasMore(long roomBytes) throws IOException;
     }
 
@@ -39,7 +38,7 @@ final class DiskWatch {
         this.actions = actions;
     }
 
-    /** The log refuses messages for want of room, or takes them again. */
+    /** Records whether the log rejects messages because the disk is full. */
     void refuses(boolean isFull) {
         refuses = isFull;
     }
@@ -48,7 +47,7 @@ final class DiskWatch {
         return folder.toFile().getUsableSpace();
     }
 
-    /** @return whether a few batches can be written. Any thread */
+    /** Returns whether a few more batches fit on the disk. Thread-safe. */
     boolean hasRoom() {
         return roomBytes() >= ROOM_BYTES_MIN;
     }

@@ -4,31 +4,30 @@ import java.util.ArrayDeque;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** What the order brings and the replica has not worked on yet; at most {@value #BYTES_MAX} bytes and one batch more. Any thread. */
+/** Raft events waiting for the replica thread, bounded to {@value #BYTES_MAX} bytes plus one batch. Thread-safe. */
 final class EventQueue {
     private static final long BYTES_MAX = 16L * 1024 * 1024;
 
-    /** Something to work on. */
     sealed interface Event {}
 
-    /** A batch is committed. */
+    /** A committed batch. */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     record Applied(long term, long index, byte[] frame) implements Event {}
 
-    /** This node leads, and all batches before are in this queue or worked on. */
+    /** This node is the leader, and all earlier batches are queued or processed. */
     record Ready(long term) implements Event {}
 
-    /** This node leads no more. */
+    /** This node has lost leadership. */
     record Lost() implements Event {}
 
-    /** Somebody wants something done by the replica's thread. */
+    /** A task to run on the replica thread. */
     record Task(Runnable work) implements Event {}
 
     private final ArrayDeque<Event> events = new ArrayDeque<>();
     private long bytes;
     private boolean closed;
 
-    /** Waits while there is too much. Once closed it takes nothing: the order has what this node lacks, and tells it again after the next start. */
+    /** Blocks while the queue is full. After close, batches are dropped; Raft replays them on the next start. */
     synchronized void put(Applied batch) throws InterruptedException {
         while (bytes > BYTES_MAX && !closed) {
             wait();
@@ -41,13 +40,13 @@ final class EventQueue {
         notifyAll();
     }
 
-    /** Never waits. */
+    /** Adds an event without blocking. */
     synchronized void tell(Event event) {
         events.add(event);
         notifyAll();
     }
 
-    /** @return the next one, or null when there is none for so long */
+    /** Returns the next event, or null on timeout. */
     synchronized @Nullable Event poll(long waitMs) {
         if (events.isEmpty() && waitMs > 0 && !closed) {
             try {
@@ -64,7 +63,7 @@ final class EventQueue {
         return event;
     }
 
-    /** Nobody waits any more. */
+    /** Releases all blocked threads. */
     synchronized void close() {
         closed = true;
         notifyAll();

@@ -24,14 +24,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Brings what this node's log lacks from another node, a MiB at a time: the entries behind its end or, where the other one's log begins
- * later, its newest checkpoint and all files. The other one works on meanwhile. Replica's thread, or before there is one.
+ * Fetches missing log data from another node, one MiB at a time: the entries after the local end or, if the source's
+ * log starts later, its latest checkpoint and all segments (snapshot install). The source keeps serving meanwhile.
+ * Runs on the replica thread, or before that thread starts.
  */
 final class Filling {
     private static final Logger LOG = LoggerFactory.getLogger(Filling.class);
     private static final int ENTRY_BYTES_MAX = 25 * 1024 * 1024;
     private static final long PAUSE_MS = 300;
-    /** Before each request: no more than 64 MiB are asked for in a second, so that the node that gives has time for its clients. */
+    /** Delay before each request. Limits the transfer to 64 MiB/s, so that the source can still serve its clients. */
     private static final long PACE_MS = 16;
 
     private final ShardHost host;
@@ -39,7 +40,7 @@ final class Filling {
     private final Marks marks;
     private final BooleanSupplier stopped;
 
-    /** @param folder of the log */
+    /** @param folder the shard's log directory */
     Filling(ShardHost host, Path folder, Marks marks, BooleanSupplier stopped) {
         this.host = host;
         this.folder = folder;
@@ -48,10 +49,10 @@ final class Filling {
     }
 
     /**
-     * Asks one node after the other until the log goes up to what one of them had on its disk.
+     * Tries each node in turn until the local log reaches one node's flushed position.
      *
-     * @return up to where
-     * @throws IOException when it was told to stop, or the disk fails
+     * @return the applied index reached
+     * @throws IOException if this node is stopped or the disk fails
      */
     Mark run(List<RaftPeer> nodes, Peers peers) throws IOException {
         String problem = "no other node is known";
@@ -70,11 +71,11 @@ final class Filling {
             }
             if (!told) {
                 told = true;
-                LOG.warn("What this node lacks cannot be had yet, tried again: {}", problem);
+                LOG.warn("Log catch-up failed, retrying: {}", problem);
             }
             pause(PAUSE_MS);
         }
-        throw new IOException("stopped while the log was filled from other nodes: " + problem);
+        throw new IOException("stopped during log catch-up: " + problem);
     }
 
     private @Nullable Mark from(RaftPeer node, Peers peers) throws IOException {
@@ -84,7 +85,7 @@ final class Filling {
         } catch (IOException e) {
             throw new GoneException(String.valueOf(e.getMessage()));
         }
-        if (there.noted().index() < 0 || there.logId() == 0) { // 0 while it reopens its log
+        if (there.noted().index() < 0 || there.logId() == 0) { // the log id is 0 while the source reopens its log
             return null;
         }
         boolean isCopy = !goesOn(there);
@@ -97,20 +98,20 @@ final class Filling {
             isWhole = true;
         } catch (ForeignEntryException e) {
             if (!isCopy) {
-                LOG.error("This node's log is not the cluster's: {}", e.getMessage());
+                LOG.error("The local log diverges from the cluster's log: {}", e.getMessage());
                 setAside();
             }
-            throw new GoneException("it has another log than this node had");
+            throw new GoneException("its log diverges from the local log");
         } finally {
             if (isCopy && !isWhole) {
-                clear(); // the other log has gone on meanwhile, and what is here does not fit to the rest of it
+                clear(); // the source's log has moved on, so the partial copy cannot be resumed
             }
         }
         if (isCopy || there.noted().index() > marks.noted().index()) {
             marks.note(there.noted());
         }
         LOG.info(
-                "The log is filled from {} up to batch {}",
+                "Log catch-up from {} completed up to Raft index {}",
                 node.getId(),
                 there.noted().index());
         return there.noted();
@@ -119,14 +120,14 @@ final class Filling {
     private void fill(RaftPeer node, NodeStatus there, Peers peers, boolean isCopy) throws IOException {
         try (ShardLog own = host.open(there.logId())) {
             if (isCopy && own.log().startPosition() < there.startPosition()) {
-                throw new GoneException("it was about to delete its oldest messages");
+                throw new GoneException("its oldest segments were being deleted");
             }
             catchUp(own.log(), node, there, peers);
             own.log().force();
         }
     }
 
-    /** @return whether this node's log lacks only entries at its end; else the folder is empty now */
+    /** Returns whether the local log only lacks entries at its end. If not, the directory is emptied. */
     private boolean goesOn(NodeStatus there) throws IOException {
         if (!Files.exists(folder.resolve("log"))) {
             clear();
@@ -139,7 +140,7 @@ final class Filling {
             if (isSound && log.end().position() >= there.startPosition()) {
                 return true;
             }
-            // all that it has, the cluster had, and has deleted by now
+            // an intact log is obsolete here: the cluster has already deleted all of its entries
             isEmpty = log.end().position() == 0 || isSound;
         } catch (LogRefusedException e) {
             LOG.error("This node's log cannot be opened: {}", e.getMessage());
@@ -167,7 +168,7 @@ final class Filling {
         }
     }
 
-    /** What cannot be continued is kept: somebody may want to look at it. */
+    /** Moves an unusable log aside for inspection instead of deleting it. */
     private void setAside() throws IOException {
         Path aside = folder.resolveSibling(folder.getFileName() + ".replaced");
         for (int i = 2; Files.exists(aside); i++) {
@@ -176,7 +177,7 @@ final class Filling {
         Files.move(folder, aside);
         OwnerOnly.createDirectories(folder);
         LOG.warn(
-                "The log in this node's folder is damaged, or not the cluster's; it is in {} now, for you to delete",
+                "The local log is corrupt or belongs to another cluster; moved it to {}, which can be deleted",
                 aside);
     }
 
@@ -203,7 +204,7 @@ final class Filling {
         do {
             ByteBuffer answer = ask(node, PeerRequest.CHECKPOINT, offset, peers);
             if (!answer.hasRemaining()) {
-                return; // a young log: all of it is replayed
+                return; // no checkpoint yet: the whole log is replayed
             }
             size = answer.getLong();
             byte[] nameBytes = new byte[answer.getInt()];
@@ -211,7 +212,7 @@ final class Filling {
             String thisName = new String(nameBytes, StandardCharsets.UTF_8);
             if (name != null && !name.equals(thisName)) {
                 clear();
-                throw new GoneException("a newer checkpoint took the place of " + name);
+                throw new GoneException("a newer checkpoint replaced " + name);
             }
             name = thisName;
             offset += append(folder.resolve(name), offset, answer);
@@ -233,7 +234,7 @@ final class Filling {
         return count;
     }
 
-    /** Follows entry by entry what came after this log's end. */
+    /** Appends the source's entries after the local log end. */
     private void catchUp(CommitLog log, RaftPeer node, NodeStatus there, Peers peers) throws IOException {
         ByteBuffer window = ByteBuffer.allocate(2 * PeerRequest.BYTES_MAX);
         long position = log.end().position();
@@ -246,7 +247,7 @@ final class Filling {
             }
             window.put(bytes).flip();
             while (!log.follow(window)) {
-                pause(PAUSE_MS); // no room on this node's disk
+                pause(PAUSE_MS); // the local disk is full
             }
             int unusedCount = log.workOnCheckpoint(log.lastTimeMs());
             window.compact();
@@ -270,7 +271,7 @@ final class Filling {
 
     private ByteBuffer ask(RaftPeer node, PeerRequest request, long position, Peers peers) throws IOException {
         if (stopped.getAsBoolean()) {
-            throw new IOException("stopped while the log was filled from " + node.getId());
+            throw new IOException("stopped during log catch-up from " + node.getId());
         }
         pause(PACE_MS);
         try {
@@ -282,7 +283,7 @@ final class Filling {
 
     private static void pause(long ms) throws IOException {
         try {
-            // Keeps to the rate limit between two reads; else waits for another node, or for room on this disk.
+            // Throttles reads, or waits for another node or for free disk space.
             Thread.sleep(ms);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -290,7 +291,7 @@ final class Filling {
         }
     }
 
-    /** The other node cannot give it, now or any more: another one is asked. */
+    /** The source node cannot provide the data, so the next node is tried. */
     private static final class GoneException extends IOException {
         private static final long serialVersionUID = 1L;
 

@@ -1,11 +1,11 @@
 package io.ternmq.cluster;
 
 /**
- * A node that follows, as the one that leads sees it.
+ * A follower as seen by the leader.
  *
- * @param address where clients reach it
- * @param behind how many batches it lacks
- * @param behindMs how long it has lacked the oldest of them, in milliseconds
- * @param silentMs how long ago it was heard of, in milliseconds
+ * @param address its client address
+ * @param behind its lag in batches
+ * @param behindMs age of the oldest batch that it lacks, in milliseconds
+ * @param silentMs time since its last response, in milliseconds
  */
 public record FollowerView(Address address, long behind, long behindMs, long silentMs) {}

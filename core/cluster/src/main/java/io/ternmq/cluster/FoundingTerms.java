@@ -7,14 +7,17 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node was told about the cluster that it is to begin with others. Nodes ask each other before they begin: afterwards those that were told
- * something else would wait for ever.
+ * A node's bootstrap configuration. Nodes compare it before bootstrapping, because nodes with different settings would
+ * otherwise wait forever.
  *
- * @param layout how many shards and replicas
- * @param nodes all, as each was told, sorted
+ * @param layout the number of shards and replicas
+ * @param nodes all configured bootstrap nodes, sorted
  */
 record FoundingTerms(ClusterLayout layout, List<String> nodes) {
-    /** Begins the last line, which is there only when some nodes have not all shards. An earlier version takes it for a node, and refuses. */
+    /**
+     * Prefix of the last line, which is present only if a replication factor is set. Earlier versions parse it as a
+     * node and report a mismatch.
+     */
     private static final String REPLICAS = "cluster.replicas=";
 
     static FoundingTerms of(ClusterSettings settings) {
@@ -44,13 +47,16 @@ record FoundingTerms(ClusterLayout layout, List<String> nodes) {
                         new ClusterLayout(shards, ClusterLayout.EVERY_NODE), lines.subList(1, lines.size()));
     }
 
-    /** @return what the node was told; null when it is of an earlier version, which does not say; fails when it does not answer */
+    /**
+     * Fetches a node's bootstrap configuration; null if it runs an earlier version without this request. Throws if the
+     * node is unreachable.
+     */
     static @Nullable FoundingTerms ask(Address node, @Nullable NodeIdentity identity) throws IOException {
         String text = NodeQuestion.TERMS.ask(node, identity);
         return text == null ? null : parse(text);
     }
 
-    /** @return what is wrong where another node was told something else; null when both agree */
+    /** Describes how another node's configuration differs; null if both match. */
     @Nullable
     String difference(Address node, FoundingTerms there) {
         if (layout.shards() != there.layout.shards()) {
@@ -72,6 +78,6 @@ record FoundingTerms(ClusterLayout layout, List<String> nodes) {
 
     private static String different(String setting, Object here, Address node, Object there) {
         return setting + ": " + here + ", and " + there + " on " + node
-                + " (expected: the same on all nodes that begin a cluster)";
+                + " (expected: the same on all nodes that bootstrap a cluster)";
     }
 }

@@ -8,19 +8,19 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Replaces what the disk has damaged by what other nodes have: all of them have the same log, byte by byte. One thread. */
+/** Repairs corrupt log ranges from other replicas, whose logs are byte-identical. Single-threaded. */
 final class Healing {
     private static final Logger LOG = LoggerFactory.getLogger(Healing.class);
 
-    /** More is a file that is ruined: it comes whole when the node starts again without it. */
+    /** Beyond this size the segment counts as lost; it is copied in full when the node restarts without it. */
     private static final long BYTES_MAX = 64L * 1024 * 1024;
 
     private Healing() {}
 
     /**
-     * Tries one node after the other.
+     * Tries each node in turn.
      *
-     * @return whether there is nothing left to try
+     * @return true if the range needs no further attempt
      */
     static boolean run(CommitLog log, long position, long bytes, List<RaftPeer> nodes, Peers peers) {
         if (position < log.startPosition()) {
@@ -28,8 +28,7 @@ final class Healing {
         }
         if (bytes > BYTES_MAX) {
             LOG.error(
-                    "{} damaged bytes at position {} are too many to be mended while the node runs (expected: at most {})."
-                            + " Stop it, move its data folder away, and start it again: it copies the log",
+                    "{} corrupt bytes at position {} are too many to repair online (expected: at most {}). " + "Stop the node, move its data directory away and restart it, so that it copies the log",
                     bytes,
                     position,
                     BYTES_MAX);
@@ -38,11 +37,11 @@ final class Healing {
         for (RaftPeer node : nodes) {
             try {
                 if (log.mend(position, copy(node, position, (int) bytes, peers))) {
-                    LOG.info("Mended {} bytes at position {} of the log, from {}", bytes, position, node.getId());
+                    LOG.info("Repaired {} bytes at log position {} from {}", bytes, position, node.getId());
                     return true;
                 }
             } catch (IOException e) {
-                LOG.debug("Position {} of the log could not be mended from {}", position, node.getId(), e);
+                LOG.debug("Failed to repair log position {} from {}", position, node.getId(), e);
             }
         }
         return false;
@@ -53,7 +52,7 @@ final class Healing {
         while (copy.hasRemaining()) {
             ByteBuffer part = peers.ask(node.getId(), PeerRequest.LOG, position + copy.position());
             if (part.remaining() <= Long.BYTES) {
-                throw new IOException("it has nothing there");
+                throw new IOException("the replica has no data at that position");
             }
             int unusedBegin = (int) part.getLong();
             part.limit(Math.min(part.limit(), part.position() + copy.remaining()));

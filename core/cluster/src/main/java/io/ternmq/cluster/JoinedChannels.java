@@ -8,13 +8,13 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 
 /**
- * A client's connection to this node, and the one to the node that leads: what one side sends is handed on, no faster than the other one takes
- * it. When one side closes, so does the other. Event loop of both.
+ * Proxies a client connection to the leader, with back-pressure in both directions. Closing one side closes the other.
+ * Confined to the event loop shared by both channels.
  */
 final class JoinedChannels {
     private final Channel client;
     private final Channel server;
-    /** The client has sent something, and nothing has come back since. */
+    /** The client has sent data and no response has arrived since. */
     private boolean isAsking;
 
     private boolean ends;
@@ -24,7 +24,7 @@ final class JoinedChannels {
         this.server = server;
     }
 
-    /** @param waited what the client has sent until now */
+    /** @param waited the bytes that the client has sent so far */
     void begin(WaitingClient waited) {
         for (ByteBuf part = waited.next(); part != null; part = waited.next()) {
             isAsking = true;
@@ -37,7 +37,7 @@ final class JoinedChannels {
         server.read();
     }
 
-    /** Closes both, at once or after the answer that the client waits for. */
+    /** Closes both channels, after the pending response if there is one. */
     void closeOnceAnswered() {
         ends = true;
         if (!isAsking) {

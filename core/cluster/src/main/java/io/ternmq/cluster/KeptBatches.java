@@ -1,24 +1,24 @@
 package io.ternmq.cluster;
 
 /**
- * Says which batches the order may forget once the log has them on the disk. It keeps the newest for nodes that were away for a moment: {@value
- * #COUNT_MAX}, or fewer where they take more than {@value #BYTES_MAX} bytes. One thread.
+ * Decides which Raft entries may be purged once the shard's log has them on disk. The newest {@value #COUNT_MAX}
+ * entries, up to {@value #BYTES_MAX} bytes, are retained for followers that were briefly offline. Single-threaded.
  */
 final class KeptBatches {
     static final int COUNT_MAX = 512;
     static final long BYTES_MAX = 64L * 1024 * 1024;
 
-    /** By index; 0 where the order has something else. */
+    /** Ring buffer by Raft index; 0 for entries that are not batches. */
     private final int[] sizes = new int[COUNT_MAX];
 
     private long first;
     private long next;
     private long bytes;
 
-    /** A batch was ordered, or a part of one. */
+    /** Records a committed batch or batch part. */
     void add(long index, int sizeBytes) {
         if (index < next || index - next >= COUNT_MAX) {
-            first = index; // the order begins anew, here or far behind
+            first = index; // the Raft log restarted at an earlier or a much later index
             next = index;
             bytes = 0;
         }
@@ -45,7 +45,7 @@ final class KeptBatches {
         first++;
     }
 
-    /** @return the newest that may be forgotten; -1 for none */
+    /** Returns the highest index that may be purged, or -1. */
     long forgettableIndex() {
         return first - 1;
     }

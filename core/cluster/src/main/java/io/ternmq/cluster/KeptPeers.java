@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Connections to other nodes, kept as long as those are the same. Any thread. */
+/** Caches the connections to other nodes until the Raft group changes. Thread-safe. */
 final class KeptPeers {
     private static final Logger LOG = LoggerFactory.getLogger(KeptPeers.class);
 
@@ -15,18 +15,12 @@ final class KeptPeers {
     private @Nullable RaftGroup group;
     private @Nullable Peers peers;
 
-    /**
-     * Connects to nobody yet.
-     *
-     * @param identity who asks; null where nodes do not encrypt
-     * @param answerMsMax who has not answered by then does not
-     */
+    /** @param identity the local TLS identity; null without inter-node TLS */
     KeptPeers(@Nullable NodeIdentity identity, long answerMsMax) {
         this.identity = identity;
         this.answerMsMax = answerMsMax;
     }
 
-    /** @return those of these nodes */
     synchronized Peers of(RaftGroup nodes) {
         Peers known = peers;
         if (known != null && nodes.equals(group)) {
@@ -39,7 +33,7 @@ final class KeptPeers {
         return made;
     }
 
-    /** Closes them until they are wanted again. */
+    /** Closes the connections; the next use reopens them. */
     synchronized void disconnect() {
         Peers known = peers;
         peers = null;
@@ -47,7 +41,7 @@ final class KeptPeers {
             try {
                 known.close();
             } catch (IOException e) {
-                LOG.debug("Connections to other nodes could not be closed", e);
+                LOG.debug("Failed to close the connections to other nodes", e);
             }
         }
     }

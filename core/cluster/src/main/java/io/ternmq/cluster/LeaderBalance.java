@@ -6,7 +6,10 @@ import java.util.function.Supplier;
 import org.agrona.concurrent.EpochClock;
 import org.jspecify.annotations.Nullable;
 
-/** Finds out, where this node leads, whether another one should: leaders are spread over the nodes that keep up. One thread. */
+/**
+ * Decides on the leader whether to transfer leadership to the shard's preferred leader, so that leaders are spread
+ * over the in-sync nodes. Single-threaded.
+ */
 final class LeaderBalance {
     private static final long INTERVAL_MS = 500;
     private static final long BEHIND_MAX = 100;
@@ -21,8 +24,8 @@ final class LeaderBalance {
     private long nextMs;
 
     /**
-     * @param placement of all shards, where not every node has all
-     * @param silentMsMax a node that was silent for longer does not keep up
+     * @param placement the placement of all shards; used only if a replication factor is set
+     * @param silentMsMax a follower without a heartbeat for longer is not in sync
      */
     LeaderBalance(ShardPlace shard, Supplier<Placement> placement, Address own, long silentMsMax, EpochClock clock) {
         this.placement = placement;
@@ -32,7 +35,6 @@ final class LeaderBalance {
         this.clock = clock;
     }
 
-    /** @return whether it is time to look again */
     boolean isDue() {
         long nowMs = clock.time();
         if (nowMs < nextMs && nowMs >= nextMs - INTERVAL_MS) {
@@ -43,10 +45,9 @@ final class LeaderBalance {
     }
 
     /**
-     * Looks again.
+     * Returns the node that should take over leadership now, or null.
      *
-     * @param followers of this node, which leads; none when it does not
-     * @return who should lead now, instead of this node; null when nobody should
+     * @param followers this leader's followers; empty if this node is not the leader
      */
     @Nullable
     Address successor(List<FollowerView> followers) {
@@ -59,7 +60,7 @@ final class LeaderBalance {
         if (clock.time() - sinceMs < shard.keptUpMs()) {
             return null;
         }
-        candidate = null; // should it not take the lead, it is asked again after the same time
+        candidate = null; // if the transfer fails, it is retried after the same delay
         return best;
     }
 
@@ -78,7 +79,7 @@ final class LeaderBalance {
         return null;
     }
 
-    /** @return those that should lead, the first one first; none while that is not known */
+    /** Returns the leader candidates in order of preference; empty while the placement is unknown. */
     private List<Address> order(List<Address> nodes) {
         if (!shard.layout().isSpread()) {
             return shard.order(nodes);

@@ -4,12 +4,12 @@ import java.util.concurrent.TimeUnit;
 import org.agrona.concurrent.NanoClock;
 
 /**
- * How long a node that leads may be sure that no other one does. Who has just heard of it elects nobody for the shortest election time-out, so
- * a majority's word counts for a little less than that, from the moment at which it was asked for. The thread of the node's shard, but for
- * who begins to lead.
+ * The period in which a leader can assume that no other leader exists. A follower grants no vote for the minimum
+ * election timeout after a heartbeat, so a quorum's acknowledgement is valid for slightly less than that, counted from
+ * when the request was sent. Confined to the shard thread, except while the node becomes leader.
  *
- * <p>Ratis applies that rule to pre-votes only, so a heartbeat between a pre-vote and its vote can let two leases overlap. The lease
- * therefore covers only responses that write no record; see docs/decisions.md.
+ * <p>Ratis applies that rule to pre-votes only, so a heartbeat between a pre-vote and its vote can let two leases
+ * overlap. The lease therefore covers only responses that write no record; see docs/decisions.md.
  */
 final class LeaderLease {
     private final NanoClock clock;
@@ -22,7 +22,7 @@ final class LeaderLease {
         this.endNanos = clock.nanoTime();
     }
 
-    /** @param electionMsMin the shortest election time-out: a lease ends a fifth sooner, since clocks are not equally fast */
+    /** @param electionMsMin the minimum election timeout; the lease is 20 % shorter to allow for clock drift */
     static LeaderLease below(long electionMsMin, NanoClock clock) {
         return new LeaderLease(clock, TimeUnit.MILLISECONDS.toNanos(electionMsMin) / 5 * 4);
     }
@@ -31,7 +31,7 @@ final class LeaderLease {
         return clock.nanoTime();
     }
 
-    /** @param askedNanos when a majority was asked that has agreed by now */
+    /** @param askedNanos when the request that a quorum has now acknowledged was sent */
     void begin(long askedNanos) {
         endNanos = askedNanos + lengthNanos;
     }

@@ -20,7 +20,7 @@ final class LeaderLog {
     private long announcedMs;
 
     LeaderLog(EpochClock clock, ShardPlace shard) {
-        this.what = shard.count() == 1 ? "" : " shard " + shard.number();
+        this.what = shard.count() == 1 ? "" : " of shard " + shard.number();
         this.clock = clock;
     }
 
@@ -33,7 +33,7 @@ final class LeaderLog {
     synchronized void changed(RaftPeerId newLeader, RaftPeerId own, long term) {
         if (!newLeader.equals(leader)) {
             LOG.info(
-                    "{} leads{}, in term {}{}",
+                    "{} is the leader{}, in term {}{}",
                     newLeader.equals(own) ? "This node" : newLeader,
                     what,
                     term,
@@ -43,7 +43,7 @@ final class LeaderLog {
         transferring = null;
     }
 
-    /** @return why the current leader is being replaced, as the end of a log line */
+    /** Returns why the current leader is being replaced, as a suffix for the log line. */
     synchronized String reason(RaftPeerId own) {
         RaftPeerId before = leader;
         if (before == null) {
@@ -51,8 +51,8 @@ final class LeaderLog {
         }
         boolean isTransfer = before.equals(transferring) && clock.time() - announcedMs < ANNOUNCEMENT_MS;
         if (before.equals(own)) {
-            return isTransfer ? ": this node handed over" : ": this node lost its quorum or stepped down";
+            return isTransfer ? ": this node transferred leadership" : ": this node lost its quorum or stepped down";
         }
-        return ": " + before + (isTransfer ? " handed over" : " was silent or stepped down");
+        return ": " + before + (isTransfer ? " transferred leadership" : " was unreachable or stepped down");
     }
 }

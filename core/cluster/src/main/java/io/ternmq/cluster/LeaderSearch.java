@@ -8,7 +8,10 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.jspecify.annotations.Nullable;
 
-/** Asks the other nodes which of them leads, for one that takes no part at the moment and is not told. One thread, which may wait. */
+/**
+ * Polls the other nodes for the leader while this node is outside the Raft group and gets no heartbeats.
+ * Single-threaded; may block.
+ */
 final class LeaderSearch {
     private static final long INTERVAL_MS = 1_000;
 
@@ -17,13 +20,13 @@ final class LeaderSearch {
     private @Nullable Leader found;
     private long nextMs;
 
-    /** @param identity who asks; null where nodes do not encrypt */
+    /** @param identity the local TLS identity; null without inter-node TLS */
     LeaderSearch(EpochClock clock, @Nullable NodeIdentity identity) {
         this.clock = clock;
         this.identity = identity;
     }
 
-    /** @return who served clients a moment ago; null when nobody did */
+    /** Returns the node that most recently served clients, or null. */
     @Nullable
     Leader find(RaftGroup group, RaftPeerId own) throws IOException {
         long nowMs = clock.time();

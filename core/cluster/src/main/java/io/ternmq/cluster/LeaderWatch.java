@@ -13,17 +13,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Asks the node that leads whether its ports answer clients, and which they are. Two nodes that each take the other one for the leader would
- * send connections in a circle, so it asks again and again.
+ * Polls the leader for its client ports and whether it is serving. It polls continuously, because two nodes that each
+ * consider the other the leader would proxy connections in a loop.
  */
 final class LeaderWatch implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderWatch.class);
     private static final long ROUND_MS = 50;
     private static final long ASK_AGAIN_MS = 500;
-    /** One that ends does not answer any more, and clients wait until the next one is found. */
+    /** Short, because a leader that is shutting down does not respond and clients wait until the next one is found. */
     private static final long ANSWER_MS_MAX = 300;
 
-    /** Whom to ask. */
     record Leader(RaftPeer node, RaftGroup group) {}
 
     private final Supplier<@Nullable Leader> leader;
@@ -36,10 +35,10 @@ final class LeaderWatch implements AutoCloseable {
     private @Nullable ServingNode told;
 
     /**
-     * @param leader the other node that leads; null when none is known, or when it is this one
-     * @param listener hears of each change
-     * @param heard hears what the leader answers
-     * @param identity who asks; null where nodes do not encrypt
+     * @param leader supplies the remote leader; null if it is unknown or is this node
+     * @param listener notified of each change
+     * @param heard receives each status response of the leader
+     * @param identity the local TLS identity; null without inter-node TLS
      */
     LeaderWatch(
             Supplier<@Nullable Leader> leader,
@@ -51,7 +50,7 @@ final class LeaderWatch implements AutoCloseable {
         this.listener = listener;
         this.heard = heard;
         this.clock = clock;
-        this.rounds = new PeerRounds("tern-leader-watch", identity, ANSWER_MS_MAX);
+        this.rounds = new PeerRounds("tern-leader-monitor", identity, ANSWER_MS_MAX);
     }
 
     void start() {
@@ -79,8 +78,8 @@ final class LeaderWatch implements AutoCloseable {
             tell(status.serves() ? new ServingNode(host, status.ports()) : null);
             nextMs = clock.time() + (status.serves() ? ASK_AGAIN_MS : 0);
         } catch (IOException e) {
-            // It may be busy: as long as it leads, its clients keep their connections.
-            LOG.debug("The leader does not answer", e);
+            // It may just be busy: proxied connections stay open as long as it remains the leader.
+            LOG.debug("The leader does not respond", e);
             rounds.disconnect();
             nextMs = 0;
             if (!isStill(current)) {

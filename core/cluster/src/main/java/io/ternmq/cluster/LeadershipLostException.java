@@ -1,6 +1,8 @@
 package io.ternmq.cluster;
 
-/** Why a shard ended: another node leads, or will. Nobody knows yet what became of the batch that was under way. */
+/**
+ * Ends a shard because this node has lost, or is losing, leadership. The outcome of the in-flight batch is unknown.
+ */
 public final class LeadershipLostException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

@@ -37,7 +37,7 @@ final class LeadershipTransfer {
         this.identity = identity;
     }
 
-    /** @return whether another node became leader in the last transfer. Any thread */
+    /** Returns whether another node became leader in the last transfer. Thread-safe. */
     boolean hasSucceeded() {
         return succeeded;
     }
@@ -52,7 +52,7 @@ final class LeadershipTransfer {
         replica.handOver(() -> succeeded = ratis.transfer(target, down));
     }
 
-    /** For a node that was elected and must not serve. */
+    /** Transfers leadership from a node that was elected but must not serve. */
     void beforeServing() {
         succeeded = ratis.transfer(null, announce());
     }
@@ -76,13 +76,13 @@ final class LeadershipTransfer {
         return true;
     }
 
-    /** Schedules a transfer to a node with more free disk space than that, if there is one. */
+    /** Schedules a transfer to a node with more than the given free disk space, if there is one. */
     void toNodeWithSpace(long freeBytes) throws IOException {
         RaftServer.Division division = ratis.division();
         try (var peers = new Peers(division.getGroup(), identity)) {
             for (RaftPeer other : Peers.others(division.getGroup(), division.getId())) {
                 if (peers.hasMore(other.getId(), freeBytes)) {
-                    LOG.warn("The disk is full, and {} has room: it shall lead", other.getId());
+                    LOG.warn("The disk is full; transferring leadership to {}, which has free space", other.getId());
                     boolean unused = begin(other.getId().toString());
                     return;
                 }
@@ -91,9 +91,9 @@ final class LeadershipTransfer {
     }
 
     /**
-     * Tells the followers, for their logs: Ratis does not say why the leader changed.
+     * Notifies the followers so that they can log the reason; Ratis does not report why the leader changed.
      *
-     * @return those that reject the connection
+     * @return the followers that reject the connection
      */
     private Set<Address> announce() {
         RaftPeerId own = membership.get().id();
@@ -104,7 +104,7 @@ final class LeadershipTransfer {
                 String unused =
                         NodeQuestion.TRANSFER.ask(follower.address(), identity, own.toString(), ANNOUNCE_MS_MAX);
             } catch (IOException e) {
-                LOG.debug("{} was not told of the transfer", follower.address(), e);
+                LOG.debug("Failed to announce the leadership transfer to {}", follower.address(), e);
                 if (Status.fromThrowable(e).getCode() == Status.Code.UNAVAILABLE) {
                     down.add(follower.address());
                 }

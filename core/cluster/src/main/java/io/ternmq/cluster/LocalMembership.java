@@ -13,9 +13,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Persists this node's Raft identity so that a crash at any step leaves a directory that starts again. The file {@code joining} is
- * written before the node asks to be added, because the group may depend on its vote from then on; {@code node} replaces it once the
- * change is committed. Thread-safe.
+ * Persists this node's Raft identity so that the node can restart after a crash at any step. The file {@code joining}
+ * is written before the node requests to be added, because the group may depend on its vote from then on; {@code node}
+ * replaces it once the change is committed. Thread-safe.
  */
 final class LocalMembership {
     private static final Logger LOG = LoggerFactory.getLogger(LocalMembership.class);
@@ -70,7 +70,10 @@ final class LocalMembership {
         }
     }
 
-    /** Takes a new id, which has never voted, and drops the Raft state of any earlier one. Ratis must not be running. */
+    /**
+     * Assigns a new id, which has never voted, and discards the Raft state of any earlier id. Ratis must not be
+     * running.
+     */
     synchronized void beginJoin(RaftGroup group, ClusterLayout layout) throws IOException {
         String id = Membership.firstId(own) + "_"
                 + Long.toHexString(ThreadLocalRandom.current().nextLong() >>> 32);
@@ -81,7 +84,7 @@ final class LocalMembership {
         new OrderFiles(folder).setAside();
     }
 
-    /** @return whether the join now starts Ratis with this group, as it did not before */
+    /** Adopts a group that already includes the joining node. Returns true if Ratis must be restarted with it. */
     synchronized boolean adopt(RaftGroup group) {
         Membership before = get();
         boolean isNew = isJoining && before.group().getPeer(before.id()) == null;

@@ -25,19 +25,22 @@ import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What Ratis sees of a replica. It interrupts its threads, which would close our files, so they only hand over: for Ratis a batch counts
- * as applied then. The shard's log on the disk is the snapshot: to take one is to say how far it goes.
+ * The Ratis state machine of a replica. Ratis interrupts its threads, which would close our file channels, so they
+ * only enqueue each batch; Ratis then counts it as applied. The shard's log on disk serves as the snapshot, so taking
+ * a snapshot only reports the flushed index.
  */
 final class LogStateMachine extends BaseStateMachine {
-    /** Hears what else there is to know. */
+    /** Receives Ratis notifications other than committed entries. */
     interface Events {
-        /** Another node leads, or this one. */
         void leaderChanged(RaftPeerId leader);
 
-        /** Ratis' own log cannot be written. */
+        /** The Raft log cannot be written. */
         void failed(Throwable cause);
 
-        /** The leader does not have the next batches any more: returns a mark behind which it does, once the log goes up to there. */
+        /**
+         * The leader has purged the entries that this node needs. Copies the log and completes with the index from
+         * which replication can resume.
+         */
         CompletableFuture<Mark> fill();
     }
 
@@ -48,10 +51,10 @@ final class LogStateMachine extends BaseStateMachine {
     private final Events events;
     private final KeptBatches kept = new KeptBatches();
     private volatile long configuredTerm;
-    /** What Ratis was told to forget last, which never gets less. */
+    /** The last snapshot index reported to Ratis; never decreases. */
     private volatile long forgottenIndex;
 
-    /** @param own only it may write */
+    /** @param own the only client id that may write */
     LogStateMachine(Replica replica, Marks marks, PeerService peers, ClientId own, Events events) {
         this.replica = replica;
         this.marks = marks;
@@ -91,12 +94,12 @@ final class LogStateMachine extends BaseStateMachine {
         return noted.index() < 0 ? null : new FileListSnapshotInfo(List.of(), noted.term(), noted.index());
     }
 
-    /** Ratis forgets what lies before. */
+    /** Ratis purges its log up to the returned index. */
     @Override
     public long takeSnapshot() {
         long index = Math.min(marks.noted().index(), kept.forgettableIndex());
         if (index <= forgottenIndex) {
-            return RaftLog.INVALID_LOG_INDEX; // it asks again after the next batch
+            return RaftLog.INVALID_LOG_INDEX; // Ratis retries after the next batch
         }
         forgottenIndex = index;
         return index;
@@ -105,7 +108,7 @@ final class LogStateMachine extends BaseStateMachine {
     @Override
     public TransactionContext startTransaction(RaftClientRequest request) throws IOException {
         if (!request.getClientId().equals(own)) {
-            throw new IOException("only the node that leads writes");
+            throw new IOException("only the leader may write");
         }
         return super.startTransaction(request);
     }
@@ -125,7 +128,7 @@ final class LogStateMachine extends BaseStateMachine {
         return CompletableFuture.completedFuture(Message.EMPTY);
     }
 
-    /** A leader begins its term with the configuration; {@link #notifyLeaderReady} follows at once. */
+    /** A leader starts its term with a configuration entry; {@link #notifyLeaderReady} follows immediately. */
     @Override
     public void notifyConfigurationChanged(long term, long index, RaftConfigurationProto configuration) {
         configuredTerm = term;
@@ -141,7 +144,7 @@ final class LogStateMachine extends BaseStateMachine {
         replica.lost();
     }
 
-    /** Ratis writes nothing any more until it is started anew. */
+    /** Ratis writes nothing more until it is restarted. */
     @Override
     public void notifyLogFailed(Throwable cause, @Nullable LogEntryProto entry) {
         events.failed(cause);

@@ -5,11 +5,11 @@ import java.io.DataOutput;
 import java.io.IOException;
 
 /**
- * Which batch of the common order a log ends with.
+ * The last Raft entry that a shard's log contains.
  *
- * @param term in which it was ordered
- * @param index its number in the order; {@link #NONE}'s is -1
- * @param position behind it in the log, in bytes
+ * @param term the entry's term
+ * @param index the entry's Raft index; -1 for {@link #NONE}
+ * @param position the log position after the entry, in bytes
  */
 record Mark(long term, long index, long position) {
     static final Mark NONE = new Mark(0, -1, 0);

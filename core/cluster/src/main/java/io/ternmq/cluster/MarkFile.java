@@ -8,8 +8,9 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /**
- * The file {@code applied}: up to which batch the log is on the disk. What comes behind it is ordered once more at the next start, and
- * passed over where the log has it. Replaced as a whole: format 4 · term 8 · index 8 · position 8 · CRC-32C 4, big-endian.
+ * The file {@code applied}: the last Raft index that is flushed to the shard's log. Later entries are replayed at the
+ * next start, and skipped if the log already has them. Replaced atomically. Layout in bytes: format 4 · term 8 · index
+ * 8 · position 8 · CRC-32C 4, big-endian.
  */
 final class MarkFile {
     private static final String NAME = "applied";
@@ -24,7 +25,7 @@ final class MarkFile {
         this.folder = folder;
     }
 
-    /** @return {@link Mark#NONE} when there is no file */
+    /** Returns {@link Mark#NONE} if the file does not exist. */
     Mark read() throws IOException {
         if (!folder.list().contains(NAME)) {
             return Mark.NONE;
@@ -39,13 +40,13 @@ final class MarkFile {
         int format = bytes.getInt();
         Mark mark = new Mark(bytes.getLong(), bytes.getLong(), bytes.getLong());
         if (format != FORMAT || bytes.getInt() != checksum(bytes)) {
-            throw new IOException(folder + "/" + NAME + ": format " + format + ", or damaged (expected: format "
+            throw new IOException(folder + "/" + NAME + ": format " + format + ", or corrupt (expected: format "
                     + FORMAT + " with the checksum of its content)");
         }
         return mark;
     }
 
-    /** Returns once it is on the disk. */
+    /** Returns after fsync. */
     void write(Mark mark) throws IOException {
         ByteBuffer bytes = ByteBuffer.allocate(BYTES);
         bytes.putInt(FORMAT).putLong(mark.term()).putLong(mark.index()).putLong(mark.position());

@@ -4,8 +4,9 @@ import io.ternmq.log.CommitLog;
 import java.io.IOException;
 
 /**
- * Knows which batch of the order the log ends with, and notes from time to time how far the disk has it: the order keeps nothing from
- * before the note. Replica's thread, but for {@link #committed} and {@link #lead}, which are for whoever writes the log, and the getters.
+ * Tracks the last applied Raft index and periodically persists the last flushed one, up to which the Raft log may be
+ * purged. Confined to the replica thread, except for the getters and for {@link #committed} and {@link #lead}, which
+ * the log's writer calls.
  */
 final class Marks {
     private static final long INTERVAL_MS = 1_000;
@@ -24,33 +25,33 @@ final class Marks {
         this.candidate = noted;
     }
 
-    /** @return what the next start can rely on. Any thread */
+    /** Returns the persisted index, which survives a restart. Thread-safe. */
     Mark noted() {
         return noted;
     }
 
-    /** @return what the log ends with, or will in a moment. Any thread */
+    /** Returns the last index that is written, or about to be written, to the log. Thread-safe. */
     Mark written() {
         return written;
     }
 
-    /** This node's shard writes from now on. */
+    /** The local shard writes the log from this position on. */
     void lead(long position) {
         leadPosition = position;
     }
 
-    /** The shard writes a batch as soon as this returns. */
+    /** The shard writes the batch as soon as this returns. */
     void committed(long term, long index, int bytes) {
         leadPosition += bytes;
         written = new Mark(term, index, leadPosition);
     }
 
-    /** A batch of another node is written. */
+    /** Records that a batch from the leader was written. */
     void followed(long term, long index, long position) {
         written = new Mark(term, index, position);
     }
 
-    /** Notes what has reached the disk since the last time. */
+    /** Persists the index that has been flushed since the last call. */
     void work(long nowMs, CommitLog log) throws IOException {
         if (candidate.index() > noted.index() && log.durablePosition() >= candidate.position()) {
             note(candidate);
@@ -64,7 +65,7 @@ final class Marks {
         }
     }
 
-    /** The log on the disk goes up to there. */
+    /** Persists an index up to which the log is flushed. */
     void note(Mark mark) throws IOException {
         file.write(mark);
         noted = mark;

@@ -25,13 +25,13 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who this node is in which cluster: the file {@code node}. A node whose folder was lost comes back under another id, for it may have
- * forgotten for whom it voted.
+ * This node's Raft id and cluster, stored in the file {@code node}. A node that has lost its directory rejoins under a
+ * new id, because it may have lost its vote.
  *
- * @param id of this node
- * @param group the cluster and the nodes that were known when the file was written
- * @param layout of the cluster
- * @param hasReplica whether this node has the shard; else it only knows who has
+ * @param id this node's Raft id
+ * @param group the Raft group as known when the file was written
+ * @param layout the cluster's layout
+ * @param hasReplica whether this node has a replica; otherwise it only knows which nodes do
  */
 record Membership(RaftPeerId id, RaftGroup group, ClusterLayout layout, boolean hasReplica) {
     static final String FILE = "node";
@@ -40,12 +40,12 @@ record Membership(RaftPeerId id, RaftGroup group, ClusterLayout layout, boolean 
     private static final String REPLICA = "replica";
     private static final String NO_REPLICA = "none";
 
-    /** @return null when the folder knows no cluster */
+    /** Returns null if the directory has no membership. */
     static @Nullable Membership read(Path folder) throws IOException {
         return read(folder, FILE);
     }
 
-    /** @return null when there is no such file */
+    /** Returns null if the file does not exist. */
     static @Nullable Membership read(Path folder, String name) throws IOException {
         Path file = folder.resolve(name);
         if (!Files.exists(file)) {
@@ -56,7 +56,7 @@ record Membership(RaftPeerId id, RaftGroup group, ClusterLayout layout, boolean 
         }
     }
 
-    /** @param from where it was written, for people */
+    /** @param from the text's source, for error messages */
     static Membership read(Reader text, String from) throws IOException {
         var properties = new Properties();
         properties.load(text);
@@ -80,22 +80,21 @@ record Membership(RaftPeerId id, RaftGroup group, ClusterLayout layout, boolean 
                 !NO_REPLICA.equals(properties.getProperty(REPLICA)));
     }
 
-    /** @return the same with other nodes */
     Membership with(RaftGroup newGroup) {
         return new Membership(id, newGroup, layout, hasReplica);
     }
 
     /**
-     * Says what is true of a node that does not have the shard any more.
+     * Returns the membership of a node that no longer has a replica.
      *
-     * @param own where it answers
-     * @param others those that have it
+     * @param own this node's address
+     * @param others the remaining replicas
      */
     Membership without(Address own, RaftGroup others) {
         return new Membership(RaftPeerId.valueOf(firstId(own)), others, layout, false);
     }
 
-    /** @return whether these are the nodes, wherever they are */
+    /** Returns whether the group has the same member ids, regardless of addresses. */
     boolean isOf(RaftGroup other) {
         return ids(group).equals(ids(other));
     }
@@ -104,7 +103,7 @@ record Membership(RaftPeerId id, RaftGroup group, ClusterLayout layout, boolean 
         return nodes.getPeers().stream().map(RaftPeer::getId).collect(Collectors.toSet());
     }
 
-    /** @return where the nodes with the shard answer for it */
+    /** Returns the shard-specific client addresses of the replicas. */
     List<Address> addresses() {
         return addresses(group.getPeers());
     }
@@ -113,7 +112,7 @@ record Membership(RaftPeerId id, RaftGroup group, ClusterLayout layout, boolean 
         return nodes.stream().map(Membership::address).sorted(Address.ORDER).toList();
     }
 
-    /** @return what the file has */
+    /** Returns the content of the file. */
     String text() {
         var properties = new Properties();
         properties.setProperty("id", id.toString());
@@ -139,12 +138,11 @@ record Membership(RaftPeerId id, RaftGroup group, ClusterLayout layout, boolean 
         return text.toString();
     }
 
-    /** Returns once it is on the disk. */
     void write(Path folder) throws IOException {
         write(folder, FILE);
     }
 
-    /** Replaces the file atomically, and returns once it is on the disk. */
+    /** Replaces the file atomically and returns after fsync. */
     void write(Path folder, String name) throws IOException {
         LogDirectory directory = DiskDirectory.open(folder);
         String next = name + ".tmp";
@@ -156,12 +154,12 @@ record Membership(RaftPeerId id, RaftGroup group, ClusterLayout layout, boolean 
         directory.force();
     }
 
-    /** @return the id of a node that begins a cluster */
+    /** Returns the Raft id of a bootstrap node. */
     static String firstId(Address address) {
         return address.toString().replace(':', '_');
     }
 
-    /** Ratis' own clients come to this address, too, so that of TernMQ's clients follows from it. */
+    /** Returns the peer's client address, which is derived from its Raft address. */
     static Address address(RaftPeer peer) {
         return Address.parse(peer.getAddress()).forClients();
     }

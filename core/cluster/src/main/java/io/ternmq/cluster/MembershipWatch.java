@@ -11,8 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds out whether a node that has a shard still should: who is taken out of a shard's nodes is told nothing any more. Asks whoever leads, on a
- * thread of its own.
+ * Detects that this node was removed from a shard's Raft group, since a removed member gets no notification. Polls the
+ * leader on a dedicated thread.
  */
 final class MembershipWatch implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MembershipWatch.class);
@@ -25,11 +25,9 @@ final class MembershipWatch implements AutoCloseable {
     private final PeerRounds rounds;
 
     /**
-     * Asks nothing yet.
-     *
-     * @param nodes those with the shard, as far as this one knows; null while it leads them, or belongs to none
-     * @param newestBatch that this node has
-     * @param replaced called once when others have the shard, and this node does not any more
+     * @param nodes the locally known replicas; null while this node is the leader or not a member
+     * @param newestBatch the last local Raft index
+     * @param replaced called once when this node's replica has moved to other nodes
      */
     MembershipWatch(
             ClusterSettings settings, Supplier<@Nullable Nodes> nodes, LongSupplier newestBatch, Runnable replaced) {
@@ -37,7 +35,7 @@ final class MembershipWatch implements AutoCloseable {
         this.settings = settings;
         this.nodes = nodes;
         this.replaced = replaced;
-        this.rounds = new PeerRounds("tern-membership-watch", settings.identity(), Peers.ANSWER_MS_MAX);
+        this.rounds = new PeerRounds("tern-membership-monitor", settings.identity(), Peers.ANSWER_MS_MAX);
     }
 
     void start() {
@@ -53,7 +51,7 @@ final class MembershipWatch implements AutoCloseable {
         for (RaftPeer other : Peers.others(current.group(), current.own())) {
             try {
                 NodeStatus status = peers.status(other.getId());
-                // one that was replaced as the leader, and does not know it yet, has no newer batch
+                // a stale leader that does not yet know it was replaced has no newer entry
                 boolean leads = status.serves() && status.applied().index() > newestBatch.getAsLong();
                 RaftGroup now = leads ? peers.group(other.getId()) : null;
                 if (now != null && now.getPeer(current.own()) == null) {
@@ -61,7 +59,7 @@ final class MembershipWatch implements AutoCloseable {
                     return;
                 }
             } catch (IOException e) {
-                LOG.debug("{} does not answer", other, e);
+                LOG.debug("{} does not respond", other, e);
             }
         }
     }
@@ -70,7 +68,7 @@ final class MembershipWatch implements AutoCloseable {
         Membership before = Membership.read(settings.folder());
         if (before != null) {
             LOG.info(
-                    "Shard {} is on other nodes now, and no more on this one",
+                    "Shard {} has moved to other nodes; this node is no longer a replica",
                     settings.shard().number());
             before.without(settings.own(), others).write(settings.folder());
             rounds.close();

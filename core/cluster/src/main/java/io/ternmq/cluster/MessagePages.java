@@ -22,14 +22,15 @@ import java.util.function.Consumer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Messages of a shard, as the node that leads it gives them to one that does not have it. Each begins with its size (4).
+ * Encodes a shard's messages for transfer from the leader to a node without a replica. Each message starts with its
+ * size (4).
  * <pre>
- *   MESSAGES      from (8), topics in lines; none for all of applications ─► where to go on (8), messages
- *   MESSAGES_AT   positions (8 each)                                      ─► messages in their order, 0 (4) for one that is gone; those that fit
+ *   MESSAGES      from (8), one topic per line; none = all application topics ─► next position (8), messages
+ *   MESSAGES_AT   positions (8 each)                                          ─► as many messages as fit, in order; 0 (4) if deleted
  * </pre>
  */
 final class MessagePages {
-    /** Readers that are asked one after the other are remembered: each knows where it is in its queues. */
+    /** Readers are cached between requests, because each tracks its position in its queues. */
     private static final int TAILS_MAX = 64;
 
     private final ShardReads reads;
@@ -45,7 +46,7 @@ final class MessagePages {
         this.reads = reads;
     }
 
-    /** What another node has named. */
+    /** The topics that another node has requested. */
     private record Named(Set<String> names) implements WantedTopics {
         @Override
         public boolean include(String topic) {
@@ -62,7 +63,7 @@ final class MessagePages {
         }
     }
 
-    // ---- on the node that has the shard; one thread
+    // ---- server side (the node with the replica); single-threaded
 
     ByteBuffer next(ByteBuffer request) throws IOException {
         long from = request.getLong();
@@ -105,7 +106,7 @@ final class MessagePages {
         return ByteBuffer.wrap(answer.toByteArray());
     }
 
-    // ---- on the node that asks
+    // ---- requesting side
 
     static byte[] request(long from, Collection<String> topics) {
         byte[] text = String.join("\n", topics).getBytes(StandardCharsets.UTF_8);
@@ -119,12 +120,12 @@ final class MessagePages {
         return PeerRequest.MESSAGES_AT.with(rest);
     }
 
-    /** Hands over the messages of an answer. */
+    /** Passes each message of a response to the consumer. */
     static void read(ByteBuffer answer, Consumer<MessageRecord> taker) {
         int unused = read(answer, 0, (i, record) -> taker.accept(record));
     }
 
-    /** @return behind the last one that was answered */
+    /** Returns the index after the last position that the response covers. */
     static int read(ByteBuffer answer, int begin, FoundRecord found) {
         byte[] bytes = new byte[answer.remaining()];
         answer.get(bytes);

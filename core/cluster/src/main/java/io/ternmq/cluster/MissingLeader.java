@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Says in the log why this node finds no leader, once each time: what is in the way to the other nodes. One thread, which may wait. */
+/** Logs why this node finds no leader, once per outage, with the state of each peer. Single-threaded; may block. */
 final class MissingLeader {
     private static final Logger LOG = LoggerFactory.getLogger(MissingLeader.class);
     /** Longer than any election takes. */
@@ -25,19 +25,19 @@ final class MissingLeader {
     private long sinceMs = KNOWN;
     private boolean told;
 
-    /** @param identity who asks; null where nodes do not encrypt */
+    /** @param identity the local TLS identity; null without inter-node TLS */
     MissingLeader(EpochClock clock, @Nullable NodeIdentity identity) {
         this.clock = clock;
         this.identity = identity;
     }
 
-    /** Somebody leads. */
+    /** Called when a leader is known. */
     void found() {
         sinceMs = KNOWN;
         told = false;
     }
 
-    /** Nobody leads, as far as this node knows. */
+    /** Called while no leader is known. */
     void look(RaftGroup group, RaftPeerId own) throws IOException {
         long nowMs = clock.time();
         if (sinceMs == KNOWN) {
@@ -49,7 +49,7 @@ final class MissingLeader {
         }
     }
 
-    /** @return what each other node answers, or why it does not */
+    /** Returns each peer's state, or why it is unreachable. */
     List<String> answers(RaftGroup group, RaftPeerId own) throws IOException {
         List<String> answers = new ArrayList<>();
         try (var peers = new Peers(group, identity, ANSWER_MS_MAX)) {
@@ -62,13 +62,13 @@ final class MissingLeader {
 
     private static String answer(Peers peers, RaftPeer node) {
         try {
-            return peers.status(node.getId()).serves() ? "leads, and is not heard" : "answers, and does not lead";
+            return peers.status(node.getId()).serves() ? "is the leader, but its heartbeats do not arrive" : "responds, but is not the leader";
         } catch (IOException e) {
             Throwable cause = e;
             while (cause.getCause() != null) {
                 cause = cause.getCause();
             }
-            return "does not answer: " + cause.getClass().getSimpleName() + ": " + cause.getMessage();
+            return "does not respond: " + cause.getClass().getSimpleName() + ": " + cause.getMessage();
         }
     }
 }

@@ -14,8 +14,8 @@ import org.apache.ratis.metrics.Timekeeper;
 import org.apache.ratis.util.TimeDuration;
 
 /**
- * Where Ratis counts and takes times: nowhere. It does so some dozen times for each batch, and nobody reads it; the server has metrics of its own.
- * Ratis finds this class as a service.
+ * A no-op metrics registry for Ratis, which would otherwise record dozens of unused measurements per batch. The server
+ * has its own metrics. Loaded by Ratis as a service.
  */
 public final class NoMetrics extends MetricRegistries {
     private static final Timekeeper TIMES = () -> () -> 0;
@@ -33,7 +33,6 @@ public final class NoMetrics extends MetricRegistries {
         }
     };
 
-    /** For Ratis. */
     public NoMetrics() {}
 
     private record Registry(MetricRegistryInfo getMetricRegistryInfo) implements RatisMetricRegistry {

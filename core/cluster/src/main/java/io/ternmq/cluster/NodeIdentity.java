@@ -6,15 +6,13 @@ import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.grpc.GrpcTlsConfig;
 
 /**
- * By what nodes know each other: with it they encrypt, and take and give nothing before the other side has shown a certificate, too. All files
- * are PEM, and read when a node starts.
+ * The mutual TLS identity for inter-node traffic. All files are PEM and are read at startup.
  *
- * @param certificate of this node, for the address at which others reach it
- * @param key its private key, in PKCS#8, without a password
- * @param authorities who issues the certificates of this cluster's nodes, and of nobody else
+ * @param certificate this node's certificate, valid for its advertised address
+ * @param key the unencrypted PKCS#8 private key
+ * @param authorities the CA certificates; they must issue certificates to this cluster's nodes only
  */
 public record NodeIdentity(Path certificate, Path key, Path authorities) {
-    /** @return what Ratis wants to have */
     Parameters parameters() {
         var parameters = new Parameters();
         GrpcConfigKeys.TLS.setConf(

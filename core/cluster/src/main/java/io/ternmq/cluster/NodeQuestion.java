@@ -24,22 +24,22 @@ import org.apache.ratis.thirdparty.io.grpc.stub.ClientCalls;
 import org.apache.ratis.thirdparty.io.grpc.stub.ServerCalls;
 import org.jspecify.annotations.Nullable;
 
-/** What a node is asked on Ratis' port by others that share no shard with it, or none yet. The answers are texts. */
+/** Text RPCs on the Ratis port between nodes that do not (yet) share a Raft group. */
 enum NodeQuestion {
-    /** What it was told of the cluster that it is to begin: {@link FoundingTerms}. */
+    /** Returns the node's bootstrap configuration: {@link FoundingTerms}. */
     TERMS("io.ternmq.Founding", "Terms"),
-    /** Which nodes have the shard that it has not: {@link Membership}. */
+    /** Returns the replicas of a shard that the node does not have: {@link Membership}. */
     MEMBERS("io.ternmq.Shard", "Members"),
-    /** Whether it takes over a replica of the shard: it begins to copy it, and says what it does. */
+    /** Requests the node to add a replica: it starts copying the shard and reports its state. */
     TAKE("io.ternmq.Replica", "Take"),
 
-    /** A summary of the log that it brings to a bootstrap; no response when the log is empty. */
+    /** Returns a fingerprint of the log that the node brings to a bootstrap; empty for an empty log. */
     DATA("io.ternmq.BootstrapData", "Summary"),
 
-    /** Compares or shares the key of users' secrets: {@link ShardHost#respondToKeyRequest}. */
+    /** Compares or shares the encryption key for user secrets: {@link ShardHost#respondToKeyRequest}. */
     KEY("io.ternmq.Key", "Exchange"),
 
-    /** Not a question: the leader, whose id is the request, is about to transfer leadership. */
+    /** A notification that the leader, whose id is the request, is about to transfer leadership. */
     TRANSFER("io.ternmq.Transfer", "Announce");
 
     private static final long ANSWER_MS_MAX = 5_000;
@@ -84,13 +84,15 @@ enum NodeQuestion {
                 .build();
     }
 
-    /** @return its answer; null when it is of an earlier version, or has none; fails when it does not answer */
+    /**
+     * Returns the node's response; null if it is empty or the node runs an earlier version. Throws if the node is
+     * unreachable.
+     */
     @Nullable
     String ask(Address node, @Nullable NodeIdentity identity) throws IOException {
         return ask(node, identity, "", ANSWER_MS_MAX);
     }
 
-    /** The same with a request text and a timeout. */
     @Nullable
     String ask(Address node, @Nullable NodeIdentity identity, String request, long answerMsMax) throws IOException {
         Address there = node.betweenNodes();
@@ -112,13 +114,12 @@ enum NodeQuestion {
             if (e.getStatus().getCode() == Status.Code.UNIMPLEMENTED) {
                 return null;
             }
-            throw new IOException(node + " does not answer: " + e.getStatus().getCode(), e);
+            throw new IOException(node + " does not respond: " + e.getStatus().getCode(), e);
         } finally {
             var unused = channel.shutdownNow();
         }
     }
 
-    /** Texts as they are. */
     private static final class Text implements MethodDescriptor.Marshaller<String> {
         @Override
         public InputStream stream(String value) {

@@ -11,21 +11,21 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What a node says of itself to others.
+ * The status that a node reports to its peers.
  *
- * @param address where clients reach it
- * @param serves whether it leads and its ports answer clients
- * @param ports that it listens on, in an order that is the same on all nodes
- * @param logId the number of its log
- * @param startPosition where its log begins
- * @param end where its log ends; of the node that leads, what is committed
- * @param noted up to which batch its disk has the log
- * @param applied the newest batch in its log
- * @param shards how many the cluster has; an older version does not say, and has one
- * @param roomBytes what its disk still takes; an older version does not say, and has 0
- * @param timeMs what its clock says, in milliseconds since 1970; an older version does not say, and has 0
- * @param replicas how many nodes have each shard, as in {@link ClusterLayout}
- * @param spectators nodes without the shard that have asked a moment ago
+ * @param address its client address
+ * @param serves whether it is the leader and serves clients
+ * @param ports its listener ports, in the same order on all nodes
+ * @param logId the id of its log
+ * @param startPosition the start of its log
+ * @param end the committed end of its log
+ * @param noted the last flushed Raft index
+ * @param applied the last Raft index in its log
+ * @param shards the number of shards; 1 from older versions
+ * @param roomBytes free disk space; 0 from older versions
+ * @param timeMs its clock in epoch milliseconds; 0 from older versions
+ * @param replicas the replication factor, as in {@link ClusterLayout}
+ * @param spectators observers that have polled it recently
  */
 record NodeStatus(
         String address,

@@ -3,15 +3,16 @@ package io.ternmq.cluster;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node as operators see it.
+ * A node as shown to operators.
  *
- * @param address where clients reach it
- * @param role {@code leader}, {@code follower}, {@code copies} for one that is to have the shard soon, or {@code silent} for one that does not answer
- * @param term of the newest batch in its log; 0 while it is silent
- * @param batch number of that batch; -1 while it is silent
- * @param behind how many batches it lacks, as far as the others know
- * @param logBytes how large its log is
- * @param problem why it is silent, or null
+ * @param address its client address
+ * @param role {@code leader}, {@code follower}, {@code copies} (a learner that is copying the shard) or {@code silent}
+ *     (unreachable)
+ * @param term the term of its last Raft entry; 0 if unreachable
+ * @param batch the index of that entry; -1 if unreachable
+ * @param behind its lag in batches behind the most advanced node
+ * @param logBytes the size of its log
+ * @param problem why it is unreachable, or null
  */
 public record NodeView(
         Address address,

@@ -16,7 +16,10 @@ import org.apache.ratis.server.raftlog.segmented.LogSegmentPath;
 import org.apache.ratis.util.SizeInBytes;
 import org.jspecify.annotations.Nullable;
 
-/** The batches that Apache Ratis has on the disk: the newest ones, in their order. To be used while Ratis does not run. */
+/**
+ * Offline access to the Raft log and metadata that Apache Ratis stores on disk. Ratis must not be running, unless a
+ * method says otherwise.
+ */
 final class OrderFiles {
     static final String FOLDER = "raft";
     private static final String METADATA = "raft-meta";
@@ -24,7 +27,7 @@ final class OrderFiles {
 
     private final Path folder;
 
-    /** @param clusterFolder beside the shard's log */
+    /** @param clusterFolder the cluster directory, next to the shard's log */
     OrderFiles(Path clusterFolder) {
         this.folder = clusterFolder.resolve(FOLDER);
     }
@@ -42,10 +45,10 @@ final class OrderFiles {
     }
 
     /**
-     * Deletes all when the log has more than they, as after it was copied from another node. Ratis would go on with the last file, and then take no
-     * further batch: some are missing between.
+     * Deletes all Raft segments if the shard's log is ahead of them, as after a snapshot install. Ratis would
+     * otherwise continue the last segment and then reject all entries because of the gap.
      *
-     * @param storedIndex of the newest batch in the log
+     * @param storedIndex the last Raft index in the shard's log
      */
     void deleteOutdated(long storedIndex) throws IOException {
         List<LogSegmentPath> segments = segments();
@@ -73,7 +76,7 @@ final class OrderFiles {
         return !metadataDirectories().isEmpty();
     }
 
-    /** Makes the last rename of the term and vote durable. Also while Ratis runs. */
+    /** Makes the last rename of the term and vote file durable. Safe while Ratis is running. */
     void fsyncMetadata() throws IOException {
         for (Path directory : metadataDirectories()) {
             DiskDirectory.open(directory).force();
@@ -135,7 +138,7 @@ final class OrderFiles {
                 segment.getPath().toFile(),
                 segment.getStartEnd(),
                 ENTRY_MAX,
-                CorruptionPolicy.WARN_AND_RETURN, // a torn end was never acknowledged by this node
+                CorruptionPolicy.WARN_AND_RETURN, // a torn tail was never acknowledged by this node
                 null,
                 reader);
     }

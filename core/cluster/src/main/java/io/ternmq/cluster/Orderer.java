@@ -1,20 +1,24 @@
 package io.ternmq.cluster;
 
-/** Gives batches of all leaders one order on all nodes. What it does with them is told to the {@link Replica}. */
+/**
+ * The consensus module: commits the leaders' batches in the same order on all nodes and reports the outcome to the
+ * {@link Replica}.
+ */
 interface Orderer {
     /**
-     * Proposes a batch of this node, which leads. {@link Replica#applied} says that it is committed, {@link Replica#lost} that nobody knows.
+     * Proposes a batch as the leader. {@link Replica#applied} reports the commit, {@link Replica#lost} an unknown
+     * outcome.
      *
-     * @param frame belongs to the orderer from now on
+     * @param frame ownership passes to this method
      */
     void propose(byte[] frame);
 
-    /** Lets another node lead: this one cannot. */
+    /** Steps down, because this node cannot act as the leader. */
     void stepDown();
 
-    /** Takes part no more, for good: this node's log goes no further, and its batches would only pile up. Does not wait. */
+    /** Leaves the Raft group permanently, because this replica can no longer apply entries. Does not block. */
     void leave();
 
-    /** @return whether another node should lead, if one can */
+    /** Returns whether this newly elected node must not serve, because another node should be the leader. */
     boolean leavesLeadToOthers();
 }

@@ -8,14 +8,17 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the other node that leads: as Ratis knows it or, while this node has no part in the order, by asking the others. One thread. */
+/**
+ * Finds the remote leader: through Ratis or, while this node is outside the Raft group, by polling the peers.
+ * Single-threaded.
+ */
 final class OtherLeader {
     private final RatisNode ratis;
 
     private final LeaderSearch search;
     private final MissingLeader missing;
 
-    /** @param identity the caller; null where nodes do not encrypt */
+    /** @param identity the local TLS identity; null without inter-node TLS */
     OtherLeader(RatisNode ratis, EpochClock clock, @Nullable NodeIdentity identity) {
         this.ratis = ratis;
 
@@ -23,7 +26,7 @@ final class OtherLeader {
         this.missing = new MissingLeader(clock, identity);
     }
 
-    /** Asks the members, for a node that is not one yet. */
+    /** Polls the members on behalf of a node that is still joining. */
     @Nullable
     Leader search(Membership joining) {
         try {
@@ -34,10 +37,9 @@ final class OtherLeader {
     }
 
     /**
-     * Looks once.
+     * Returns the remote leader; null if it is unknown or is this node.
      *
-     * @param isOrdering whether this node has a part in the order
-     * @return null when none is known, or when it is this one
+     * @param isOrdering whether this node takes part in Raft replication
      */
     @Nullable
     Leader find(boolean isOrdering) {
@@ -60,7 +62,7 @@ final class OtherLeader {
             }
             return new Leader(node, division.getGroup());
         } catch (IOException | IllegalStateException e) {
-            return null; // while the node starts or ends
+            return null; // during startup or shutdown
         }
     }
 }

@@ -4,21 +4,29 @@ import io.ternmq.cluster.Spectators.Spectator;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
-/** What nodes ask each other beside batches: a byte that says what, and where to begin. */
+/** Inter-node requests other than Raft replication. Each starts with a type byte and a start position. */
 enum PeerRequest {
     /** {@link NodeStatus}. */
     STATUS(1),
-    /** Bytes of the log from a position on: where their file begins (8), then the bytes; nothing where the log does not have them. */
+    /**
+     * Reads log bytes from a position. Response: the segment's base position (8), then the bytes; empty if the log
+     * lacks that position.
+     */
     LOG(2),
-    /** Bytes of the newest checkpoint from an offset on: its size (8), its name's length (4) and name, then the bytes. */
+    /**
+     * Reads the latest checkpoint from an offset. Response: its size (8), name length (4) and name, then the bytes.
+     */
     CHECKPOINT(3),
-    /** The node that leads lets another one lead: its id stands behind the number. The answer comes at once and says whether it will. */
+    /**
+     * Requests a leadership transfer to the node whose id follows the position. The response is immediate and says
+     * whether the transfer has started.
+     */
     HAND_OVER(4),
-    /** The shard's topics, groups and settings, for a node without the shard: {@link CatalogPage}. */
+    /** Reads the shard's catalog for a node without a replica: {@link CatalogPage}. */
     CATALOG(5),
-    /** Messages of some topics, from a position on: {@link MessagePages}. */
+    /** Reads messages of the given topics from a position: {@link MessagePages}. */
     MESSAGES(6),
-    /** Messages by their positions: {@link MessagePages}. */
+    /** Reads messages by log position: {@link MessagePages}. */
     MESSAGES_AT(7);
 
     static final int BYTES_MAX = 1024 * 1024;
@@ -36,8 +44,8 @@ enum PeerRequest {
     }
 
     /**
-     * @param version of which the position is a place
-     * @param asking who wants to know
+     * @param version the catalog version that the position refers to
+     * @param asking the requesting node
      */
     byte[] from(long position, long version, Spectator asking) {
         byte[] address = asking.node().toString().getBytes(StandardCharsets.UTF_8);
@@ -50,7 +58,7 @@ enum PeerRequest {
                 .array();
     }
 
-    /** @param rest all of the request behind its code */
+    /** @param rest the request after its type byte */
     byte[] with(ByteBuffer rest) {
         return ByteBuffer.allocate(1 + rest.capacity())
                 .put(code)
@@ -67,7 +75,7 @@ enum PeerRequest {
                 .array();
     }
 
-    /** @throws IllegalArgumentException when it is no request */
+    /** @throws IllegalArgumentException if the request type is unknown */
     static PeerRequest of(ByteBuffer request) {
         byte code = request.remaining() >= BYTES ? request.get() : 0;
         for (PeerRequest known : values()) {

@@ -7,10 +7,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Asks other nodes something again and again, on a thread of its own: they tell nothing by themselves. Connections are kept as long as the nodes
- * are the same.
- */
+/** Polls other nodes periodically on a dedicated thread. Connections are reused until the Raft group changes. */
 final class PeerRounds implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PeerRounds.class);
 
@@ -18,11 +15,8 @@ final class PeerRounds implements AutoCloseable {
     private final KeptPeers kept;
 
     /**
-     * Asks nothing yet.
-     *
-     * @param name of the thread
-     * @param identity who asks; null where nodes do not encrypt
-     * @param answerMsMax how long a round waits for an answer
+     * @param name the thread name
+     * @param identity the local TLS identity; null without inter-node TLS
      */
     PeerRounds(String name, @Nullable NodeIdentity identity, long answerMsMax) {
         this.kept = new KeptPeers(identity, answerMsMax);
@@ -33,15 +27,15 @@ final class PeerRounds implements AutoCloseable {
         });
     }
 
-    /** @param round is done now, and again so long after it has ended */
+    /** Runs a task now and then repeatedly with a fixed delay. */
     void start(Runnable round, long intervalMs) {
         var unused = thread.scheduleWithFixedDelay(
                 () -> {
                     try {
                         round.run();
-                    } catch (RuntimeException e) { // or there would be no next round
+                    } catch (RuntimeException e) { // an uncaught exception would cancel the schedule
                         LOG.warn(
-                                "{} failed, and tries again",
+                                "{} failed, retrying",
                                 Thread.currentThread().getName(),
                                 e);
                     }
@@ -51,17 +45,17 @@ final class PeerRounds implements AutoCloseable {
                 TimeUnit.MILLISECONDS);
     }
 
-    /** @return connections to these nodes; for rounds */
+    /** Returns the connections to the given nodes. Polling thread only. */
     Peers peers(RaftGroup nodes) {
         return kept.of(nodes);
     }
 
-    /** Closes the connections until they are wanted again; for rounds. */
+    /** Closes the connections; the next use reopens them. Polling thread only. */
     void disconnect() {
         kept.disconnect();
     }
 
-    /** The round that has begun may still end. */
+    /** Does not wait for a running poll. */
     @Override
     public void close() {
         if (!thread.isShutdown()) {

@@ -17,7 +17,7 @@ import org.apache.ratis.protocol.Message;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 import org.jspecify.annotations.Nullable;
 
-/** Answers other nodes: how this one stands, and what of the log they lack. One request at a time, on a thread that nobody interrupts. */
+/** Serves peer requests for this node's status and log data, one at a time, on a thread that is never interrupted. */
 final class PeerService implements AutoCloseable {
     private final Supplier<@Nullable CommitLog> log;
     private final Supplier<NodeStatus> status;
@@ -25,7 +25,7 @@ final class PeerService implements AutoCloseable {
     private final Predicate<String> handOver;
     private final CatalogPages catalog;
     private final ShardReads reads;
-    /** Null until another node wants messages. */
+    /** Created on the first request for messages. */
     private @Nullable MessagePages messages;
 
     private final ExecutorService reader = Executors.newSingleThreadExecutor(task -> {
@@ -35,10 +35,8 @@ final class PeerService implements AutoCloseable {
     });
 
     /**
-     * @param folder of the log, where its checkpoints are
-     * @param handOver begins to let the node with this id lead, if this one does
-     * @param catalog gives nodes without the shard what they need of it
-     * @param reads find messages in the log
+     * @param folder the shard directory, which holds the checkpoints
+     * @param handOver starts a leadership transfer to the given node id; false if this node is not the leader
      */
     PeerService(
             Supplier<@Nullable CommitLog> log,

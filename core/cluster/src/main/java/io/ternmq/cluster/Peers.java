@@ -20,26 +20,25 @@ import org.apache.ratis.thirdparty.io.grpc.StatusRuntimeException;
 import org.apache.ratis.util.TimeDuration;
 import org.jspecify.annotations.Nullable;
 
-/** Asks other nodes, each question once. Any thread may wait. */
+/** A blocking client for peer requests, without retries. Thread-safe. */
 final class Peers implements AutoCloseable {
     static final long ANSWER_MS_MAX = 3_000;
 
     private final RaftClient client;
 
     /**
-     * @param group with everybody who may be asked
-     * @param identity the caller; null where nodes do not encrypt
+     * @param group all nodes that may be called
+     * @param identity the local TLS identity; null without inter-node TLS
      */
     Peers(RaftGroup group, @Nullable NodeIdentity identity) {
         this(group, identity, ANSWER_MS_MAX);
     }
 
-    /** @param answerMsMax who has not answered by then does not */
     Peers(RaftGroup group, @Nullable NodeIdentity identity, long answerMsMax) {
         this.client = client(group, identity, answerMsMax);
     }
 
-    /** @return a client that tries nothing twice */
+    /** Returns a Ratis client that never retries. */
     static RaftClient client(RaftGroup group, @Nullable NodeIdentity identity, long answerMsMax) {
         RaftProperties properties = RatisSettings.client();
         RaftClientConfigKeys.Rpc.setRequestTimeout(
@@ -62,7 +61,7 @@ final class Peers implements AutoCloseable {
         return NodeStatus.decode(bytes);
     }
 
-    /** @return whether its disk takes more than that; false when it does not answer */
+    /** Returns whether the node has more than the given free disk space; false if it is unreachable. */
     boolean hasMore(RaftPeerId node, long roomBytes) {
         try {
             return status(node).roomBytes() > roomBytes;
@@ -71,7 +70,7 @@ final class Peers implements AutoCloseable {
         }
     }
 
-    /** @return whether it leads and answers clients; false when it does not answer */
+    /** Returns whether the node is the leader and serves clients; false if it is unreachable. */
     boolean serves(RaftPeerId node) {
         try {
             return status(node).serves();
@@ -80,7 +79,7 @@ final class Peers implements AutoCloseable {
         }
     }
 
-    /** @return what its clock says; 0 when it does not answer */
+    /** Returns the node's wall-clock time, or 0 if it is unreachable. */
     long timeMs(RaftPeerId node) {
         try {
             return status(node).timeMs();
@@ -93,38 +92,37 @@ final class Peers implements AutoCloseable {
         return send(node, request.from(position));
     }
 
-    /** @return whether it will let the other one lead */
+    /** Returns whether the leader has started the transfer. */
     boolean handOver(RaftPeerId leader, RaftPeerId to) throws IOException {
         return send(leader, PeerRequest.HAND_OVER.of(to.toString())).get() == 1;
     }
 
-    /** @return what the node answers to a whole request */
     ByteBuffer send(RaftPeerId node, byte[] request) throws IOException {
         var message = Message.valueOf(UnsafeByteOperations.unsafeWrap(request));
         RaftClientReply reply = client.io().sendStaleRead(message, 0, node);
         if (!reply.isSuccess()) {
-            throw new IOException(node + " does not answer: " + reply.getException());
+            throw new IOException(node + " does not respond: " + reply.getException());
         }
         return reply.getMessage().getContent().asReadOnlyByteBuffer();
     }
 
-    /** @return what a node without the shard needs of it, from a place of the image on */
+    /** Fetches the page of the catalog image that starts at the offset. */
     CatalogPage catalog(RaftPeerId node, int offset, long version, Spectator asking) throws IOException {
         return CatalogPage.decode(send(node, PeerRequest.CATALOG.from(offset, version, asking)));
     }
 
-    /** @return the nodes that have the shard, as this one knows them */
+    /** Returns the shard's Raft group as known to the given node. */
     RaftGroup group(RaftPeerId node) throws IOException {
         try {
             return client.getGroupManagementApi(node).info(client.getGroupId()).getGroup();
         } catch (StatusRuntimeException e) {
-            throw new IOException(node + " does not answer: " + e.getStatus().getCode(), e);
+            throw new IOException(node + " does not respond: " + e.getStatus().getCode(), e);
         }
     }
 
-    /** @return how the cluster of these nodes keeps its messages */
+    /** Returns the cluster layout from the first node that responds. */
     ClusterLayout layout(Collection<RaftPeer> nodes) throws IOException {
-        IOException silent = new IOException("no node of the cluster answers");
+        IOException silent = new IOException("no node of the cluster responds");
         for (RaftPeer node : nodes) {
             try {
                 NodeStatus status = status(node.getId());
@@ -136,7 +134,7 @@ final class Peers implements AutoCloseable {
         throw silent;
     }
 
-    /** @return the node with that address; null when there is none */
+    /** Returns the id of the member with the given address, or null. */
     static @Nullable RaftPeerId find(RaftGroup group, Address address) {
         return group.getPeers().stream()
                 .filter(peer -> Membership.address(peer).equals(address))
@@ -145,14 +143,13 @@ final class Peers implements AutoCloseable {
                 .orElse(null);
     }
 
-    /** @return all members but those at this address, which a node shares with the one it replaces */
+    /** Returns all members except those at the given address, which a node shares with the member that it replaces. */
     static List<RaftPeer> without(RaftGroup group, Address address) {
         return group.getPeers().stream()
                 .filter(peer -> !Membership.address(peer).equals(address))
                 .toList();
     }
 
-    /** @return all but one */
     static List<RaftPeer> others(RaftGroup group, RaftPeerId own) {
         return group.getPeers().stream()
                 .filter(peer -> !peer.getId().equals(own))

@@ -3,7 +3,7 @@ package io.ternmq.cluster;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicReference;
 
-/** A batch that its shard waits for. It is committed or lost, whichever is said first. */
+/** A proposed batch that the shard thread waits for. The first outcome, committed or lost, wins. */
 final class PendingBatch {
     private enum Outcome {
         OPEN,
@@ -21,13 +21,13 @@ final class PendingBatch {
     }
 
     /**
-     * A batch was ordered.
+     * Reports a committed Raft entry.
      *
-     * @return whether it was this one; else it is to be followed like any other
+     * @return true if it is this batch; otherwise the caller must apply it as a follower
      */
     boolean commit(long ofTerm, long newIndex) {
         if (ofTerm != term) {
-            lose(); // it was ordered too late: all nodes pass it over
+            lose(); // committed in a later term, so all nodes skip it
             return false;
         }
         index = newIndex;
@@ -44,7 +44,11 @@ final class PendingBatch {
         return first;
     }
 
-    /** Waits. @return its number in the order; -1 when nobody knows what became of it */
+    /**
+     * Blocks until the outcome is known.
+     *
+     * @return the batch's Raft index, or -1 if it may or may not be committed
+     */
     long await() {
         boolean interrupted = false;
         while (true) {
@@ -52,7 +56,7 @@ final class PendingBatch {
                 decided.await();
                 break;
             } catch (InterruptedException e) {
-                interrupted = true; // half a batch would be the end of the shard
+                interrupted = true; // uninterruptible: abandoning a batch midway would end the shard
             }
         }
         if (interrupted) {

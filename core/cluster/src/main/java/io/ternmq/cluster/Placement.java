@@ -13,15 +13,16 @@ import java.util.Set;
 import java.util.stream.IntStream;
 
 /**
- * Which nodes have which shards. Each node is named by where it answers for the first shard. All nodes come to the same answers by themselves.
+ * The assignment of shards to nodes. A node is identified by its address for the metadata shard. All methods are
+ * deterministic, so all nodes compute the same results.
  *
- * @param members the nodes that have a shard, by its number
+ * @param members the replicas of each shard, by shard number
  */
 public record Placement(List<List<Address>> members) {
-    /** Not every shard's nodes are known. */
+    /** The replicas of at least one shard are unknown. */
     public static final Placement UNKNOWN = new Placement(List.of());
 
-    /** Sorts the nodes of each shard, so that it does not matter who lists them. */
+    /** Sorts the replicas of each shard, so that input order does not matter. */
     public Placement {
         members = members.stream()
                 .map(nodes -> nodes.stream().sorted(Address.ORDER).toList())
@@ -29,10 +30,10 @@ public record Placement(List<List<Address>> members) {
     }
 
     /**
-     * Spreads the shards of a new cluster: no node has two more than another one.
+     * Assigns the shards of a new cluster so that replica counts per node differ by at most one.
      *
-     * @param nodes all of them, in any order
-     * @param replicas how many have each shard; a node that begins alone has all until others join
+     * @param nodes all nodes, in any order
+     * @param replicas the replication factor; a node that bootstraps alone has all shards until others join
      */
     static Placement spread(Collection<Address> nodes, int shards, int replicas) {
         List<Address> sorted = nodes.stream().sorted(Address.ORDER).toList();
@@ -45,9 +46,8 @@ public record Placement(List<List<Address>> members) {
     }
 
     /**
-     * Says who should lead, so that each node leads as many shards as the others, or one more, as far as it has them.
-     *
-     * @return by shard
+     * Returns the preferred leader of each shard, so that leader counts differ by at most one as far as the placement
+     * allows.
      */
     List<Address> leaders() {
         Map<Address, Integer> counts = new HashMap<>();
@@ -74,14 +74,14 @@ public record Placement(List<List<Address>> members) {
     }
 
     /**
-     * Has a node lead one shard less where another one then leads two more than before that at most. There may be nodes between the two, which
-     * give one shard and take another.
+     * Moves one leadership from a busy node to a node that leads at least two shards fewer, possibly through
+     * intermediate nodes that each give up one shard and take another.
      *
-     * @return whether there was such a node
+     * @return whether such a node was found
      */
     private boolean relieve(Address busy, List<Address> leaders) {
         long most = leaders.stream().filter(busy::equals).count();
-        Map<Address, Integer> shardFor = new HashMap<>(); // by which a node was reached
+        Map<Address, Integer> shardFor = new HashMap<>(); // the shard through which each node was reached
         Set<Address> seen = new HashSet<>(Set.of(busy));
         Deque<Address> next = new ArrayDeque<>(List.of(busy));
         while (!next.isEmpty()) {
@@ -105,15 +105,11 @@ public record Placement(List<List<Address>> members) {
     private static void pass(Address last, Address first, Map<Address, Integer> shardFor, List<Address> leaders) {
         for (Address taker = last; !taker.equals(first); ) {
             int shard = Objects.requireNonNull(shardFor.get(taker));
-            taker = leaders.set(shard, taker); // its leader was reached before
+            taker = leaders.set(shard, taker); // continues with the shard's previous leader
         }
     }
 
-    /**
-     * Says who should lead a shard.
-     *
-     * @return its nodes: the one that should, then who does in its place
-     */
+    /** Returns a shard's replicas in order of leader preference. */
     List<Address> order(int shard) {
         List<Address> nodes = members.get(shard);
         int first = nodes.indexOf(leaders().get(shard));

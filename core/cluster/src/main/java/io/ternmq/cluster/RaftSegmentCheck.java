@@ -11,8 +11,9 @@ import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLogFormat;
 import org.apache.ratis.thirdparty.com.google.protobuf.CodedInputStream;
 
 /**
- * Tells corruption in a Raft log segment from a torn tail. Ratis truncates at the first invalid entry in both cases, which is right only
- * for a torn tail: that entry was never acknowledged. An entry is a varint length, a protobuf message and the CRC-32C of both.
+ * Distinguishes corruption in a Raft log segment from a torn tail. Ratis truncates at the first invalid entry in both
+ * cases, which is correct only for a torn tail, whose entry was never acknowledged. An entry is a varint length, a
+ * protobuf message and the CRC-32C of both.
  */
 final class RaftSegmentCheck {
     /** Field 1 as a varint: every entry begins with its term, which is never 0. */
@@ -25,7 +26,7 @@ final class RaftSegmentCheck {
 
     private RaftSegmentCheck() {}
 
-    /** @return whether an entry is invalid or missing that was once written completely */
+    /** Returns whether an entry that was once completely written is invalid or missing. */
     static boolean isCorrupt(Path segment) throws IOException {
         Matcher name = NAME.matcher(segment.getFileName().toString());
         if (!name.matches()) {

@@ -29,12 +29,15 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** This node's part in Apache Ratis, which elects a leader and brings its batches into an order: started, stopped and asked. Any thread. */
+/**
+ * Starts, stops and queries this node's Apache Ratis server, which elects the leader and replicates its batches.
+ * Thread-safe.
+ */
 final class RatisNode {
     private static final Logger LOG = LoggerFactory.getLogger(RatisNode.class);
     private static final long TRANSFER_MS_MAX = 5_000;
 
-    /** Makes servers that are not started, all of them alike. */
+    /** Creates identically configured server builders. */
     @FunctionalInterface
     interface Servers {
         RaftServer.Builder builder(RaftPeerId id) throws IOException;
@@ -49,17 +52,20 @@ final class RatisNode {
         this.servers = servers;
     }
 
-    /** @return in whose name this node gives batches */
+    /** Returns the client id under which this node proposes batches. */
     ClientId clientId() {
         return clientId;
     }
 
-    /** Answers other nodes, and belongs to no cluster yet. */
+    /** Starts the server without a Raft group, so that it can respond to peers. */
     void listen(RaftPeerId id) throws IOException {
         start(servers.builder(id));
     }
 
-    /** Takes part in a cluster with the Raft state on disk, if any. A node that is not in the group waits to be added. */
+    /**
+     * Starts the server for a Raft group, recovering any Raft state on disk. A node that is not in the group waits to
+     * be added.
+     */
     void serve(RaftPeerId id, RaftGroup group) throws IOException {
         groupId = group.getGroupId();
         RaftGroup initial = group.getPeer(id) == null ? RaftGroup.valueOf(group.getGroupId()) : group;
@@ -72,18 +78,18 @@ final class RatisNode {
         built.start();
     }
 
-    /** Begins a cluster; it listens already. */
+    /** Bootstraps the Raft group on a server that is already listening. */
     void found(RaftGroup group) throws IOException {
         groupId = group.getGroupId();
         RaftServer current = required();
         RaftClientReply reply = current.groupManagement(
                 GroupManagementRequest.newAdd(clientId, current.getId(), CallId.getAndIncrement(), group));
         if (!reply.isSuccess()) {
-            throw new IOException("the cluster cannot begin: " + reply.getException());
+            throw new IOException("cluster bootstrap failed: " + reply.getException());
         }
     }
 
-    /** It may be started again. */
+    /** Stops the server; it can be started again. */
     void close() throws IOException {
         RaftServer current = server;
         server = null;
@@ -92,7 +98,7 @@ final class RatisNode {
         }
     }
 
-    /** @return whether this node's part of the group is neither closed nor failed */
+    /** Returns whether the local Raft member is neither closed nor failed. */
     boolean isRunning() {
         try {
             LifeCycle.State state = division().getInfo().getLifeCycleState();
@@ -106,12 +112,15 @@ final class RatisNode {
         return server != null;
     }
 
-    /** Takes part no more, but answers other nodes. Does not wait: the calling thread may be one that Ratis waits for. */
+    /**
+     * Stops replicating but keeps responding to peers. Asynchronous, because Ratis may be waiting for the calling
+     * thread.
+     */
     void leave() {
         try {
-            new Thread(division()::close, "tern-order-end").start();
+            new Thread(division()::close, "tern-raft-close").start();
         } catch (IOException | IllegalStateException e) {
-            LOG.debug("It takes no part", e);
+            LOG.debug("Raft replication is already stopped", e);
         }
     }
 
@@ -124,10 +133,10 @@ final class RatisNode {
     }
 
     /**
-     * What Ratis knows of the cluster.
+     * Returns the local Raft member.
      *
-     * @throws IOException when this node belongs to none yet
-     * @throws IllegalStateException when it is closed
+     * @throws IOException if this node belongs to no cluster yet
+     * @throws IllegalStateException if it is closed
      */
     RaftServer.Division division() throws IOException {
         RaftGroupId group = groupId;
@@ -137,14 +146,14 @@ final class RatisNode {
         return required().getDivision(group);
     }
 
-    /** Without a node whose place another one with its address has just taken. */
+    /** Returns the current members, excluding one that was just replaced by a node with the same address. */
     RaftGroup nodes() throws IOException {
         RaftServer.Division division = division();
         return RaftGroup.valueOf(
                 division.getMemberId().getGroupId(), division.getRaftConf().getCurrentPeers());
     }
 
-    /** @return the nodes that follow this one, those first that were heard of last; none when it does not lead */
+    /** Returns the followers, most recent heartbeat first; empty unless this node is the leader. */
     List<FollowerView> followers(LongUnaryOperator behindMs) {
         try {
             RaftServer.Division division = division();
@@ -169,9 +178,9 @@ final class RatisNode {
     }
 
     /**
-     * Gives a batch, which is applied once it is in order and most nodes have it.
+     * Proposes a batch, which is applied once a quorum has it.
      *
-     * @param refused called when that is not going to happen, or is not known
+     * @param refused called if the batch is rejected or its outcome is unknown
      */
     void propose(byte[] frame, Runnable refused) {
         RaftServer current = server;
@@ -191,7 +200,7 @@ final class RatisNode {
                             .build())
                     .whenComplete((reply, failure) -> {
                         if (failure != null || !reply.isSuccess()) {
-                            stepDown(); // else this node would lead on without a shard
+                            stepDown(); // otherwise this node would remain leader without a running shard
                             refused.run();
                         }
                     });
@@ -201,11 +210,11 @@ final class RatisNode {
     }
 
     /**
-     * Lets another node lead and waits for it.
+     * Transfers leadership and waits for the result.
      *
-     * @param to null for the one that has most of the log
-     * @param down followers that are not chosen
-     * @return whether it leads
+     * @param to the target, or null for the most up-to-date follower
+     * @param down followers that must not be chosen
+     * @return whether the target became leader
      */
     boolean transfer(@Nullable RaftPeerId to, Set<Address> down) {
         try {
@@ -221,20 +230,20 @@ final class RatisNode {
             if (reply.isSuccess()) {
                 return true;
             }
-            LOG.warn("{} did not take the lead: {}", target, String.valueOf(reply.getException()));
+            LOG.warn("Leadership transfer to {} failed: {}", target, String.valueOf(reply.getException()));
         } catch (IOException | IllegalStateException e) {
-            LOG.warn("Nobody took the lead", e);
+            LOG.warn("Leadership transfer failed", e);
         }
         stepDown();
         return false;
     }
 
-    /** Leads no more, whoever does next. Does not wait. */
+    /** Steps down without choosing a successor. Does not block. */
     void stepDown() {
         try {
             var unused = required().transferLeadershipAsync(transferRequest(division(), null));
         } catch (IOException | IllegalStateException e) {
-            LOG.debug("Nothing to step down from", e);
+            LOG.debug("Step-down skipped: Raft is not running", e);
         }
     }
 

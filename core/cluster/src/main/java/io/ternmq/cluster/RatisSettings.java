@@ -11,9 +11,12 @@ import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.util.SizeInBytes;
 import org.apache.ratis.util.TimeDuration;
 
-/** How Ratis is set, and why: its defaults are for many groups with large heaps. */
+/** The Ratis configuration. The Ratis defaults are tuned for many groups and large heaps. */
 final class RatisSettings {
-    /** Of a batch in one entry of the order. Most batches are smaller; Ratis has three buffers for the largest entry. */
+    /**
+     * Maximum batch payload per Raft entry. Most batches are smaller; Ratis allocates three buffers of the largest
+     * entry size.
+     */
     static final int PART_BYTES_MAX = 2 * 1024 * 1024;
 
     private static final SizeInBytes ENTRY_MAX = SizeInBytes.valueOf(PART_BYTES_MAX + 64 * 1024);
@@ -25,16 +28,19 @@ final class RatisSettings {
     private static final SizeInBytes MESSAGE_MAX = SizeInBytes.valueOf("15MB");
 
     private static final TimeUnit MS = TimeUnit.MILLISECONDS;
-    /** Old batches are forgotten then, those that {@link KeptBatches} does not keep. */
+    /** Each snapshot purges the Raft entries that {@link KeptBatches} does not retain. */
     private static final long SNAPSHOT_EVERY_BATCHES = 32;
 
     /**
-     * Pauses between attempts to reach a node, and how many of each. By default they are 5 s after a while, so a node that is back stays without
-     * a leader for that long, and there are none after 1,030 attempts.
+     * Pairs of delay and count for reconnecting to a follower. The default backs off to 5 s, which leaves a restarted
+     * node without a leader for that long, and gives up after 1,030 attempts.
      */
     private static final String RETRY_POLICY = "1ms,10, 200ms," + Integer.MAX_VALUE;
 
-    /** Kept, or its level would be forgotten. It tells of its start on standard error, past our log. */
+    /**
+     * A strong reference keeps the log level. gRPC would otherwise print startup messages to standard error, bypassing
+     * our log.
+     */
     private static final Logger GRPC = Logger.getLogger("org.apache.ratis.thirdparty");
 
     static {
@@ -55,7 +61,6 @@ final class RatisSettings {
         return properties;
     }
 
-    /** What clients of other nodes need. */
     static RaftProperties client() {
         var properties = new RaftProperties();
         GrpcConfigKeys.setMessageSizeMax(properties, MESSAGE_MAX);
@@ -66,11 +71,11 @@ final class RatisSettings {
         RaftServerConfigKeys.Rpc.setTimeoutMin(properties, TimeDuration.valueOf(timeoutMs / 2, MS));
         RaftServerConfigKeys.Rpc.setTimeoutMax(properties, TimeDuration.valueOf(timeoutMs, MS));
         RaftServerConfigKeys.Rpc.setRequestTimeout(properties, TimeDuration.valueOf(2 * timeoutMs, MS));
-        // else a leader that missed its followers for a moment is no candidate for 10 s
+        // otherwise a leader that briefly lost its followers cannot be a candidate for 10 s
         RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(properties, TimeDuration.valueOf(timeoutMs, MS));
-        // who joins is filled first; then only the last batches are missing
+        // a joining node copies the log first, so only the latest batches are missing
         RaftServerConfigKeys.setStagingTimeout(properties, TimeDuration.valueOf(60, TimeUnit.SECONDS));
-        // the shard's threads wait on a busy machine, too; that is no reason for a warning each time
+        // pauses are normal on a busy machine and do not each deserve a warning
         RaftServerConfigKeys.setSleepDeviationThreshold(properties, TimeDuration.valueOf(timeoutMs, MS));
         // by default Ratis shuts down after a pause of 60 s; a paused node only has to step down and catch up
         RaftServerConfigKeys.setCloseThreshold(properties, TimeDuration.valueOf(365, TimeUnit.DAYS));
@@ -82,7 +87,7 @@ final class RatisSettings {
     }
 
     private static void log(RaftProperties properties, SizeInBytes segment) {
-        // A torn tail must not keep the node from starting. Corruption is found before: see RaftSegmentCheck.
+        // A torn tail must not prevent startup. Corruption is detected earlier, by RaftSegmentCheck.
         RaftServerConfigKeys.Log.setCorruptionPolicy(
                 properties, RaftServerConfigKeys.Log.CorruptionPolicy.WARN_AND_RETURN);
         RaftServerConfigKeys.Log.setSegmentSizeMax(properties, segment);
@@ -90,20 +95,19 @@ final class RatisSettings {
         RaftServerConfigKeys.Log.setSegmentCacheNumMax(properties, 2);
         RaftServerConfigKeys.Log.setSegmentCacheSizeMax(properties, segment);
         RaftServerConfigKeys.Log.setWriteBufferSize(properties, SizeInBytes.valueOf(ENTRY_MAX.getSize() + Long.BYTES));
-        RaftServerConfigKeys.Log.setLogMetadataEnabled(properties, false); // else a second entry follows each batch
-        // A batch that comes again while it is still being written is answered with the first one, not from memory.
+        RaftServerConfigKeys.Log.setLogMetadataEnabled(properties, false); // otherwise a metadata entry follows each batch. Below: a batch that is resent while it is being written is acknowledged when that write completes, not from memory.
         RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(properties, true);
         RaftServerConfigKeys.Log.setPurgeUptoSnapshotIndex(properties, true);
         RaftServerConfigKeys.Log.setPurgeGap(properties, 1);
         RaftServerConfigKeys.Log.Appender.setBufferByteLimit(properties, ENTRY_MAX);
-        RaftServerConfigKeys.Log.Appender.setInstallSnapshotEnabled(properties, false); // our log is the snapshot
+        RaftServerConfigKeys.Log.Appender.setInstallSnapshotEnabled(properties, false); // the shard's log is the snapshot
         RaftServerConfigKeys.Log.Appender.setWaitTimeMin(
-                properties, TimeDuration.valueOf(0, MS)); // else each batch waits
+                properties, TimeDuration.valueOf(0, MS)); // otherwise every batch is delayed
         RaftServerConfigKeys.Log.Appender.setRetryPolicy(properties, RETRY_POLICY);
         RaftServerConfigKeys.Snapshot.setAutoTriggerEnabled(properties, true);
         RaftServerConfigKeys.Snapshot.setAutoTriggerThreshold(properties, SNAPSHOT_EVERY_BATCHES);
         RaftServerConfigKeys.Snapshot.setCreationGap(properties, 1);
-        RaftServerConfigKeys.RetryCache.setExpiryTime(properties, TimeDuration.valueOf(2_000, MS)); // it keeps batches
+        RaftServerConfigKeys.RetryCache.setExpiryTime(properties, TimeDuration.valueOf(2_000, MS)); // the cache holds batches in memory
     }
 
     private static void threads(RaftProperties properties) {

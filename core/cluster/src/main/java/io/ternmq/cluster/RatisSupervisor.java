@@ -7,8 +7,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Restarts Ratis whenever it has stopped: it does so by itself after a failed write, a failed state machine or a vote response that
- * tells it to shut down. Where a restart cannot help, the node fails, so that its process exits. Replica thread only.
+ * Restarts Ratis whenever it has stopped, which it does after a failed write, a state machine failure or a vote
+ * response that requests a shutdown. If a restart cannot help, the node fails so that its process exits. Replica
+ * thread only.
  */
 final class RatisSupervisor {
     private static final Logger LOG = LoggerFactory.getLogger(RatisSupervisor.class);
@@ -26,7 +27,6 @@ final class RatisSupervisor {
     private long restartedNs;
     private int restarts;
 
-    /** The supervised node. */
     interface Actions {
         boolean isRunning();
 

@@ -77,7 +77,9 @@ final class Reconfiguration {
         return newest;
     }
 
-    /** @return the configuration of a member that already counts this node, committed or not; null when none does */
+    /**
+     * Returns the configuration, committed or not, of a member that already includes the node; null if there is none.
+     */
     @Nullable
     RaftGroup groupWith(RaftGroup known, RaftPeerId node) {
         for (Address member : Membership.addresses(known.getPeers())) {
@@ -99,7 +101,7 @@ final class Reconfiguration {
     }
 
     /**
-     * Makes a node a member, in place of any other with its address.
+     * Adds a node, replacing any member with the same address.
      *
      * @return the committed configuration
      */

@@ -36,18 +36,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lets every node answer every client: while another node leads, each connection to this one is joined, byte for byte, to one to the same
- * port of that node. Who comes while none leads waits for the next one, wherever that is. Any thread.
+ * A TCP proxy that lets any node accept any client: while another node is the leader, each connection is forwarded
+ * byte for byte to the corresponding port of the leader. Clients that connect during an election wait for the next
+ * leader. Thread-safe.
  */
 public final class Relay implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Relay.class);
-    /** More are refused; the node that leads has its own limit. */
+    /** Further connections are rejected; the leader has its own limit. */
     private static final int CONNECTIONS_MAX = 8_192;
 
     private static final long RETRY_MS = 50;
     private static final long WAIT_MS_MAX = 3_000;
     private static final int CONNECT_MS_MAX = 1_000;
-    /** So long a request may still take when this node ends. */
+    /** Grace period for in-flight requests at shutdown. */
     private static final long ANSWER_MS_MAX = 1_000;
 
     private final String host;
@@ -58,7 +59,7 @@ public final class Relay implements AutoCloseable {
     private final EventLoopGroup loops = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
     private final List<Socket> reserved = new ArrayList<>();
     private final ChannelGroup listening = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
-    /** Of the ports while they are listened on. A closed port is free for sure only when its event loop has ended. */
+    /** Set while listening. A closed port is only guaranteed to be free once this event loop has terminated. */
     private @Nullable EventLoopGroup acceptor;
 
     private final ChannelGroup clients = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
@@ -68,35 +69,36 @@ public final class Relay implements AutoCloseable {
     private final AtomicLong waitingBytes = new AtomicLong();
 
     /**
-     * Where a node that leads answers.
+     * The leader's client endpoints.
      *
-     * @param host name or address
-     * @param ports in the order that all nodes have in common
+     * @param host host name or address
+     * @param ports in the same order on all nodes
      */
     public record ServingNode(String host, List<Integer> ports) {}
 
     /**
-     * Serves clients here when there is no leader, instead of disconnecting them.
+     * Serves clients locally when there is no leader, instead of disconnecting them.
      *
-     * @param isUrgent tells by a client's first bytes whether it must not wait for an election
-     * @param handlers adds the handlers that answer to a connection
+     * @param isUrgent decides from a client's first bytes whether it must not wait for an election
+     * @param handlers installs the handlers that serve a connection
      */
     public record Fallback(Predicate<ByteBuf> isUrgent, Consumer<Channel> handlers) {}
 
     /**
-     * Does not listen yet.
+     * Creates a proxy that is not listening yet.
      *
-     * @param host address to listen on
-     * @param ports in the order that all nodes have in common; 0 is left out
-     * @param leader asked for each connection, by a thread that must not wait; null while none is known
-     * @param expectsLeader whether it is worth waiting for the next one; else clients are sent away at once, since another node may know one
+     * @param host the bind address
+     * @param ports in the same order on all nodes; 0 is skipped
+     * @param leader called for each connection and must not block; null while no leader is known
+     * @param expectsLeader whether to wait for the next leader; otherwise clients are disconnected immediately, so
+     *     that they try another node
      */
     public Relay(
             String host, List<Integer> ports, Supplier<@Nullable ServingNode> leader, BooleanSupplier expectsLeader) {
         this(host, ports, leader, expectsLeader, null);
     }
 
-    /** The same with a fallback, unless it is null. */
+    /** Creates a proxy with an optional fallback. */
     public Relay(
             String host,
             List<Integer> ports,
@@ -111,9 +113,10 @@ public final class Relay implements AutoCloseable {
     }
 
     /**
-     * Keeps the ports for this node until it listens or leaves them to somebody. Clients are refused meanwhile.
+     * Binds the ports without listening, to hold them until this proxy or the local server listens. Connections are
+     * rejected meanwhile.
      *
-     * @throws IOException when a port is taken
+     * @throws IOException if a port is in use
      */
     public synchronized void reserve() throws IOException {
         if (acceptor != null) {
@@ -139,7 +142,7 @@ public final class Relay implements AutoCloseable {
             try {
                 socket.close();
             } catch (IOException e) {
-                LOG.debug("{} was reserved", socket.getLocalPort(), e);
+                LOG.debug("Failed to release reserved port {}", socket.getLocalPort(), e);
             }
         }
         reserved.clear();
@@ -150,9 +153,9 @@ public final class Relay implements AutoCloseable {
     }
 
     /**
-     * Listens where clients expect this node, if it does not yet.
+     * Starts listening on the client ports, unless already listening.
      *
-     * @throws IOException when a port is taken
+     * @throws IOException if a port is in use
      */
     public synchronized void listen() throws IOException {
         if (acceptor != null) {
@@ -168,7 +171,7 @@ public final class Relay implements AutoCloseable {
         }
     }
 
-    /** Frees the ports. Clients that are connected stay, and those that wait for a leader come to the one that is next. */
+    /** Releases the ports. Existing connections stay open, and waiting clients are forwarded to the next leader. */
     public synchronized void rest() {
         leaveReserved();
         EventLoopGroup loop = acceptor;
@@ -179,7 +182,7 @@ public final class Relay implements AutoCloseable {
         }
     }
 
-    /** Has something done again and again, by a thread of the relay, until it is closed. */
+    /** Runs a task periodically on the proxy's event loop until the proxy is closed. */
     public void every(long intervalMs, Runnable work) {
         var unused = loops.scheduleWithFixedDelay(work, intervalMs, intervalMs, TimeUnit.MILLISECONDS);
     }
@@ -216,7 +219,7 @@ public final class Relay implements AutoCloseable {
         connect(client, portIndex, 0);
     }
 
-    /** Waits for a leader as long as clients do. */
+    /** Connects to the leader, waiting for one about as long as clients do. */
     private void connect(Channel client, int portIndex, long waitedMs) {
         ServingNode node = leader.get();
         int port =
@@ -238,7 +241,7 @@ public final class Relay implements AutoCloseable {
                 .connect(node.host(), port)
                 .addListener((ChannelFutureListener) connected -> {
                     if (connected.isSuccess() && !node.equals(leader.get())) {
-                        var unused = connected.channel().close(); // it led until now
+                        var unused = connected.channel().close(); // no longer the leader
                         retry(client, portIndex, waitedMs);
                     } else if (connected.isSuccess()) {
                         join(client, connected.channel());
@@ -283,12 +286,12 @@ public final class Relay implements AutoCloseable {
         pair.begin(client.pipeline().get(WaitingClient.class));
     }
 
-    /** Ends the connections to a node that does not lead any more: clients ask again. */
+    /** Closes the connections to a former leader, so that clients reconnect. */
     public void hangUp() {
         loops.execute(() -> List.copyOf(joined).forEach(JoinedChannels::close));
     }
 
-    /** Frees the ports, and ends all connections: those with a request under way after its answer, or after a moment. */
+    /** Releases the ports and closes all connections. In-flight requests get a short grace period. */
     @Override
     public void close() {
         if (loops.isShuttingDown()) {

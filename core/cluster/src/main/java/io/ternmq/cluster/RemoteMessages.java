@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reads messages of a shard that this node does not have, at the node that leads it. Any thread, which may have to wait for that one. */
+/** Reads messages from the leader of a shard that has no local replica. Thread-safe; blocks on the network. */
 final class RemoteMessages implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RemoteMessages.class);
     private static final long ANSWER_MS_MAX = 3_000;
@@ -26,9 +26,9 @@ final class RemoteMessages implements AutoCloseable {
     private boolean isClosed;
 
     /**
-     * @param leader of the shard; null while none is known
-     * @param position up to where there were messages a moment ago
-     * @param identity who asks; null where nodes do not encrypt
+     * @param leader supplies the shard's leader; null while it is unknown
+     * @param position the latest known committed position
+     * @param identity the local TLS identity; null without inter-node TLS
      */
     RemoteMessages(
             Supplier<LeaderWatch.@Nullable Leader> leader, LongSupplier position, @Nullable NodeIdentity identity) {
@@ -37,7 +37,7 @@ final class RemoteMessages implements AutoCloseable {
         this.kept = new KeptPeers(identity, ANSWER_MS_MAX);
     }
 
-    /** @return where to go on, as {@link ClusterNode#read} */
+    /** Returns the next position, as {@link ClusterNode#read} does. */
     long read(LogTail tail, long from, Consumer<MessageRecord> taker) {
         WantedTopics wanted = tail.wanted();
         long version = wanted.version();
@@ -45,7 +45,7 @@ final class RemoteMessages implements AutoCloseable {
         try {
             ByteBuffer answer = ask(MessagePages.request(from, wanted.names()));
             long answeredTo = answer.getLong();
-            // what came since may be of a topic that was not wanted yet when it was asked
+            // later messages may belong to a topic that was subscribed after the request was sent
             long end = version == wanted.version() ? answeredTo : Math.min(answeredTo, before);
             MessagePages.read(answer, record -> {
                 if (record.position() < end && wanted.include(record.topic())) {
@@ -54,25 +54,25 @@ final class RemoteMessages implements AutoCloseable {
             });
             return end;
         } catch (IOException e) {
-            LOG.debug("Messages are asked for again", e);
+            LOG.debug("Failed to read messages from the leader, retrying", e);
             return ClusterNode.NOT_OPEN;
         }
     }
 
-    /** @return whether all were looked for, as {@link ClusterNode#find} */
+    /** Returns false if the caller must retry, as {@link ClusterNode#find} does. */
     boolean find(long[] positions, FoundRecord found) {
         int next = 0;
         try {
             while (next < positions.length) {
                 int answered = MessagePages.read(ask(MessagePages.request(positions, next)), next, found);
                 if (answered == next) {
-                    throw new IOException("an answer without messages");
+                    throw new IOException("the response has no messages");
                 }
                 next = answered;
             }
             return true;
         } catch (IOException e) {
-            LOG.debug("Messages are looked for again", e);
+            LOG.debug("Failed to look up messages at the leader, retrying", e);
             return false;
         }
     }
@@ -80,18 +80,18 @@ final class RemoteMessages implements AutoCloseable {
     private ByteBuffer ask(byte[] request) throws IOException {
         LeaderWatch.Leader current = leader.get();
         if (current == null) {
-            throw new IOException("no node leads the shard");
+            throw new IOException("the shard has no leader");
         }
         try {
             return peers(current.group()).send(current.node().getId(), request);
         } catch (StatusRuntimeException e) {
-            throw new IOException(current.node() + " does not answer", e);
+            throw new IOException(current.node() + " does not respond", e);
         }
     }
 
     private synchronized Peers peers(RaftGroup nodes) throws IOException {
         if (isClosed) {
-            throw new IOException("this node ends");
+            throw new IOException("this node is shutting down");
         }
         return kept.of(nodes);
     }

@@ -18,8 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A shard that this node does not have: finds out who leads it, so that clients can be handed on, and copies its topics, groups and settings,
- * which the node's other shards need. A thread of its own asks; the getters are for any thread.
+ * A shard without a local replica. Tracks its leader, so that clients can be proxied, and mirrors its catalog, which
+ * the node's other shards need. Polls on a dedicated thread; the getters are thread-safe.
  */
 final class RemoteShard implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RemoteShard.class);
@@ -42,15 +42,13 @@ final class RemoteShard implements AutoCloseable {
     private long membersMs;
     private boolean storesMembers = true;
 
-    /** A node with the shard, and what it has said. */
+    /** A replica and its response. */
     private record Source(RaftPeer node, CatalogPage page) {}
 
     /**
-     * Asks nobody yet.
-     *
-     * @param membership as it was when this node was asked or ran last
-     * @param copiedBytes how much of the shard has been copied to this node; negative when it is to have none
-     * @param wanted called again and again while the other nodes take this one for one of theirs
+     * @param membership the last known membership
+     * @param copiedBytes bytes of the shard copied to this node so far; negative if no copy is in progress
+     * @param wanted called repeatedly while the Raft group lists this node as a member
      */
     RemoteShard(
             Membership membership,
@@ -72,9 +70,9 @@ final class RemoteShard implements AutoCloseable {
     }
 
     /**
-     * Waits until the catalog is known: without the first shard's, other shards would know no users.
+     * Blocks until the catalog is known. Without the metadata shard's catalog, other shards would know no users.
      *
-     * @throws IOException when this node was told to stop before
+     * @throws IOException if this node is stopped first
      */
     void awaitCatalog(BooleanSupplier stopped) throws IOException {
         try {
@@ -90,33 +88,30 @@ final class RemoteShard implements AutoCloseable {
         }
     }
 
-    /** @return who leads the shard, when that is known */
+    /** Returns the shard's leader, or null if it is unknown. */
     LeaderWatch.@Nullable Leader leader() {
         RaftPeer current = leader;
         return current == null ? null : new LeaderWatch.Leader(current, membership.group());
     }
 
-    /** @return the shard's committed topics, groups and settings, as they were a moment ago */
+    /** Returns a recent copy of the shard's committed catalog. */
     Catalog catalog() {
         return catalog;
     }
 
-    /** @return up to where the shard's log was committed then, in bytes */
+    /** Returns the committed log position of that copy, in bytes. */
     long position() {
         return position;
     }
 
-    /** @return whether {@link #position} and {@link #catalog} are known */
     boolean isKnown() {
         return copied.getCount() == 0;
     }
 
-    /** @return reads them at the node that leads */
     RemoteMessages messages() {
         return messages;
     }
 
-    /** @return which nodes have the shard */
     Membership membership() {
         return membership;
     }
@@ -134,11 +129,11 @@ final class RemoteShard implements AutoCloseable {
             }
         } catch (IOException e) {
             LOG.debug(
-                    "The nodes with shard {} are asked again", settings.shard().number(), e);
+                    "Failed to poll the replicas of shard {}, retrying", settings.shard().number(), e);
         }
     }
 
-    /** @return the node that leads; while there is none, the one that has most */
+    /** Returns the leader or, if there is none, the most up-to-date replica. */
     private @Nullable Source source(Peers peers) {
         List<RaftPeer> nodes = new ArrayList<>(membership.group().getPeers());
         RaftPeer before = leader;
@@ -155,7 +150,7 @@ final class RemoteShard implements AutoCloseable {
                 }
                 best = best == null || page.position() > best.page().position() ? new Source(node, page) : best;
             } catch (IOException e) {
-                LOG.debug("{} does not answer", node, e);
+                LOG.debug("{} does not respond", node, e);
             }
         }
         return best;
@@ -164,14 +159,14 @@ final class RemoteShard implements AutoCloseable {
     private void copy(Peers peers, Source source) throws IOException {
         CatalogPage page = source.page();
         if (page.position() < position) {
-            return; // it has less of the log than the node that was asked before
+            return; // this replica lags behind the previously polled one
         }
         if (page.version() != version) {
             ByteBuffer image = ByteBuffer.allocate(page.imageBytes()).put(page.bytes());
             while (image.hasRemaining()) {
                 CatalogPage next = peers.catalog(source.node().getId(), image.position(), page.version(), self());
                 if (next.version() != page.version()) {
-                    return; // it has changed meanwhile: from the beginning in the next round
+                    return; // the catalog has changed; the next poll starts over
                 }
                 image.put(next.bytes());
             }
@@ -195,7 +190,7 @@ final class RemoteShard implements AutoCloseable {
         return true;
     }
 
-    /** None of those that had the shard answers; other nodes may know who has it by now. */
+    /** No known replica responds, so other nodes are queried for the current replicas. */
     private @Nullable RaftGroup search() {
         List<Address> nodes = new ArrayList<>(
                 membership.group().getPeers().stream().map(Membership::address).toList());
@@ -209,7 +204,7 @@ final class RemoteShard implements AutoCloseable {
                     return found;
                 }
             } catch (IOException e) {
-                LOG.debug("{} does not answer", node, e);
+                LOG.debug("{} does not respond", node, e);
             }
         }
         return null;
@@ -235,7 +230,7 @@ final class RemoteShard implements AutoCloseable {
             LOG.info("Shard {} is on {} now", settings.shard().number(), changed.addresses());
         }
         if (membership.addresses().contains(settings.own())) {
-            wanted.run(); // it had the shard, and they had not agreed yet to do without it
+            wanted.run(); // the removal of this node's replica was never committed
         }
     }
 

@@ -18,12 +18,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A node's copy of the shard: follows what is committed, or has a {@link ShardHost} lead. Everything belongs to the replica's thread, but
- * for what the order tells ({@link #applied}, {@link #ready}, {@link #lost}), which never waits for the disk, and for {@link #commit},
- * which is the shard's.
+ * A node's replica of a shard: applies committed batches as a follower, or runs the shard through a {@link ShardHost}
+ * as the leader. Confined to the replica thread, except for the Raft callbacks ({@link #applied}, {@link #ready},
+ * {@link #lost}), which never block on the disk, and {@link #commit}, which runs on the shard thread.
  *
- * <p>A batch begins with the term of the leader who made it. One that was ordered in a later term was decided before leadership was lost
- * and won again: all nodes pass it over.
+ * <p>A batch starts with the term of the leader that created it. If it is committed in a later term, it was decided
+ * before leadership was lost and regained, and all nodes skip it.
  */
 final class Replica implements EntryCommitter {
     private static final Logger LOG = LoggerFactory.getLogger(Replica.class);
@@ -31,7 +31,7 @@ final class Replica implements EntryCommitter {
     static final int FRAME_HEADER_BYTES = Long.BYTES;
     private static final long NOT_LEADING = -1;
     private static final long ROOM_CHECK_MS = 100;
-    /** Between two rounds of a checkpoint, whose slices wait for those before them to be written. */
+    /** Pause between checkpoint steps; each slice waits until the previous ones are written. */
     private static final long CHECKPOINT_PAUSE_MS = 2;
 
     private final ShardHost host;
@@ -43,14 +43,14 @@ final class Replica implements EntryCommitter {
     private final BatchParts parts = new BatchParts();
     private final EventQueue events = new EventQueue();
     private volatile @Nullable Orderer orderer;
-    /** The term in which this node's shard decides. */
+    /** The term in which the local shard acts as the leader. */
     private volatile long leadingTerm = NOT_LEADING;
 
     private volatile @Nullable PendingBatch pending;
-    /** What this node's shard committed last; its log may not have it if the disk failed. */
+    /** The last batch that the local shard committed; it may be missing from the log after a disk failure. */
     private volatile @Nullable Applied lastOwn;
 
-    /** While a host leads it is still read here, for other nodes. */
+    /** Also set while the host owns the log as the leader, to serve reads from peers. */
     private volatile @Nullable ShardLog shardLog;
 
     private volatile Catalog catalog = new Catalog();
@@ -61,19 +61,17 @@ final class Replica implements EntryCommitter {
     private long newLogId;
     private boolean isHosted;
     private boolean isNoted = true;
-    /** The disk had no room for what opening the log writes. */
+    /** The disk is too full to open the log. */
     private boolean waitsForRoom;
 
     private volatile boolean failed;
     private @Nullable Applied unwritten;
 
     /**
-     * The log is not open yet.
-     *
-     * @param marks where the log stands in the order
-     * @param lease of this node when it leads
-     * @param hasRoom whether the disk takes something
-     * @param partBytesMax larger batches are ordered in parts
+     * @param marks tracks the applied Raft index
+     * @param lease this node's leader lease
+     * @param hasRoom whether the disk has free space
+     * @param partBytesMax larger batches are split into several Raft entries
      */
     Replica(
             ShardHost host,
@@ -91,9 +89,9 @@ final class Replica implements EntryCommitter {
     }
 
     /**
-     * Opens the log, before anything is ordered.
+     * Opens the log; must be called before replication starts.
      *
-     * @param id the number of a log that is made here, the same on all nodes
+     * @param id the id for a newly created log, the same on all nodes
      */
     void open(Orderer newOrderer, long id) throws IOException {
         orderer = newOrderer;
@@ -104,19 +102,19 @@ final class Replica implements EntryCommitter {
     private void openLog() throws IOException {
         ShardLog opened = host.open(newLogId);
         opened.publishAll();
-        catalog = opened.catalog(); // first, since who reads the log looks there for its topics
+        catalog = opened.catalog(); // first, because log readers look up their topics in the catalog
         shardLog = opened;
     }
 
-    // ---- what the order tells: any thread
+    // ---- Raft callbacks: any thread
 
-    /** A batch, or a part of one, is committed, after all that were told before. */
+    /** Called in commit order for each batch or batch part. */
     void applied(long term, long index, byte[] part) throws InterruptedException {
         Applied batch;
         try {
             batch = parts.join(term, index, part);
         } catch (IllegalStateException e) {
-            execute(() -> fail("what was ordered makes no sense", e));
+            execute(() -> fail("the committed Raft entries are inconsistent", e));
             return;
         }
         PendingBatch own = pending;
@@ -126,29 +124,29 @@ final class Replica implements EntryCommitter {
         }
     }
 
-    /** This node leads, and was told of all that was committed before. */
+    /** Called when this node is the leader and all earlier entries have been delivered. */
     void ready(long term) {
         events.tell(new Ready(term));
     }
 
-    /** This node does not lead any more. */
+    /** Called when this node has lost leadership. */
     void lost() {
         leadingTerm = NOT_LEADING;
-        events.tell(new Lost()); // before the batch is given up: it may be told as committed from then on
+        events.tell(new Lost()); // queued before the batch is abandoned, because it may be reported as committed from then on
         PendingBatch own = pending;
         if (own != null) {
             own.lose();
         }
     }
 
-    // ---- the shard's thread
+    // ---- shard thread
 
     @Override
     public void commit(ByteBuffer entries) {
         long term = leadingTerm;
         Orderer target = orderer;
         if (term == NOT_LEADING || target == null) {
-            throw new LeadershipLostException("this node does not lead any more");
+            throw new LeadershipLostException("this node is no longer the leader");
         }
         byte[] frame = frame(term, entries);
         long beginNanos = lease.nowNanos();
@@ -162,7 +160,7 @@ final class Replica implements EntryCommitter {
         marks.committed(term, index, entries.remaining());
     }
 
-    /** @return its number in the order */
+    /** Replicates one entry and returns its Raft index. */
     private long order(Orderer target, long term, byte[] part) {
         var own = new PendingBatch(term);
         pending = own;
@@ -174,12 +172,12 @@ final class Replica implements EntryCommitter {
         long index = own.await();
         pending = null;
         if (index < 0) {
-            throw new LeadershipLostException("this node lost the lead; what was under way may be stored or not");
+            throw new LeadershipLostException("this node lost leadership; the outcome of in-flight requests is unknown");
         }
         return index;
     }
 
-    /** Each batch that a majority has renews the lease; where there was none for a while, an empty one does. */
+    /** Every committed batch renews the lease; if it has expired, an empty batch is committed. */
     @Override
     public void confirm() {
         if (!isLeading() || !lease.isHeld()) {
@@ -199,21 +197,24 @@ final class Replica implements EntryCommitter {
         return frame.array();
     }
 
-    // ---- the replica's thread
+    // ---- replica thread
 
-    /** Has something done by the replica's thread. Any thread */
+    /** Runs a task on the replica thread. Thread-safe. */
     void execute(Runnable work) {
         events.tell(new Task(work));
     }
 
-    /** @return the log, also while a host leads with it; null while it is opened anew. Any thread: only what any thread may call */
+    /**
+     * Returns the log, also on the leader; null while it is being reopened. Thread-safe, but callers may use only the
+     * log's thread-safe methods.
+     */
     @Nullable
     CommitLog log() {
         ShardLog current = shardLog;
         return current == null ? null : current.log();
     }
 
-    /** @return the committed topics, groups and settings as this node has them; while the log is opened anew, as they were. Any thread */
+    /** Returns the committed catalog; while the log is being reopened, the previous one. Thread-safe. */
     Catalog catalog() {
         return catalog;
     }
@@ -222,17 +223,17 @@ final class Replica implements EntryCommitter {
         return leadingTerm != NOT_LEADING;
     }
 
-    /** @return whether this node's shard waits for a batch to be ordered. Any thread */
+    /** Returns whether the local shard is waiting for a commit. Thread-safe. */
     boolean isCommitting() {
         return pending != null;
     }
 
-    /** @return whether its state was another one than that of a node that led */
+    /** Returns whether this replica's state has ever diverged from the leader's. */
     boolean hasDiffered() {
         return differedBefore;
     }
 
-    /** @return for how many milliseconds a node that has the order up to that batch has lacked the next one; 0 when there is none. Any thread */
+    /** Returns the lag in milliseconds of a follower at the given Raft index, or 0 if it is caught up. Thread-safe. */
     long behindMs(long index) {
         return batchTimes.behindMs(index, clock.time());
     }
@@ -241,7 +242,7 @@ final class Replica implements EntryCommitter {
         return failed;
     }
 
-    /** One round: waits for something to do, and does it. */
+    /** Waits for one event and processes it. */
     void doWork(long waitMs) {
         if (waitsForRoom && !failed) {
             openAgain();
@@ -258,7 +259,7 @@ final class Replica implements EntryCommitter {
                 if (event instanceof Applied batch) {
                     unwritten = batch;
                 }
-                stopWriting("it cannot go on with the log", e);
+                stopWriting("it failed to apply a Raft event to the log", e);
             }
         } else if (event instanceof Task task) {
             task.work().run();
@@ -290,7 +291,7 @@ final class Replica implements EntryCommitter {
         long endBefore = log.end().position();
         unwritten = null;
         if (decidedTerm == batch.term() && !log.follow(entries)) {
-            unwritten = batch; // the log has taken it, and waits for room on the disk
+            unwritten = batch; // the log has accepted the batch and is waiting for free disk space
             pause();
             return;
         }
@@ -301,7 +302,10 @@ final class Replica implements EntryCommitter {
         }
     }
 
-    /** What is only in memory may be wrong once, and is made anew from the log; what is wrong again comes from the disk or from a fault of ours. */
+    /**
+     * The first divergence may be a memory fault, so the state is rebuilt from the log. A second one indicates disk
+     * corruption or a bug.
+     */
     private void compare(ByteBuffer rest) throws IOException {
         if (rest.remaining() != StateCheck.BYTES) {
             return;
@@ -311,11 +315,10 @@ final class Replica implements EntryCommitter {
         }
         if (differedBefore) {
             throw new IllegalStateException(
-                    "the state differs from that of the node that leads, also after it was made anew from the"
-                            + " log. Stop this node, move its data folder away, and start it again: it copies the log");
+                    "the state diverges from the leader's even after it was rebuilt from the log. Stop this " + "node, move its data directory away and restart it, so that it copies the log");
         }
         differedBefore = true;
-        LOG.error("The state differs from that of the node that leads: it is made anew from the log");
+        LOG.error("The state diverges from the leader's; rebuilding it from the log");
         closeLog();
         reopen();
     }
@@ -332,9 +335,9 @@ final class Replica implements EntryCommitter {
         log.commitBy(this);
         marks.lead(log.log().end().position());
         try {
-            commit(ByteBuffer.allocate(0)); // says that a majority is there, and marks where the log stands
+            commit(ByteBuffer.allocate(0)); // confirms the quorum and records the log position
         } catch (LeadershipLostException e) {
-            LOG.info("Another node leads before this one could begin");
+            LOG.info("Lost leadership before this node began to serve");
             leadingTerm = NOT_LEADING;
             closeLog();
             reopen();
@@ -345,7 +348,7 @@ final class Replica implements EntryCommitter {
             host.lead(log);
         } catch (RuntimeException e) {
             if (leadingTerm == term) {
-                LOG.error("This node cannot lead, and lets another one", e);
+                LOG.error("Failed to start the shard as leader; stepping down", e);
                 requiredOrderer().stepDown();
             }
             resign();
@@ -355,12 +358,12 @@ final class Replica implements EntryCommitter {
     private Orderer requiredOrderer() {
         Orderer current = orderer;
         if (current == null) {
-            throw new IllegalStateException("no order (expected: open)");
+            throw new IllegalStateException("no consensus module (expected: an open replica)");
         }
         return current;
     }
 
-    /** Ends the shard, and follows again. */
+    /** Stops the shard and becomes a follower. */
     void resign() throws IOException {
         if (!isHosted) {
             return;
@@ -376,9 +379,9 @@ final class Replica implements EntryCommitter {
     }
 
     /**
-     * Ends the shard in peace, with everything committed and answered, and lets another node lead.
+     * Stops the shard gracefully, with all requests committed and completed, and transfers leadership.
      *
-     * @param transfer returns when another one does, or when that has failed
+     * @param transfer returns once the transfer has succeeded or failed
      */
     void handOver(Runnable transfer) throws IOException {
         if (isHosted) {
@@ -388,7 +391,7 @@ final class Replica implements EntryCommitter {
         }
     }
 
-    /** What the order brings waits meanwhile. */
+    /** Committed batches stay queued until the log is open. */
     private void openAgain() {
         if (!hasRoom.getAsBoolean()) {
             pause();
@@ -402,7 +405,7 @@ final class Replica implements EntryCommitter {
         }
     }
 
-    /** What was applied and not committed is gone with the state in memory. On a full disk the log is opened later. */
+    /** Discards the in-memory state, including uncommitted changes. On a full disk, opening is deferred. */
     void reopen() throws IOException {
         shardLog = null;
         try {
@@ -412,7 +415,7 @@ final class Replica implements EntryCommitter {
                 throw e;
             }
             LOG.warn(
-                    "The log cannot be opened on a full disk; this is tried again once there is room: {}",
+                    "Cannot open the log because the disk is full; retrying once there is free space: {}",
                     e.toString());
             waitsForRoom = true;
             return;
@@ -424,7 +427,7 @@ final class Replica implements EntryCommitter {
         }
     }
 
-    /** Closes the log, for whoever changes its folder; {@link #reopen} must follow. */
+    /** Closes the log so that its directory can be modified; {@link #reopen} must follow. */
     void closeLog() throws IOException {
         ShardLog current = shardLog;
         shardLog = null;
@@ -450,7 +453,7 @@ final class Replica implements EntryCommitter {
             CommitLog log = current.log();
             if (!isHosted) {
                 if (!log.movesSettled()) {
-                    log.force(); // slices of a checkpoint wait for moved messages
+                    log.force(); // checkpoint slices wait until copied-forward messages are flushed
                 }
                 int unused = log.workOnCheckpoint(clock.time());
             }
@@ -460,26 +463,32 @@ final class Replica implements EntryCommitter {
         }
     }
 
-    /** On a full disk it is not noted how far the log is: the order keeps more meanwhile, and the next start looks at more. */
+    /**
+     * On a full disk the applied index is not persisted: the Raft log grows meanwhile, and the next start replays
+     * more.
+     */
     private void note(CommitLog log) {
         try {
             marks.work(clock.time(), log);
             isNoted = true;
         } catch (IOException e) {
             if (isNoted) {
-                LOG.warn("It cannot be noted how far the log is on the disk; this is tried again", e);
+                LOG.warn("Failed to persist the applied index, retrying", e);
             }
             isNoted = false;
         }
     }
 
-    /** A log that has failed writes nothing more. On a full disk it is opened anew once there is room; else that is up to an operator. */
+    /**
+     * A failed log accepts no more writes. If the disk is full, the log is reopened once there is free space;
+     * otherwise the node fails.
+     */
     private void stopWriting(String reason, Exception cause) {
         if (hasRoom.getAsBoolean()) {
             fail(reason, cause);
             return;
         }
-        LOG.warn("The disk is full: this node follows again once there is room. {}: {}", reason, cause.toString());
+        LOG.warn("The disk is full; replication resumes once there is free space. {}: {}", reason, cause.toString());
         waitsForRoom = true;
         try {
             if (isHosted) {
@@ -489,21 +498,21 @@ final class Replica implements EntryCommitter {
                 closeLog();
             }
         } catch (IOException | RuntimeException e) {
-            LOG.debug("Closed after a failure", e);
+            LOG.debug("Failed to close the log after a write failure", e);
         }
         shardLog = null;
     }
 
-    /** Stops for good, and tells the host. */
+    /** Stops permanently and notifies the host. */
     void fail(String reason, Throwable cause) {
         failed = true;
         leadingTerm = NOT_LEADING;
         host.failed(reason, cause);
         Orderer current = orderer;
         if (current != null) {
-            current.leave(); // else it might be chosen to lead again, without a shard
+            current.leave(); // otherwise it could be elected again without a running shard
         }
-        if (isHosted) { // clients shall come to the node that leads next
+        if (isHosted) { // disconnects clients, so that they move to the next leader
             isHosted = false;
             shardLog = null;
             host.resign(true);
@@ -512,14 +521,14 @@ final class Replica implements EntryCommitter {
 
     private static void pause() {
         try {
-            // The disk is full, and no disk says when it has room again.
+            // Polling: there is no notification when disk space becomes free.
             Thread.sleep(ROOM_CHECK_MS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
     }
 
-    /** Ends the shard or closes the log; replica's thread, the last thing it does. */
+    /** Stops the shard or closes the log. The last action of the replica thread. */
     void close() throws IOException {
         events.close();
         if (isHosted) {

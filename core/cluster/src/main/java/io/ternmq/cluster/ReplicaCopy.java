@@ -7,8 +7,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gives a node a shard that it has not: copies it, and has the node become one of the shard's. Clients are handed on meanwhile, and also when that
- * fails. A thread of its own copies; any thread may ask for it.
+ * Adds a replica on this node: copies the shard and joins its Raft group. Clients are proxied meanwhile, and also if
+ * the copy fails. Copies on a dedicated thread; thread-safe.
  */
 final class ReplicaCopy implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaCopy.class);
@@ -18,9 +18,8 @@ final class ReplicaCopy implements AutoCloseable {
     private final Actions actions;
     private final AtomicReference<@Nullable Thread> copier = new AtomicReference<>();
 
-    /** What the node does. */
     interface Actions {
-        /** Copies the shard and joins its nodes. */
+        /** Copies the shard and joins its Raft group. */
         void join() throws IOException;
 
         /** Restores the previous state after {@link #join} has failed with that cause. */
@@ -32,7 +31,7 @@ final class ReplicaCopy implements AutoCloseable {
         this.actions = actions;
     }
 
-    /** Begins, unless it has begun already. */
+    /** Starts the copy unless it is already running. */
     void begin() {
         Thread thread = new Thread(this::run, "tern-replica-copy");
         if (copier.compareAndSet(null, thread)) {
@@ -42,10 +41,10 @@ final class ReplicaCopy implements AutoCloseable {
 
     private void run() {
         int shard = settings.shard().number();
-        LOG.info("This node copies shard {}, to have it soon", shard);
+        LOG.info("Copying shard {} to add a replica on this node", shard);
         try {
             actions.join();
-            LOG.info("This node has shard {} now", shard);
+            LOG.info("This node is now a replica of shard {}", shard);
         } catch (IOException | RuntimeException e) {
             LOG.warn("Shard {} could not be copied to this node: {}", shard, e.toString());
             giveUp(shard, e);
@@ -57,16 +56,16 @@ final class ReplicaCopy implements AutoCloseable {
             actions.giveUp(cause);
             copier.set(null);
         } catch (IOException | RuntimeException e) {
-            LOG.error("This node cannot have shard {} before it is started again", shard, e);
+            LOG.error("This node cannot become a replica of shard {} until it is restarted", shard, e);
         }
     }
 
-    /** @return how much it has so far; negative while there is nothing to copy */
+    /** Returns the bytes copied so far; negative if no copy is in progress. */
     long copiedBytes() {
         return copier.get() == null ? NOTHING : ShardFiles.bytes(settings);
     }
 
-    /** Waits until the copying has ended, which must have been told to stop. */
+    /** Waits for the copy thread, which must already have been signalled to stop. */
     @Override
     public void close() throws IOException {
         try {

@@ -10,21 +10,19 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One step on the way to shards that are spread evenly, each on as many nodes as it should be. What comes after it follows from where the shards
- * are then, so nobody has to remember a plan. A shard is added to a node before it is taken from another one.
+ * One step towards an even placement with the configured replication factor. Each step is derived from the current
+ * placement, so no plan is stored. A replica is added before another one is removed.
  *
- * @param shard its number
- * @param node which gets the shard or gives it up, named as in {@link Placement}
- * @param isAdded whether it gets it
+ * @param shard the shard number
+ * @param node the node that gains or loses the replica, addressed as in {@link Placement}
+ * @param isAdded whether the replica is added
  */
 record ReplicaMove(int shard, Address node, boolean isAdded) {
     /**
-     * Finds the next step.
+     * Returns the next step, or null if none is needed or possible.
      *
-     * @param placement where the shards are
-     * @param alive the nodes that answer, also those without any shard
-     * @param replicas how many nodes should have each
-     * @return null when nothing is to be done, or nothing can be
+     * @param alive the reachable nodes, including those without any replica
+     * @param replicas the replication factor
      */
     static @Nullable ReplicaMove next(Placement placement, Collection<Address> alive, int replicas) {
         Map<Address, Integer> loads = new HashMap<>();
@@ -48,7 +46,7 @@ record ReplicaMove(int shard, Address node, boolean isAdded) {
         return alive.containsAll(loads.keySet()) ? relief(placement, alive, byLoad, loads) : null;
     }
 
-    /** A node that does not answer gives up its place before others do. */
+    /** Replicas on unreachable nodes are removed first. */
     private static Address surplus(List<Address> members, Collection<Address> alive, Comparator<Address> byLoad) {
         return members.stream()
                 .max(Comparator.<Address, Boolean>comparing(node -> !alive.contains(node))
@@ -64,7 +62,7 @@ record ReplicaMove(int shard, Address node, boolean isAdded) {
                 .orElse(null);
     }
 
-    /** The node with most shards should have one less where another one has two less than it. */
+    /** Moves a replica from the most loaded to the least loaded node if they differ by at least two. */
     private static @Nullable ReplicaMove relief(
             Placement placement, Collection<Address> alive, Comparator<Address> byLoad, Map<Address, Integer> loads) {
         Address most = Collections.max(alive, byLoad);
@@ -77,7 +75,7 @@ record ReplicaMove(int shard, Address node, boolean isAdded) {
                 .filter(shard -> placement.members().get(shard).contains(most))
                 .filter(shard -> !placement.members().get(shard).contains(least))
                 .boxed()
-                .min(Comparator.comparing(shard -> leaders.get(shard).equals(most))) // what it leads moves last
+                .min(Comparator.comparing(shard -> leaders.get(shard).equals(most))) // shards that the node leads are moved last
                 .map(shard -> new ReplicaMove(shard, least, true))
                 .orElse(null);
     }

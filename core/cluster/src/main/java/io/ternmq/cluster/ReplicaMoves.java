@@ -10,8 +10,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sees to it that each shard is on as many nodes as it should be, and that none has more shards than it must. Whoever leads the first shard does
- * this for all, a step at a time: {@link ReplicaMove} says which.
+ * Maintains the replication factor of all shards and balances replicas across nodes. Runs on the leader of the
+ * metadata shard, one {@link ReplicaMove} at a time.
  */
 final class ReplicaMoves implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaMoves.class);
@@ -27,26 +27,18 @@ final class ReplicaMoves implements AutoCloseable {
     private int failedRounds;
     private long leadsSinceMs = Long.MAX_VALUE;
 
-    /**
-     * Moves nothing yet.
-     *
-     * @param placement as this node knows it
-     * @param layout says how many nodes should have each shard
-     */
     ReplicaMoves(
             ClusterSettings settings, Supplier<Placement> placement, Supplier<ClusterLayout> layout, EpochClock clock) {
         this.placement = placement;
         this.settings = settings;
         this.layout = layout;
         this.clock = clock;
-        this.rounds = new PeerRounds("tern-replica-moves", settings.identity(), Peers.ANSWER_MS_MAX);
+        this.rounds = new PeerRounds("tern-replica-balancer", settings.identity(), Peers.ANSWER_MS_MAX);
     }
 
     /**
-     * Begins to look.
-     *
-     * @param leads whether this node leads the first shard
-     * @param alive all nodes that answer, this one included
+     * @param leads whether this node is the leader of the metadata shard
+     * @param alive all reachable nodes, including this one
      */
     void start(BooleanSupplier leads, Supplier<List<Address>> alive) {
         rounds.start(() -> look(leads.getAsBoolean(), alive), ROUND_MS);
@@ -60,7 +52,7 @@ final class ReplicaMoves implements AutoCloseable {
         leadsSinceMs = Math.min(leadsSinceMs, clock.time());
         Placement now = placement.get();
         if (now.equals(Placement.UNKNOWN) || clock.time() - leadsSinceMs < Spectators.SILENT_MS_MAX) {
-            return; // some nodes have not found this one yet
+            return; // some nodes may not have discovered this leader yet
         }
         ReplicaMove move = ReplicaMove.next(now, alive.get(), layout.get().replicas());
         if (move == null) {
@@ -76,21 +68,23 @@ final class ReplicaMoves implements AutoCloseable {
             }
             failedRounds = 0;
         } catch (IOException | IllegalStateException e) {
-            if (++failedRounds == FAILED_ROUNDS_MAX) { // a node does not answer for a moment when it has copied a shard
-                LOG.warn("Shard {} cannot be moved yet, tried again: {}", move.shard(), String.valueOf(e.getMessage()));
+            if (++failedRounds == FAILED_ROUNDS_MAX) { // a node is briefly unreachable after it has copied a shard
+                LOG.warn("Failed to move a replica of shard {}, retrying: {}", move.shard(), String.valueOf(e.getMessage()));
             }
         }
     }
 
     private void add(ReplicaMove move, Address there) throws IOException {
         if (!move.equals(told)) {
-            LOG.info("{} gets shard {}", move.node(), move.shard());
+            LOG.info("Assigning to {} a replica of shard {}", move.node(), move.shard());
             told = move;
         }
         String unused = NodeQuestion.TAKE.ask(there, settings.identity());
     }
 
-    /** What this node knows may be some seconds old, so the shard's nodes are asked before one of them gives it up. */
+    /**
+     * The local placement may be a few seconds old, so the shard's members are checked before a replica is removed.
+     */
     private void remove(ReplicaMove move, Address there) throws IOException {
         Address here = ShardPlace.address(settings.own(), move.shard());
         try (ClusterControl shard = ClusterControl.connect(here, settings.identity())) {
@@ -99,7 +93,7 @@ final class ReplicaMoves implements AutoCloseable {
                 return;
             }
             shard.release(there);
-            LOG.info("{} has shard {} no more", move.node(), move.shard());
+            LOG.info("{} is no longer a replica of shard {}", move.node(), move.shard());
         }
     }
 

@@ -8,11 +8,11 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** What a node has on its disk of a shard. */
+/** Operations on a shard's local files. */
 final class ShardFiles {
     private ShardFiles() {}
 
-    /** Deletes a shard that other nodes have in this one's place. What this node knows of the cluster stays. */
+    /** Deletes a replica that has moved to other nodes. The membership file is kept. */
     static void delete(ClusterSettings settings) throws IOException {
         delete(settings.shardFolder());
         delete(settings.folder().resolve(OrderFiles.FOLDER));
@@ -31,7 +31,7 @@ final class ShardFiles {
         }
     }
 
-    /** @return how large the log is so far */
+    /** Returns the current size of the log. */
     static long bytes(ClusterSettings settings) {
         File[] files = settings.shardFolder().resolve("log").toFile().listFiles();
         return files == null

@@ -4,41 +4,45 @@ import io.ternmq.broker.ShardLog;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/** Whoever makes a shard of the log while this node leads. Called by one thread. */
+/** Callbacks for leadership changes of one shard. Called by a single thread unless noted. */
 public interface ShardHost {
     /**
-     * Opens the log in the node's folder and recovers it.
+     * Opens and recovers the shard's log.
      *
-     * @param newLogId the number that it gets if it is made here
+     * @param newLogId the id to use if the log is created
      */
     ShardLog open(long newLogId) throws IOException;
 
     /**
-     * This node leads: makes a shard of the log and serves clients. Returns when they are served.
+     * Starts the shard as the leader, and returns once clients are served.
      *
-     * @param log belongs to the host from now on; closed already when this throws
-     * @throws RuntimeException when that is impossible, or when another node leads by now
+     * @param log ownership passes to the host; already closed if this method throws
+     * @throws RuntimeException if the shard cannot start or leadership was lost
      */
     void lead(ShardLog log);
 
     /**
-     * Serves nobody any more, and closes the shard and its log.
+     * Stops serving and closes the shard and its log.
      *
-     * @param isReplaced whether another node may lead already; else this one is about to hand over or to end, and answers what it was asked
+     * @param isReplaced whether another node may already be the leader; otherwise this is a graceful transfer or
+     *     shutdown, and in-flight requests are completed
      */
     void resign(boolean isReplaced);
 
     /**
-     * Clients are served by another node from now on. Called by a thread of its own; must not wait.
+     * Reports the remote node that now serves clients. Called on a separate thread; must not block.
      *
-     * @param node null while none is known, and while this one leads
+     * @param node null while the leader is unknown or is this node
      */
     void servedBy(Relay.@Nullable ServingNode node);
 
-    /** @return which nodes have which shards, as far as this node knows; {@link Placement#UNKNOWN} when it does not of all. Any thread */
+    /** Returns the locally known placement, or {@link Placement#UNKNOWN} if it is incomplete. Thread-safe. */
     Placement placement();
 
-    /** The shard is on other nodes only from now on: this one is to be started anew, which deletes the log. Must not wait. */
+    /**
+     * The local replica has moved to other nodes. The host must restart this shard's node, which deletes the log. Must
+     * not block.
+     */
     void replaced();
 
     /** The node cannot replicate any more and cannot recover: its process should exit. Any thread; must not block. */

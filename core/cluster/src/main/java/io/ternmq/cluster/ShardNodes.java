@@ -11,16 +11,16 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.thirdparty.io.grpc.StatusRuntimeException;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the nodes that have a shard, by asking any node of the cluster where it answers for the shard. */
+/** Discovers a shard's Raft group through any node of the cluster. */
 final class ShardNodes {
     private ShardNodes() {}
 
     /**
-     * Asks a node, and where it does not have the shard, those that it names.
+     * Queries a node or, if it has no replica, the replicas that it names.
      *
-     * @param identity the caller; null where nodes do not encrypt
-     * @return what one that has it says of the shard; null when the node knows none that has
-     * @throws IOException when the node does not answer, or none of those that have it
+     * @param identity the local TLS identity; null without inter-node TLS
+     * @return a replica's view of the group; null if the node knows no replica
+     * @throws IOException if the node, or all replicas, are unreachable
      */
     static @Nullable GroupInfoReply ask(Address node, @Nullable NodeIdentity identity, long answerMsMax)
             throws IOException {
@@ -57,7 +57,7 @@ final class ShardNodes {
             return ids.isEmpty() ? null : management.info(ids.get(0));
         } catch (StatusRuntimeException e) {
             throw new IOException(
-                    "no node of a cluster answers at " + node + " (asked on port "
+                    "no cluster node responds at " + node + " (inter-node port "
                             + node.betweenNodes().port() + "): " + e.getStatus().getCode(),
                     e);
         }

@@ -4,42 +4,40 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Which shard of a cluster a log is. Each has a leader of its own.
+ * The configuration of one shard in a cluster. Each shard has its own leader.
  *
- * @param number from 0
- * @param layout of the cluster; read only while the folder knows none
- * @param keptUpMs so long a node must have kept up before it is given the lead that it should have
+ * @param number the zero-based shard number
+ * @param layout the cluster layout; used only while none is stored
+ * @param keptUpMs how long the preferred leader must be in sync before leadership is transferred to it
  */
 public record ShardPlace(int number, ClusterLayout layout, long keptUpMs) {
-    /** The ports of a shard are so much above those of the one before. */
+    /** The port offset between consecutive shards. */
     public static final int PORTS_APART = 10;
 
-    /** Checks the number. */
     public ShardPlace {
         if (number < 0 || number >= layout.shards()) {
             throw new IllegalArgumentException("shard: " + number + " (expected: 0.." + (layout.shards() - 1) + ")");
         }
     }
 
-    /** @return where a node answers for a shard that answers there for the first one */
+    /** Converts a node's address for the metadata shard to its address for the given shard. */
     static Address address(Address ofFirst, int number) {
         return new Address(ofFirst.host(), ofFirst.port() + number * PORTS_APART);
     }
 
-    /** @return how many shards the cluster has */
     public int count() {
         return layout.shards();
     }
 
-    /** @return where a node answers for the first shard that answers there for this one */
+    /** Converts a node's address for this shard to its address for the metadata shard. */
     Address ofFirst(Address ofThis) {
         return new Address(ofThis.host(), ofThis.port() - number * PORTS_APART);
     }
 
     /**
-     * Says which nodes have the shard when the cluster begins.
+     * Returns the shard's replicas at bootstrap.
      *
-     * @param nodes all of them, where they answer for it
+     * @param nodes the shard-specific addresses of all nodes
      */
     List<Address> firstNodes(List<Address> nodes) {
         return layout.isSpread()
@@ -50,10 +48,10 @@ public record ShardPlace(int number, ClusterLayout layout, long keptUpMs) {
     }
 
     /**
-     * Who should lead where every node has all shards, so that each node leads as many shards as the others or one more; also while one node is away.
+     * Returns the nodes in order of leader preference when every node has every shard. Leader counts differ by at most
+     * one, also while one node is down.
      *
-     * @param nodes the same on all nodes, in any order
-     * @return the node that should lead, then who does in its place
+     * @param nodes the same set on all nodes, in any order
      */
     List<Address> order(List<Address> nodes) {
         List<Address> sorted = nodes.stream().sorted(Address.ORDER).toList();

@@ -12,24 +12,20 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Reads what this node has of a shard's committed log, while it follows or leads. Any thread that may wait for the disk. */
+/** Reads the local replica's committed log, on a leader or follower. Thread-safe; may block on the disk. */
 final class ShardReads {
     private final Supplier<@Nullable CommitLog> log;
     private final Supplier<Catalog> catalog;
     private final BooleanSupplier isLeading;
 
-    /**
-     * @param log null while it is opened
-     * @param catalog that of the log
-     * @param isLeading whether no other node has more of it
-     */
+    /** @param log supplies null while the log is being opened */
     ShardReads(Supplier<@Nullable CommitLog> log, Supplier<Catalog> catalog, BooleanSupplier isLeading) {
         this.log = log;
         this.catalog = catalog;
         this.isLeading = isLeading;
     }
 
-    /** @return where to go on, as {@link ClusterNode#read} */
+    /** Returns the next position, as {@link ClusterNode#read} does. */
     long read(LogTail tail, long from, Consumer<MessageRecord> taker, ReadScratch scratch) {
         CommitLog current = log.get();
         long[] end = {ClusterNode.NOT_OPEN};
@@ -40,13 +36,16 @@ final class ShardReads {
         return end[0];
     }
 
-    /** Where most nodes were lost for good, the end of a log may be lost with them; else only a node that follows can lack something. */
+    /**
+     * Only a follower can lag. On the leader, a position beyond the end means that the tail was lost in a forced
+     * recovery.
+     */
     private boolean isLacking(CommitLog open, long position) {
         boolean isWhole = isLeading.getAsBoolean();
         return position > open.committedPosition() && !(isWhole && isLeading.getAsBoolean());
     }
 
-    /** @return whether all were looked for, as {@link ClusterNode#find} */
+    /** Returns false if the caller must retry, as {@link ClusterNode#find} does. */
     boolean find(long[] positions, FoundRecord found, ReadScratch scratch) {
         CommitLog current = log.get();
         boolean[] isThere = new boolean[1];

@@ -6,18 +6,18 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** What operators do with all shards of a cluster, through any of its nodes. One thread. */
+/** Administrative operations on all shards of a cluster, through any of its nodes. Not thread-safe. */
 public final class ShardsControl implements AutoCloseable {
     private final List<ClusterControl> shards = new ArrayList<>();
 
     private ShardsControl() {}
 
     /**
-     * Asks a node for the others.
+     * Discovers all shards through one node.
      *
-     * @param node where it answers for the first shard
-     * @param identity one that the nodes know; null where they do not encrypt
-     * @throws IOException when it does not answer, or belongs to no cluster
+     * @param node its address for the metadata shard
+     * @param identity a TLS identity that the nodes trust; null without inter-node TLS
+     * @throws IOException if the node is unreachable or belongs to no cluster
      */
     public static ShardsControl connect(Address node, @Nullable NodeIdentity identity) throws IOException {
         var control = new ShardsControl();
@@ -38,20 +38,19 @@ public final class ShardsControl implements AutoCloseable {
         }
     }
 
-    /** @return by number; one as a rule */
+    /** Returns the shards, ordered by number. */
     public List<ClusterControl> shards() {
         return List.copyOf(shards);
     }
 
-    /** @return whether both reach the same nodes, and not those of two clusters */
     public boolean isSameCluster(ShardsControl other) {
         return shards.get(0).isSameShard(other.shards.get(0));
     }
 
     /**
-     * Tells whether a node has finished joining. Where shards are on some nodes only, it gets its replicas later.
+     * Returns whether a node has finished joining. With a replication factor, its replicas are assigned later.
      *
-     * @param node its address for the first shard
+     * @param node its address for the metadata shard
      */
     public boolean hasJoined(Address node) throws IOException {
         return shards.get(0).layout().isSpread()
@@ -60,10 +59,10 @@ public final class ShardsControl implements AutoCloseable {
     }
 
     /**
-     * Lets a node lead one of the shards.
+     * Transfers the leadership of one shard.
      *
-     * @param to where the node answers for that shard
-     * @throws IOException as {@link ClusterControl#transfer}
+     * @param to the target's address for that shard
+     * @throws IOException see {@link ClusterControl#transfer}
      */
     public void transfer(Address to) throws IOException {
         for (ClusterControl shard : shards) {
@@ -72,19 +71,19 @@ public final class ShardsControl implements AutoCloseable {
                 return;
             }
         }
-        shards.get(0).transfer(to); // which says who there is
+        shards.get(0).transfer(to); // fails with the list of members
     }
 
     /**
-     * Takes a node out of the cluster.
+     * Removes a node from the cluster.
      *
-     * @param node where it answers for the first shard
-     * @throws IOException as {@link ClusterControl#remove}; it may have left some shards by then. Also where the node answers in a cluster whose
-     *     shards move by themselves: it would get some again
+     * @param node its address for the metadata shard
+     * @throws IOException see {@link ClusterControl#remove}; the node may already have left some shards. Also thrown
+     *     if the node is running and replicas are balanced automatically, because it would be assigned replicas again
      */
     public void remove(Address node) throws IOException {
         if (shards.get(0).layout().isSpread() && isAnswering(node)) {
-            throw new IOException(node + " answers (expected: a node that was stopped, whose shards other nodes get)");
+            throw new IOException(node + " is still running (expected: a stopped node; its replicas then move to other nodes)");
         }
         boolean isKnown = false;
         for (int number = 0; number < shards.size(); number++) {
@@ -95,7 +94,7 @@ public final class ShardsControl implements AutoCloseable {
             }
         }
         if (!isKnown) {
-            shards.get(0).remove(node); // which says who there is
+            shards.get(0).remove(node); // fails with the list of members
         }
     }
 

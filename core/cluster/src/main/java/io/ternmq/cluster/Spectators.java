@@ -6,22 +6,21 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.agrona.concurrent.EpochClock;
 
-/** Nodes without a shard that ask this one about it, as they do all the time. Thread-safe. */
+/** Tracks observers: nodes without a replica, which continuously poll this node. Thread-safe. */
 final class Spectators {
-    /** They ask several times a second. */
+    /** Observers poll several times per second. */
     static final long SILENT_MS_MAX = 10_000;
 
     private final EpochClock clock;
     private final Map<Address, Heard> heard = new ConcurrentHashMap<>();
 
-    /** What one has said, and when. */
     private record Heard(long copiedBytes, long atMs) {}
 
     /**
-     * A node that was heard of a moment ago.
+     * An observer that has polled recently.
      *
-     * @param node where it answers for the shard
-     * @param copiedBytes how much of the shard it has copied so far; negative when it is to have none
+     * @param node its address for this shard
+     * @param copiedBytes bytes of the shard that it has copied so far; negative if it is not copying
      */
     record Spectator(Address node, long copiedBytes) {
         boolean isCopying() {
@@ -37,12 +36,7 @@ final class Spectators {
         heard.put(spectator.node(), new Heard(spectator.copiedBytes(), clock.time()));
     }
 
-    /**
-     * Lists all nodes that answer.
-     *
-     * @param own of this node, which has the shard
-     * @param followers the others that have it
-     */
+    /** Returns all reachable nodes: this one, its followers and the observers. */
     List<Address> andThose(Address own, List<FollowerView> followers) {
         List<Address> nodes = new ArrayList<>(List.of(own));
         followers.stream()
@@ -52,7 +46,7 @@ final class Spectators {
         return nodes.stream().distinct().toList();
     }
 
-    /** @return those that still ask */
+    /** Returns the observers that are still polling. */
     List<Spectator> present() {
         long oldestMs = clock.time() - SILENT_MS_MAX;
         heard.values().removeIf(last -> last.atMs() < oldestMs);

@@ -2,7 +2,7 @@ package io.ternmq.cluster;
 
 import org.agrona.concurrent.EpochClock;
 
-/** Notices that there is work, and nothing of it is done for too long. One thread. */
+/** Detects pending work that makes no progress for too long. Single-threaded. */
 final class Stall {
     private final EpochClock clock;
     private final long stalledMsMax;
@@ -10,18 +10,18 @@ final class Stall {
     private long sinceMs;
     private long lookedMs;
 
-    /** @param stalledMsMax longer than any part of the work takes */
+    /** @param stalledMsMax must exceed the duration of any single step */
     Stall(EpochClock clock, long stalledMsMax) {
         this.clock = clock;
         this.stalledMsMax = stalledMsMax;
     }
 
     /**
-     * Looks again; to be asked several times in that time. What happened before a longer pause is not known, so the time begins anew then.
+     * Returns whether pending work has stalled. Call it several times per timeout; after a longer gap between calls
+     * the timer restarts.
      *
-     * @param isIdle whether there is nothing to do
-     * @param done another number whenever something was done
-     * @return whether there is work, and nothing was done for too long
+     * @param isIdle whether no work is pending
+     * @param done a value that changes with any progress
      */
     boolean isStalled(boolean isIdle, long done) {
         long nowMs = clock.time();

@@ -6,8 +6,9 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compares the states of all nodes. From time to time the node that leads puts a digest of a part of its state behind a batch, as it is with that
- * batch: part 2 · digest 8. That is shorter than any entry, so a node that does not know it passes it over.
+ * Detects state divergence between replicas. The leader periodically appends to a batch a digest of one part of its
+ * state after that batch: part 2 · digest 8 (bytes). This trailer is shorter than any entry, so versions that do not
+ * know it ignore it.
  */
 final class StateCheck {
     static final int BYTES = Short.BYTES + Long.BYTES;
@@ -17,7 +18,7 @@ final class StateCheck {
     private long nextMs;
     private int nextPart;
 
-    /** @return what follows the batch that is being committed; null when it is not time, or not possible now. The shard's thread */
+    /** Returns the trailer for the batch being committed; null if none is due or available. Shard thread only. */
     @Nullable
     ByteBuffer ofLeader(ShardLog log, long nowMs) {
         if (nowMs < nextMs && nowMs >= nextMs - INTERVAL_MS) {
@@ -37,11 +38,10 @@ final class StateCheck {
     }
 
     /**
-     * Looks at what stands behind a batch.
+     * Returns whether the local state differs from the leader's digest.
      *
-     * @param rest what the log has left of it
-     * @param log as it is with that batch
-     * @return whether the state is another one than that of the node that leads
+     * @param rest the bytes of the batch after its entries
+     * @param log the log with that batch applied
      */
     static boolean differs(ByteBuffer rest, ShardLog log) {
         if (rest.remaining() != BYTES) {

@@ -10,8 +10,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps what a client has sent while nobody leads, and forgets it when the client goes away: it asks another node, and its request must not be
- * worked on a second time. That is only noticed by reading. Channel's event loop.
+ * Buffers a client's bytes while there is no leader, and discards them if the client disconnects: it retries on
+ * another node, and the request must not be processed twice. A disconnect is only detected by reading. Confined to the
+ * channel's event loop.
  */
 final class WaitingClient extends ChannelInboundHandlerAdapter {
     private static final int BYTES_MAX = 64 * 1024;
@@ -21,7 +22,7 @@ final class WaitingClient extends ChannelInboundHandlerAdapter {
     private final Queue<ByteBuf> parts = new ArrayDeque<>();
     private int bytes;
 
-    /** @param allBytes what all waiting clients have sent; with too much of it nobody is read any more */
+    /** @param allBytes the total buffered for all waiting clients; reading pauses when it exceeds the limit */
     WaitingClient(AtomicLong allBytes) {
         this.allBytes = allBytes;
     }
@@ -64,13 +65,13 @@ final class WaitingClient extends ChannelInboundHandlerAdapter {
         bytes = 0;
     }
 
-    /** @return whether it has sent something, and the first part matches */
+    /** Returns whether the first buffered chunk exists and matches. */
     boolean beginsWith(Predicate<ByteBuf> test) {
         ByteBuf first = parts.peek();
         return first != null && test.test(first);
     }
 
-    /** @return the next part of what it has sent, which belongs to the caller; null after the last one */
+    /** Returns the next buffered chunk, which the caller must release; null if there is none. */
     @Nullable
     ByteBuf next() {
         ByteBuf part = parts.poll();

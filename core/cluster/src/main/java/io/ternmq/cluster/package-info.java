@@ -1,13 +1,12 @@
 /**
- * A shard's log on several nodes. What a majority has on its disks is committed; one node leads and serves, the others follow.
- *
+ * Replicates a shard's log with Raft. An entry is committed once a quorum has it on disk; the leader serves clients.
  * <pre>
- *  leader     shard decides → seals its entries → {@link io.ternmq.cluster.Replica#commit} → Ratis: forced by a majority → log, answers
- *  follower                                        Ratis: committed → {@link io.ternmq.cluster.Replica} checks, writes, indexes, applies
+ *  leader     shard decides → seals its entries → {@link io.ternmq.cluster.Replica#commit} → Ratis: fsync by a quorum → log, responses
+ *  follower                                        Ratis: committed → {@link io.ternmq.cluster.Replica} validates, writes, indexes, applies
  * </pre>
- *
- * Start at {@link io.ternmq.cluster.ClusterNode}. Apache Ratis elects, orders and keeps the members; nothing outside of this package knows
- * it. The shard's log holds committed entries only, so nothing is ever taken back from it.
+ * Start at {@link io.ternmq.cluster.ClusterNode}. Apache Ratis handles elections, replication and membership, and is
+ * not visible outside this package. The shard's log contains only committed entries, so it is never rolled back. A
+ * <i>batch</i> is the payload of a Raft log entry.
  */
 @NullMarked
 package io.ternmq.cluster;

@@ -17,18 +17,18 @@ class LeaderLogTest {
     @Test
     void onlyAnAnnouncedTransferIsAHandOver() {
         log.changed(A, OWN, 1);
-        assertThat(log.reason(OWN)).as("killed right after a heartbeat").isEqualTo(": a was silent or stepped down");
+        assertThat(log.reason(OWN)).as("killed right after a heartbeat").isEqualTo(": a was unreachable or stepped down");
         log.transferAnnounced(A);
-        assertThat(log.reason(OWN)).isEqualTo(": a handed over");
+        assertThat(log.reason(OWN)).isEqualTo(": a transferred leadership");
         log.changed(B, OWN, 2);
-        assertThat(log.reason(OWN)).isEqualTo(": b was silent or stepped down");
+        assertThat(log.reason(OWN)).isEqualTo(": b was unreachable or stepped down");
     }
 
     @Test
     void anAnnouncementOfATransferThatFailedExpires() {
         log.changed(OWN, OWN, 1);
         log.transferAnnounced(OWN);
-        assertThat(log.reason(OWN)).isEqualTo(": this node handed over");
+        assertThat(log.reason(OWN)).isEqualTo(": this node transferred leadership");
         nowMs += LeaderLog.ANNOUNCEMENT_MS;
         assertThat(log.reason(OWN)).isEqualTo(": this node lost its quorum or stepped down");
     }

@@ -33,7 +33,7 @@ class MissingLeaderTest {
         assertThat(answers)
                 .singleElement()
                 .asString()
-                .startsWith("127.0.0.1:" + port + " does not answer: ")
+                .startsWith("127.0.0.1:" + port + " does not respond: ")
                 .contains("refused");
     }
 }

@@ -1,12 +1,12 @@
 package io.ternmq.log;
 
 /**
- * What the next entry must continue.
+ * The values that the next entry must match to continue the log's checksum chain.
  *
- * @param position where it begins
- * @param entryIndex its number
- * @param previousChecksum checksum of the entry before it; 0 before the first
- * @param timeMs its time is not before this
+ * @param position start position of the next entry
+ * @param entryIndex index of the next entry
+ * @param previousChecksum checksum of the preceding entry; 0 for the first entry
+ * @param timeMs lower bound for the next entry's timestamp
  */
 record ChainLink(long position, long entryIndex, int previousChecksum, long timeMs) {
     static final ChainLink FIRST = new ChainLink(0, 0, 0, 0);

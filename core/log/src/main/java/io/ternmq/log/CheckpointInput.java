@@ -9,9 +9,8 @@ import java.util.zip.CRC32C;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the file of a checkpoint and checks all of it. For one thread. */
+/** Reads and fully verifies a checkpoint file. Not thread-safe. */
 final class CheckpointInput implements AutoCloseable {
-    /** Takes the slices. */
     interface SliceSink {
         void slice(int owner, int number, long stamp, SliceInput in) throws IOException;
     }
@@ -32,8 +31,8 @@ final class CheckpointInput implements AutoCloseable {
     /**
      * Reads the whole file.
      *
-     * @param sink gets every slice that is good; which says nothing about those behind it
-     * @return null when the checkpoint is not good
+     * @param sink receives each valid slice, even if a later slice turns out to be corrupt
+     * @return null if the checkpoint is corrupt
      */
     @Nullable
     CheckpointSummary read(SliceSink sink) throws IOException {
@@ -62,7 +61,7 @@ final class CheckpointInput implements AutoCloseable {
         return position < 0 ? null : new CheckpointSummary(name, logId, replay, position, startPosition, at);
     }
 
-    /** @return false when no good slice follows; nothing is consumed then */
+    /** Returns false, without consuming input, if no valid slice follows. */
     private boolean readSlice(SliceSink sink) throws IOException {
         UnsafeBuffer in = buffer.buffer();
         long begin = at;
@@ -90,7 +89,7 @@ final class CheckpointInput implements AutoCloseable {
         return true;
     }
 
-    /** @return the checkpoint's position; -1 when the end is not good */
+    /** Returns the checkpoint's position, or -1 if the trailer is invalid. */
     private long readEnd() throws IOException {
         UnsafeBuffer in = buffer.buffer();
         boolean good = load(CheckpointLayout.END_BYTES)

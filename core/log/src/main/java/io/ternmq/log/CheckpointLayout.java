@@ -1,14 +1,14 @@
 package io.ternmq.log;
 
 /**
- * The bytes of a checkpoint, big-endian.
+ * Byte layout of a checkpoint file, big-endian.
  * <pre>
  *   header    magic 4 · format 4 · log id 8 · replay position 8 · entry index 8 · previous checksum 4 · time 8 ·
- *             log's start 8 · CRC-32C of these 4
+ *             log start position 8 · CRC-32C of these 4
  *   slice     owner 4 · number 4 · stamp 8 · length 4 · CRC-32C of these 4 · CRC-32C of the bytes 4 · bytes
  *   …
- *   trailer   owner 0 4 · slice count 4 · position 8 · bytes before the trailer's end 8 (of this file) · CRC-32C of all
- *             checksums of the slices, in their order 4 · CRC-32C of these 4
+ *   trailer   owner 0 4 · slice count 4 · position 8 · file size including the trailer 8 · CRC-32C of all
+ *             slice checksums, in order 4 · CRC-32C of these 4
  * </pre>
  */
 final class CheckpointLayout {
@@ -46,7 +46,6 @@ final class CheckpointLayout {
     static final int OWNER_KEYS = 2;
     static final int OWNER_STATE = 3;
 
-    /** No slice is longer. */
     static final int SLICE_BYTES_MAX = 64 * 1024 * 1024;
 
     private CheckpointLayout() {}

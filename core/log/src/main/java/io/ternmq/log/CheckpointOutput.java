@@ -9,7 +9,7 @@ import java.util.zip.CRC32C;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** Writes the file of a checkpoint. Maintenance thread. */
+/** Writes a checkpoint file. Runs on the maintenance thread. */
 final class CheckpointOutput implements AutoCloseable {
     private final StorageFile file;
     private final RangeChecksum checksum = new RangeChecksum();
@@ -63,7 +63,7 @@ final class CheckpointOutput implements AutoCloseable {
         sum.update(ByteBuffer.allocate(Long.BYTES).putInt(first).putInt(second).flip());
     }
 
-    /** Ends the file and forces it. */
+    /** Writes the trailer and fsyncs the file. */
     void writeEnd(long position) throws IOException {
         UnsafeBuffer out = buffer.buffer();
         out.putInt(CheckpointLayout.OWNER, CheckpointLayout.OWNER_END, BIG_ENDIAN);

@@ -4,7 +4,7 @@ import io.ternmq.log.index.IndexDamagedException;
 import io.ternmq.log.storage.SliceInput;
 import java.io.IOException;
 
-/** Gives the slices of a verified checkpoint to those who wrote them. */
+/** Restores the indexes and the state from the slices of a verified checkpoint. */
 final class CheckpointRestore {
     private final Checkpoints checkpoints;
     private final Indexes indexes;
@@ -18,7 +18,7 @@ final class CheckpointRestore {
         this.state = state;
     }
 
-    /** @return false when the index files do not fit; the indexes are of no use then */
+    /** Returns false if the index files do not match the checkpoint; the indexes must then be rebuilt. */
     boolean restore(CheckpointSummary checkpoint) throws IOException {
         replayPosition = checkpoint.replay().position();
         checkpoints.read(checkpoint.name(), this::restoreSlice);
@@ -31,7 +31,7 @@ final class CheckpointRestore {
             case CheckpointLayout.OWNER_QUEUES, CheckpointLayout.OWNER_KEYS -> restoreIndex(owner, stamp, in);
             default ->
                 throw new LogRefusedException("checkpoint: a slice of owner " + owner
-                        + " (expected: one this version knows; it was written by a newer TernMQ)");
+                        + " (expected: a known owner; it was written by a newer TernMQ)");
         }
     }
 
@@ -50,7 +50,7 @@ final class CheckpointRestore {
         }
     }
 
-    /** Makes empty indexes that know where the queues ended. */
+    /** Creates empty indexes and restores only each queue's end offset. */
     void restoreEnds(CheckpointSummary checkpoint) throws IOException {
         indexes.createEmpty();
         checkpoints.read(checkpoint.name(), (owner, number, stamp, in) -> {

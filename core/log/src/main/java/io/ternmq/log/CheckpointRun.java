@@ -4,10 +4,13 @@ import io.ternmq.log.LogSettings.CheckpointEvery;
 import io.ternmq.log.storage.SliceOutput;
 import org.jspecify.annotations.Nullable;
 
-/** The writer's part of making checkpoints: when one is due, and a few slices at a time. Writer thread, but for {@link #task}. */
+/**
+ * The writer thread's side of checkpointing: decides when a checkpoint is due and produces a few slices per call.
+ * Writer thread only, except for {@link #task}.
+ */
 final class CheckpointRun {
     private static final int SLICES_PER_CALL = 2;
-    /** The keys' slice comes first: it says how far they were sealed when the checkpoint began. */
+    /** The key index slice comes first: it records how far the key index was sealed when the checkpoint began. */
     private static final int KEY_SLICES = 1;
 
     private final Indexes indexes;
@@ -25,18 +28,17 @@ final class CheckpointRun {
         this.state = state;
     }
 
-    /** @param position of the newest checkpoint there is */
+    /** Resumes from the position of the newest existing checkpoint. */
     void resume(long position) {
         lastPosition = position;
     }
 
-    /** @return the checkpoint in the making, or null. Any thread */
+    /** Returns the checkpoint in progress, or null. Thread-safe. */
     @Nullable
     CheckpointTask task() {
         return task;
     }
 
-    /** @return whether slices of a checkpoint are still to be written */
     boolean hasSlicesLeft() {
         CheckpointTask current = task;
         return current != null && current.open() && written < KEY_SLICES + queueSlices + stateSlices;
@@ -68,10 +70,10 @@ final class CheckpointRun {
     }
 
     /**
-     * Writes a few slices, as many as the file's writer keeps up with, or notes that the checkpoint has ended.
+     * Produces a few slices, as many as the file writer has capacity for, or cleans up after a finished checkpoint.
      *
-     * @param position the log's end
-     * @return how many slices were written
+     * @param position the log end position
+     * @return the number of slices produced
      */
     int work(long position) {
         CheckpointTask current = task;

@@ -3,10 +3,10 @@ package io.ternmq.log;
 import io.ternmq.log.storage.SliceOutput;
 
 /**
- * A slice on its way to the file.
+ * A checkpoint slice waiting to be written.
  *
- * @param owner one of {@link CheckpointLayout}'s
- * @param number of the slice among its owner's
- * @param stamp the log's end when it was written
+ * @param owner one of the owner constants of {@link CheckpointLayout}
+ * @param number index among the owner's slices
+ * @param stamp the log end position when the slice was produced
  */
 record CheckpointSlice(int owner, int number, long stamp, SliceOutput bytes) {}

@@ -4,9 +4,9 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import org.jspecify.annotations.Nullable;
 
-/** One checkpoint in the making: the writer puts slices in, the maintenance thread takes them out and writes the file. */
+/** A checkpoint in progress: the writer thread enqueues slices, and the maintenance thread writes them to the file. */
 final class CheckpointTask {
-    /** The writer waits with the next slice while so many are not written: memory is bounded. */
+    /** Bounds memory: the writer thread produces no further slice while this many are queued. */
     private static final int SLICES_MAX = 8;
 
     private enum Outcome {
@@ -47,12 +47,12 @@ final class CheckpointTask {
         return slices.poll();
     }
 
-    /** The last slice has been put in. */
+    /** Marks that the last slice has been enqueued. */
     void complete(long position) {
         endPosition = position;
     }
 
-    /** @return the log's end at the last slice; -1 while there are more to come */
+    /** Returns the log end position at the last slice, or -1 while more slices are to come. */
     long endPosition() {
         return endPosition;
     }

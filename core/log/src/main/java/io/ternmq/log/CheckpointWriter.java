@@ -3,7 +3,10 @@ package io.ternmq.log;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/** Writes the file of the checkpoint in the making. Maintenance thread. A failure costs this checkpoint only: the older ones are kept. */
+/**
+ * Writes the checkpoint in progress to its file, on the maintenance thread. A failure loses only this checkpoint;
+ * older ones are kept.
+ */
 final class CheckpointWriter implements Maintenance.Task {
     private final CheckpointRun run;
     private final Checkpoints checkpoints;
@@ -62,7 +65,10 @@ final class CheckpointWriter implements Maintenance.Task {
         return made;
     }
 
-    /** Log, then index files, then checkpoint: what the checkpoint says is on the disk before it. */
+    /**
+     * Fsyncs the log, then the index files, then the checkpoint, so that everything a checkpoint refers to is durable
+     * before it.
+     */
     private void finish(CheckpointTask current, CheckpointOutput out) throws IOException {
         force.force();
         force.forceMark();
@@ -90,7 +96,7 @@ final class CheckpointWriter implements Maintenance.Task {
         listener.checkpointFailed(cause);
     }
 
-    /** Closes an unfinished file. */
+    /** Closes and deletes an unfinished checkpoint file. */
     void close() throws IOException {
         CheckpointOutput left = output;
         output = null;

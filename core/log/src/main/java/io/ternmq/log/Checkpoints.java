@@ -9,7 +9,7 @@ import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The checkpoints in the shard's folder. Two are kept. Any thread. */
+/** The checkpoint files in the shard's directory. The newest two are retained. Thread-safe. */
 final class Checkpoints {
     static final int KEPT = 2;
 
@@ -18,32 +18,31 @@ final class Checkpoints {
     private static final int NAME_DIGITS = 20;
 
     private final LogDirectory directory;
-    /** Verified ones, newest first. */
+    /** Verified checkpoints, newest first. */
     private List<CheckpointSummary> kept = List.of();
 
     Checkpoints(LogDirectory directory) {
         this.directory = directory;
     }
 
-    /** @return the verified ones, newest first; at most two */
     synchronized List<CheckpointSummary> kept() {
         return kept;
     }
 
-    /** @return up to where the newest knows the log; 0 without any */
+    /** Returns the log position covered by the newest checkpoint, or 0 if there is none. */
     synchronized long newestPosition() {
         return kept.isEmpty() ? 0 : kept.get(0).position();
     }
 
-    /** @return where replay from the newest begins; 0 without any */
+    /** Returns the replay start position of the newest checkpoint, or 0 if there is none. */
     synchronized long newestReplayPosition() {
         return kept.isEmpty() ? 0 : kept.get(0).replay().position();
     }
 
     /**
-     * Reads all there are and keeps those that are good.
+     * Verifies all checkpoint files and retains the newest valid ones.
      *
-     * @return how many are not
+     * @return the number of invalid checkpoints
      */
     int verifyAll() throws IOException {
         directory.delete(TEMPORARY);
@@ -66,7 +65,7 @@ final class Checkpoints {
         return refused;
     }
 
-    /** @return null when it is not good; one that cannot be read is not */
+    /** Returns null if the checkpoint is corrupt or unreadable. */
     private @Nullable CheckpointSummary verify(String name) {
         try {
             return read(name, (owner, number, stamp, in) -> {});
@@ -90,14 +89,17 @@ final class Checkpoints {
         directory.delete(TEMPORARY);
     }
 
-    /** Gives the written and forced file its name, reads it again, and deletes what is no longer kept. */
+    /**
+     * Renames the fsynced temporary file to its final name, verifies it by reading it back, and deletes obsolete
+     * checkpoints.
+     */
     CheckpointSummary keep(long position) throws IOException {
         String name = PREFIX + FileNames.padded(position, NAME_DIGITS);
         directory.rename(TEMPORARY, name);
         directory.force();
         CheckpointSummary summary = read(name, (owner, number, stamp, in) -> {});
         if (summary == null) {
-            throw new IOException(name + " was written but does not read back");
+            throw new IOException(name + " failed verification after it was written");
         }
         List<CheckpointSummary> now = new ArrayList<>();
         now.add(summary);

@@ -3,23 +3,22 @@ package io.ternmq.log;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the log can hold of one command. The records of a command go into one entry, so it is counted as it is written: each
- * record with its row in the entry's table, where it goes, and the hashes of its keys. What is within these limits is taken; what
- * is not should be refused before it is submitted. Any thread.
+ * Size limits for one command. All records of a command go into one entry, so sizes are counted as stored: each record
+ * plus its row in the entry's table, its destination and its key hashes. A command that exceeds these limits should be
+ * rejected before it is submitted. Thread-safe.
  *
- * @param recordBytesMax the largest record
- * @param commandBytesMax the largest command: the sum of {@link #messageBytes} and {@link #controlBytes} of its records
+ * @param recordBytesMax maximum size of one record
+ * @param commandBytesMax maximum sum of {@link #messageBytes} and {@link #controlBytes} over a command's records
  */
 public record CommandLimits(int recordBytesMax, int commandBytesMax) {
-    /** By so many key hashes one record is found at most. */
+    /** Maximum number of key hashes per record. */
     public static final int KEYS_MAX = EntryLayout.KEYS_MAX;
 
     /**
-     * Counts a message.
+     * Returns the number of bytes that a message occupies in the log.
      *
-     * @param recordBytes its encoded record
-     * @param keyHashCount hashes of keys by which it is found; one more in a compacted topic
-     * @return the bytes it takes in the log
+     * @param recordBytes size of the encoded record
+     * @param keyHashCount number of indexed keys; one more in a compacted topic
      */
     public static long messageBytes(int recordBytes, int keyHashCount) {
         return (long) recordBytes
@@ -28,12 +27,12 @@ public record CommandLimits(int recordBytesMax, int commandBytesMax) {
                 + (long) keyHashCount * EntryLayout.KEY_BYTES;
     }
 
-    /** @return the bytes that a control record with a payload of that size takes in the log */
+    /** Returns the number of bytes that a control record with the given payload size occupies in the log. */
     public static long controlBytes(int payloadBytes) {
         return (long) payloadBytes + ControlRecordLayout.PAYLOAD + EntryLayout.ROW_BYTES;
     }
 
-    /** @return why the log cannot hold such a message, as errors say it; null when it can */
+    /** Returns an error message if the message exceeds a limit, otherwise null. */
     public @Nullable String messageProblem(int recordBytes, int keyHashCount) {
         if (recordBytes > recordBytesMax) {
             return "message: " + recordBytes + " bytes with its properties (expected: at most " + recordBytesMax + ")";
@@ -41,18 +40,17 @@ public record CommandLimits(int recordBytesMax, int commandBytesMax) {
         return keyHashCount > KEYS_MAX ? "keys: " + keyHashCount + " (expected: at most " + KEYS_MAX + ")" : null;
     }
 
-    /** @return why the log cannot hold such a control record, as errors say it; null when it can */
+    /** Returns an error message if the control record is too large, otherwise null. */
     public @Nullable String controlProblem(int payloadBytes) {
         return payloadBytes > recordBytesMax
-                ? "change of state: " + payloadBytes + " bytes (expected: at most " + recordBytesMax + ")"
+                ? "control record: " + payloadBytes + " bytes (expected: at most " + recordBytesMax + ")"
                 : null;
     }
 
     /**
-     * Looks at a whole command.
+     * Returns an error message if the command does not fit into one entry, otherwise null.
      *
-     * @param commandBytes the sum of what its records take
-     * @return why one entry cannot hold it, as errors say it; null when it can
+     * @param commandBytes total stored size of the command's records
      */
     public @Nullable String commandProblem(long commandBytes) {
         return commandBytes > commandBytesMax

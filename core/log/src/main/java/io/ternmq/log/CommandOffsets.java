@@ -4,19 +4,18 @@ import io.ternmq.log.index.QueueIndex;
 import org.agrona.collections.Int2IntHashMap;
 
 /**
- * The offsets that the messages of a command get. The queue index learns of them when the command ends, so here is counted how
- * many there are of each queue. Writer thread.
+ * Assigns offsets to the messages of a command. The queue index is only updated when the command ends, so this class
+ * counts the pending messages per queue. Writer thread only.
  */
 final class CommandOffsets {
     private static final int NO_QUEUE = -1;
 
     private final Int2IntHashMap otherCounts = new Int2IntHashMap(0);
-    /** The queue of the last message: as a rule that of the next one, too. */
+    /** Queue of the last message; usually also the queue of the next one. */
     private int lastQueueNo = NO_QUEUE;
 
     private int lastCount;
 
-    /** A command begins, or ends. */
     void clear() {
         lastQueueNo = NO_QUEUE;
         lastCount = 0;
@@ -25,12 +24,10 @@ final class CommandOffsets {
         }
     }
 
-    /** @return the offset that the next message of the queue gets */
     long next(QueueIndex queues, int queueNo) {
         return queues.nextOffset(queueNo) + count(queueNo);
     }
 
-    /** A message was appended to the queue. */
     void appended(int queueNo) {
         if (queueNo != lastQueueNo) {
             int count = count(queueNo);

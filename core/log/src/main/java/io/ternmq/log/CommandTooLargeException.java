@@ -1,6 +1,9 @@
 package io.ternmq.log;
 
-/** A record that the log cannot hold, alone or together with the others of its command; nothing of it was appended. */
+/**
+ * Thrown when a record, alone or together with the other records of its command, exceeds the log's limits. The record
+ * was not appended.
+ */
 public final class CommandTooLargeException extends IllegalArgumentException {
     private static final long serialVersionUID = 1L;
 

@@ -23,33 +23,32 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The log of a shard: batches of records are appended, forced and published; readers see what is published.
- *
+ * The commit log of a shard. Batches of records are appended, fsynced and published; readers see only published
+ * records.
  * <pre>{@code
  *   beginBatch(time)
- *     beginCommand() appendMessage(…) appendControl(…) endCommand()     records are never split from their command
- *     beginCommand() appendMessage(…) … dropCommand()                   as if it had never begun
+ *     beginCommand() appendMessage(…) appendControl(…) endCommand()     a command's records are atomic
+ *     beginCommand() appendMessage(…) … dropCommand()                   rolls the command back
  *     beginCommand() …
  *   write()      to the files
- *   force()      to the disk
+ *   fsync()      to the disk
  *   publish(end) to readers
  * }</pre>
- *
- * One thread writes: every method belongs to it unless it says otherwise. An appended message is in the indexes once
- * its command has ended, so the writer decides on what it has just appended; readers ignore what is not published. When a write or force fails,
- * {@link LogFailedException} is thrown, now and for every later write: the log must be closed and opened anew.
+ * All methods must be called on the single writer thread unless stated otherwise. A message is indexed as soon as its
+ * command ends, so the writer sees its own appends before they are published. If a write or fsync fails, that call and
+ * every later write throw {@link LogFailedException}; the log must be closed and reopened.
  */
 public final class CommitLog implements AutoCloseable {
     private static final String LOCK = "lock";
     private static final String INDEX = "index";
     static final String SEGMENTS = "log";
 
-    /** A batch is handed to the file early when it is this large, though not yet forced or published. */
+    /** A batch that reaches this size is written to the file early, without being fsynced or published. */
     private static final int SPILL_BYTES = 1024 * 1024;
-    /** Queues looked at in one call. */
+    /** Number of queues swept per call. */
     private static final int SWEEP_ROWS = 256;
 
-    /** So many moved messages wait to be on the disk at most, before the next may be moved. */
+    /** Maximum number of moved messages that may be waiting for fsync. */
     private static final int MOVES_MAX = 4_096;
 
     private static final long WAIT_NS = 200_000;
@@ -78,7 +77,7 @@ public final class CommitLog implements AutoCloseable {
     private final Maintenance maintenance;
     private final CommandOffsets offsets = new CommandOffsets();
     private final long[] keyHashes = new long[EntryLayout.KEYS_MAX];
-    /** Moves and the slices of a checkpoint take turns. */
+    /** Message moves and checkpoint slices alternate. */
     private boolean checkpointsTurn;
 
     private final PublishedBounds bounds = new PublishedBounds();
@@ -88,7 +87,7 @@ public final class CommitLog implements AutoCloseable {
     private RecoveryReport report = RecoveryReport.OF_NEW_LOG;
     private @Nullable String readOnlyReason;
     private List<UnreadPages.Part> unread = List.of();
-    /** Whoever visits holds it, so that no memory is taken away under him. */
+    /** Read-locked by external readers, so that closing the log does not free memory they are using. */
     private final ReadWriteLock visits = new ReentrantReadWriteLock();
 
     private boolean isClosed;
@@ -134,14 +133,15 @@ public final class CommitLog implements AutoCloseable {
     }
 
     /**
-     * Opens a log, or makes a new one where there is none. Recovers: the newest good checkpoint is restored, entries
-     * behind it are replayed (messages into the indexes, control records to {@code state}), a torn tail is cut, and what
-     * was found is forced and published before this returns.
+     * Opens the log, creating it if necessary, and runs recovery: restores the newest valid checkpoint, replays later
+     * entries (messages into the indexes, control records into {@code state}) and truncates a torn tail. The recovered
+     * log is fsynced and published before this method returns.
      *
-     * @param directory the shard's folder
-     * @throws io.ternmq.log.storage.DirectoryLockedException when another process has it open, with that process's id
-     * @throws LogRefusedException when it cannot be opened without losing what was written; says what to do
-     * @throws IOException when a file cannot be read or written
+     * @param directory the shard's directory
+     * @throws io.ternmq.log.storage.DirectoryLockedException if another process has the log open; the message gives
+     *     its process id
+     * @throws LogRefusedException if opening would lose data; the message tells the operator what to do
+     * @throws IOException if a file cannot be read or written
      */
     public static CommitLog open(
             LogDirectory directory, LogSettings settings, LogState state, EpochClock clock, LogListener listener)
@@ -182,20 +182,19 @@ public final class CommitLog implements AutoCloseable {
         }
     }
 
-    /** @return what opening found */
     public RecoveryReport recoveryReport() {
         return report;
     }
 
-    /** @return why nothing may be appended but by {@link #acceptDamage}, or null when all is well */
+    /** Returns why the log is read-only until {@link #acceptDamage} is called, or null if it is writable. */
     public @Nullable String readOnlyReason() {
         return readOnlyReason;
     }
 
     /**
-     * Writes, forces and publishes a record that says: the operator knows of the damage and wants to write on. Every
-     * later replay knows it too. What could not be read is overwritten before: were it there again later, what is decided from
-     * now on would contradict it. Nothing happens when nothing is to be accepted.
+     * Makes a corrupt log writable again by writing, fsyncing and publishing a record that the operator accepted the
+     * corruption; later replays see that record too. Unreadable ranges are overwritten first, because if they became
+     * readable again they would contradict later decisions. Does nothing if the log is writable.
      */
     public void acceptDamage() {
         if (readOnlyReason == null) {
@@ -205,7 +204,7 @@ public final class CommitLog implements AutoCloseable {
         try {
             files.bury(unread);
         } catch (IOException e) {
-            throw failure.fail("write over what cannot be read", e);
+            throw failure.fail("overwrite of unreadable ranges", e);
         }
         beginCommand();
         UnsafeBuffer payload = new UnsafeBuffer(new byte[Long.BYTES]);
@@ -217,46 +216,47 @@ public final class CommitLog implements AutoCloseable {
         readOnlyReason = null;
     }
 
-    // ---- a batch
+    // ---- batches
 
     /**
      * Begins a batch.
      *
-     * @param timeMs the time of its records; an earlier time than the last batch's becomes that one
+     * @param timeMs timestamp for its records; raised to the previous batch's timestamp if it is earlier
      */
     public void beginBatch(long timeMs) {
         failure.check();
         entries.time(timeMs);
     }
 
-    /** @return what the disk holds at the moment; any thread */
+    /** Returns the current disk usage. Thread-safe. */
     public DiskSpace diskSpace() {
         return DiskSpace.of(directory);
     }
 
-    /** @return the time that records appended now get; milliseconds of the epoch, never going back */
+    /** Returns the timestamp given to records appended now, in epoch milliseconds. It never decreases. */
     public long lastTimeMs() {
         return entries.timeMs();
     }
 
-    /** Begins a command: its records go into one entry, so that a crash leaves all of them or none. */
+    /** Begins a command. Its records go into one entry, so they survive a crash either all or not at all. */
     public void beginCommand() {
         failure.check();
         offsets.clear();
         entries.beginCommand();
     }
 
-    /** @return the offset that the next message of the queue gets, committed or not */
+    /** Returns the offset of the queue's next message, counting uncommitted messages too. */
     public long nextOffset(int queueNo) {
         return offsets.next(indexes.queues(), queueNo);
     }
 
     /**
-     * Appends a message. Its queue offset is {@link #nextOffset} as it was before the call.
+     * Appends a message. Its queue offset is the value of {@link #nextOffset} before the call.
      *
-     * @param src a record with holes, {@code length} bytes from {@code index} on; it is copied, not changed
-     * @param tagHash 0 when it has no tag
-     * @param keyHashes the first {@code keyHashCount}, at most 255, are the keys it is found by
+     * @param src holds the record, with its placeholder fields unset, in {@code length} bytes from {@code index};
+     *     copied, not modified
+     * @param tagHash 0 if the message has no tag
+     * @param keyHashes hashes of the keys to index; the first {@code keyHashCount} (at most 255) are used
      * @return the record's position
      */
     public long appendMessage(
@@ -271,27 +271,27 @@ public final class CommitLog implements AutoCloseable {
     }
 
     /**
-     * Says whether a message may be moved now: not while many that were moved are still on their way to the disk, and not when
-     * it is the turn of a checkpoint, whose slices have to wait for moves.
+     * Returns whether a message may be moved now. Moves pause while too many are waiting for fsync, and while it is a
+     * checkpoint's turn, because checkpoint slices must wait for pending moves.
      */
     public boolean takesMoves() {
         return indexes.queues().movesWaiting() < MOVES_MAX && !(checkpointsTurn && checkpointRun.hasSlicesLeft());
     }
 
-    /** @return whether every moved message is found at its new position */
+    /** Returns whether the index points to the new position of every moved message. */
     public boolean movesSettled() {
         return indexes.queues().movesWaiting() == 0;
     }
 
     /**
-     * Appends a message that is in the log once more: same queue, same offset, new position. It is found there once the
-     * record is on the disk, at one of the next calls of {@link #workOnCheckpoint}; only then may the log be trimmed. To be
-     * called while {@link #takesMoves}.
+     * Appends a copy of an existing message: same queue and offset, new position. The index switches to the copy in a
+     * call of {@link #workOnCheckpoint} after the record has been fsynced; only then may the log be trimmed. Call only
+     * while {@link #takesMoves} is true.
      *
-     * @param src the whole record, {@code length} bytes from {@code index} on; all but its position is kept
-     * @param queueNo the queue that it is in
-     * @param tagHash 0 when it has no tag
-     * @param keyHashes at most 255, the keys it is found by
+     * @param src holds the whole record in {@code length} bytes from {@code index}; every field but the position is
+     *     preserved
+     * @param tagHash 0 if the message has no tag
+     * @param keyHashes hashes of the keys to index, at most 255
      * @return the record's new position
      */
     public long appendMoved(DirectBuffer src, int index, int length, int queueNo, int tagHash, long... keyHashes) {
@@ -312,7 +312,7 @@ public final class CommitLog implements AutoCloseable {
     /**
      * Appends a control record. The caller applies it to its own state.
      *
-     * @param kind 1 to 127; the caller's to give, never used for another meaning again
+     * @param kind 1 to 127, assigned by the caller; a value must never be reused with another meaning
      * @return the record's position
      */
     public long appendControl(int kind, DirectBuffer src, int index, int length) {
@@ -324,7 +324,7 @@ public final class CommitLog implements AutoCloseable {
         return entries.appendControl(kind, src, index, length);
     }
 
-    /** Asked before anything of the record is written. */
+    /** Must be called before any part of the record is written. */
     private void requireFitting(@Nullable String recordProblem, long bytes) {
         String problem = recordProblem == null ? limits.commandProblem(entries.commandBytes() + bytes) : recordProblem;
         if (problem != null) {
@@ -332,13 +332,13 @@ public final class CommitLog implements AutoCloseable {
         }
     }
 
-    /** Forgets what was appended since {@link #beginCommand}: its command could not be decided to its end. */
+    /** Rolls back everything appended since {@link #beginCommand}. */
     public void dropCommand() {
         entries.dropCommand();
         offsets.clear();
     }
 
-    /** Ends the command: its messages are in the indexes now. */
+    /** Ends the command and adds its messages to the indexes. */
     public void endCommand() {
         try {
             entries.indexCommand(indexes, keyHashes);
@@ -350,11 +350,11 @@ public final class CommitLog implements AutoCloseable {
             entries.closeEntry();
         }
         if (entries.closedBytes() >= SPILL_BYTES) {
-            boolean unused = spill(); // if it has no room now, it has perhaps at the batch's end
+            boolean unused = spill(); // if the disk is full now, the write is retried at the end of the batch
         }
     }
 
-    /** @return whether the disk had room for all of it; else it waits in the buffer */
+    /** Returns false if the disk is full; the data then stays in the buffer. */
     private boolean spill() {
         entries.closeEntry();
         sealed.commit(entries);
@@ -372,22 +372,22 @@ public final class CommitLog implements AutoCloseable {
     }
 
     /**
-     * Writes the batch to the files; a disk without room for it is a failure like any other.
+     * Writes the batch to the files. A full disk fails the log like any other write error.
      *
-     * @return the log's end, which {@link #publish} takes once it is committed
+     * @return the log end position, to pass to {@link #publish} once it is committed
      */
     public long write() {
         if (!tryWrite()) {
-            throw failure.fail("write of the log", new IOException("no room on the disk"));
+            throw failure.fail("write of the log", new IOException("no space left on the disk"));
         }
         return endPosition();
     }
 
     /**
-     * Writes the batch to the files, if the disk has room for it. Where it has not, nothing is lost: the batch is kept, nothing
-     * else may be appended, {@link #hasRoom} says so, and this is to be called again.
+     * Writes the batch to the files unless the disk is full. In that case the batch stays buffered, nothing else may
+     * be appended ({@link #hasRoom} returns false), and the caller must retry.
      *
-     * @return whether all is written, up to {@link #endPosition}
+     * @return whether everything up to {@link #endPosition} is written
      */
     public boolean tryWrite() {
         failure.check();
@@ -400,94 +400,98 @@ public final class CommitLog implements AutoCloseable {
         return true;
     }
 
-    /** Returns once everything written is on the disk: one force for all that came since the last one. */
+    /** Blocks until everything written is on disk. One fsync covers all writes since the previous one. */
     public void force() {
         force.force();
     }
 
-    /** As {@link #force}, for those who answer first: {@link #noteForced} must follow. */
+    /**
+     * Like {@link #force}, but lets the caller send responses before the flushed position is recorded.
+     * {@link #noteForced} must follow.
+     */
     public void forceRecords() {
         force.forceRecords();
     }
 
-    /** Notes on the disk how far {@link #forceRecords} has come. */
+    /** Records the position fsynced by {@link #forceRecords} on disk. */
     public void noteForced() {
         force.note();
     }
 
-    /** Asks the maintenance thread to force what is written until now. For logs whose owner does not wait for the disk. */
+    /** Requests an fsync of everything written so far on the maintenance thread. Used for asynchronous flush. */
     public void forceInBackground() {
         failure.check();
         lateForce.request();
         maintenance.wake();
     }
 
-    /** @return up to where the log is known to be on the disk. Any thread */
+    /** Returns the position up to which the log is known to be fsynced. Thread-safe. */
     public long durablePosition() {
         return force.forcedPosition();
     }
 
-    /** Shows readers everything before the position. */
+    /** Makes everything before the position visible to readers. */
     public void publish(long position) {
         bounds.commit(position);
     }
 
-    /** @return what one command may bring. Any thread */
+    /** Returns the size limits for one command. Thread-safe. */
     public CommandLimits limits() {
         return limits;
     }
 
-    /** @return the largest record */
     public int recordBytesMax() {
         return settings.recordBytesMax();
     }
 
     /**
-     * Says whether there is room; asked before anything is appended.
+     * Returns whether there is enough disk space. Call before appending.
      *
-     * @param bytes what would be appended, counted as {@link CommandLimits} says
-     * @param carried true for control records and what the log carries along, which may use the disk's reserve and, behind
-     *     that, what was filled with zeros ahead
-     * @return false when the disk is full
+     * @param bytes the size to append, counted as described in {@link CommandLimits}
+     * @param carried true for control records and copied-forward data, which may use the disk reserve and then the
+     *     preallocated space
      */
     public boolean hasRoom(long bytes, boolean carried) {
         return room.holds(bytes + entries.pendingBytes() + EntryLayout.HEADER_BYTES, carried);
     }
 
-    /** @return what is full when there is no {@link #hasRoom room}, as errors name it */
+    /** Returns the name of the storage, for use in error messages when {@link #hasRoom} is false. */
     public String space() {
         return space;
     }
 
-    /** @return whether there can be a next start that reads what is written now */
+    /** Returns whether the data written now survives a restart. */
     public boolean isLasting() {
         return directory.isLasting();
     }
 
-    // ---- a log that several nodes have
+    // ---- replication
 
     /**
-     * From now on entries are written to the files only when somebody has made them part of this log on all nodes that have it.
+     * Enables replication: from now on, entries are written to the files only after the committer has committed them.
      *
-     * @param committer called by the writer with whole entries, in their order, each once
+     * @param committer called on the writer thread with whole entries, in order, once each
      */
     public void commitBy(EntryCommitter committer) {
         sealed.by(committer, endPosition());
     }
 
-    /** Before anything is told that needed no entry: returns once it is sure that no other node leads. Writer */
+    /**
+     * Blocks until this node is confirmed to still be the leader. Call on the writer thread before sending a response
+     * that wrote no entry.
+     */
     public void confirm() {
         sealed.confirm();
     }
 
     /**
-     * Takes committed entries of the node that leads: passes over what this log has, checks that the rest continue it, writes them, puts their messages into the
-     * indexes and their control records into the state, and shows them to readers. Where the disk has no room for them, nothing but the
-     * writing is to be done again: by the next call, which may bring no bytes.
+     * Appends committed entries from the leader: skips those already in the log, verifies that the rest continue it,
+     * writes them, indexes their messages, applies their control records to the state, and publishes them. If the disk
+     * is full, only the write remains; the next call retries it and may pass an empty buffer.
      *
-     * @param bytes whole entries; a part of an entry at the end is left in the buffer
-     * @return whether all that was taken is written
-     * @throws ForeignEntryException when an entry is damaged or does not continue this log; nothing of the buffer was taken then
+     * @param bytes whole entries; a trailing partial entry is left in the buffer
+     * @return whether all consumed entries are written
+     * @throws ForeignEntryException if an entry is corrupt or does not continue this log; no entry was appended
      */
     public boolean follow(ByteBuffer bytes) {
         failure.check();
@@ -511,32 +515,32 @@ public final class CommitLog implements AutoCloseable {
     }
 
     /**
-     * Writes over a damaged part of the log what another node has there. Any thread; may wait for the disk
+     * Overwrites a corrupt range with a replica's copy. Thread-safe; may block on disk I/O.
      *
-     * @param position as it was reported
-     * @param bytes all that were reported
-     * @return whether the part is whole now; else it is as it was, and what was given is no better
+     * @param position the start of the range, as reported
+     * @param bytes the replica's bytes for the whole reported range
+     * @return whether the range was repaired; if false, the copy is corrupt too and the log is unchanged
      */
     public boolean mend(long position, ByteBuffer bytes) throws IOException {
         return mender.mend(position, bytes);
     }
 
-    /** @return the number that tells this log from all others. Any thread */
+    /** Returns the unique id of this log. Thread-safe. */
     public long logId() {
         return force.logId();
     }
 
-    /** @return what the next entry must continue, between batches: the same on two nodes means the same log */
+    /** Returns the end of the log; call between batches. Replicas with equal ends have identical logs. */
     public LogEnd end() {
         ChainLink next = entries.nextLink();
         return new LogEnd(next.position(), next.entryIndex(), next.previousChecksum());
     }
 
     /**
-     * Reads committed bytes as they are in the files. Any thread
+     * Reads raw committed bytes from the segment files. Thread-safe.
      *
-     * @param bytes gets as many as one file has behind the position, and at most what it has room for
-     * @return where that file begins; -1 when the log does not have the position, or not yet
+     * @param bytes filled up to its limit or the end of the segment, whichever comes first
+     * @return the start position of that segment, or -1 if the position is outside the committed log
      */
     public long copyBytes(long position, ByteBuffer bytes) throws IOException {
         long available = bounds.committedPosition() - position;
@@ -554,7 +558,7 @@ public final class CommitLog implements AutoCloseable {
         }
     }
 
-    /** @return the file's name of the newest checkpoint, or null without any. Any thread */
+    /** Returns the file name of the newest checkpoint, or null if there is none. Thread-safe. */
     public @Nullable String newestCheckpoint() {
         List<CheckpointSummary> kept = checkpoints.kept();
         return kept.isEmpty() ? null : kept.get(0).name();
@@ -562,47 +566,45 @@ public final class CommitLog implements AutoCloseable {
 
     // ---- positions and readers: any thread
 
-    /** @return behind the last published record. Any thread */
+    /** Returns the position after the last published record. Thread-safe. */
     public long committedPosition() {
         return bounds.committedPosition();
     }
 
-    /** @return where the log begins; retention moves it. Any thread */
+    /** Returns the log start position, which retention advances. Thread-safe. */
     public long startPosition() {
         return bounds.startPosition();
     }
 
-    /** @return behind the last appended record, written or not */
+    /** Returns the position after the last appended record, whether or not it is written yet. */
     public long endPosition() {
         return entries.endPosition();
     }
 
-    /** @return finds messages by queue and offset */
     public QueueIndex queues() {
         return indexes.queues();
     }
 
-    /** @return finds messages by key */
     public KeyIndex keys() {
         return indexes.keys();
     }
 
-    /** @return reads messages. Any of the engine's threads */
+    /** Returns the message reader, which any engine thread may use. */
     public LogReader reader() {
         return reader;
     }
 
-    /** @return how many damaged places were met since the log was opened. Any thread */
+    /** Returns the number of corrupt ranges found since the log was opened. Thread-safe. */
     public long damageCount() {
         return damage.count();
     }
 
     /**
-     * Reads for somebody who does not belong to the log's owner, and cannot know when that closes it: this waits until he has read. Any of
-     * the engine's threads
+     * Runs a read for a caller that does not control the log's lifecycle; closing the log waits for the read to
+     * finish. Callable from any engine thread.
      *
-     * @param reading may do what any thread may
-     * @return false when the log is closed, and nothing was read
+     * @param reading may call only thread-safe methods
+     * @return false if the log is closed and nothing was read
      */
     public boolean visit(Consumer<CommitLog> reading) {
         Lock visit = visits.readLock();
@@ -622,10 +624,10 @@ public final class CommitLog implements AutoCloseable {
     // ---- housekeeping
 
     /**
-     * Does a little of what must be done between batches: begins a checkpoint when one is due, writes a few of its slices,
-     * frees a few index blocks, notes where moved messages are now.
+     * Does a bounded amount of work between batches: starts a checkpoint if one is due, produces a few of its slices,
+     * frees a few index blocks, and updates the index for moved messages.
      *
-     * @return how much was done; call again soon while it is not 0
+     * @return the amount of work done; call again soon unless it is 0
      */
     public int workOnCheckpoint(long nowMs) {
         if (!settleMoves()) {
@@ -634,7 +636,7 @@ public final class CommitLog implements AutoCloseable {
         }
         checkpointsTurn = false;
         if (files.all()[0].end() <= bounds.startPosition()) {
-            trim(bounds.startPosition()); // a checkpoint was missing for it
+            trim(bounds.startPosition()); // deletion was waiting for a checkpoint
         }
         ChainLink next = entries.nextLink();
         if (readOnlyReason == null && checkpointRun.due(nowMs, next.position(), settings.checkpoint())) {
@@ -647,16 +649,16 @@ public final class CommitLog implements AutoCloseable {
         return sliceCount + indexes.queues().sweep(SWEEP_ROWS);
     }
 
-    /** @return whether a checkpoint has begun that {@link #workOnCheckpoint} has not brought to its end */
+    /** Returns whether a checkpoint is in progress that {@link #workOnCheckpoint} has yet to finish. */
     public boolean isCheckpointing() {
         return checkpointRun.task() != null;
     }
 
     /**
-     * Writes a checkpoint of everything that was written, and waits for it; between batches, at a clean stop for
-     * example. Nothing happens when the newest one knows all, or when the log is read-only.
+     * Writes a checkpoint of everything written and waits for it. Call between batches, for example on clean shutdown.
+     * Does nothing if the newest checkpoint is up to date or the log is read-only.
      *
-     * @return whether the newest checkpoint knows everything now
+     * @return whether the newest checkpoint now covers the whole log
      */
     public boolean checkpointNow(long nowMs) {
         finishCheckpoint();
@@ -686,27 +688,27 @@ public final class CommitLog implements AutoCloseable {
     }
 
     /**
-     * Where retention wants the log to begin: a segment's first position, behind two verified checkpoints.
+     * Returns the start position that retention allows: the first position of a segment, with two verified checkpoints
+     * after it. Returns {@link #startPosition} if there is nothing to delete.
      *
-     * @param neededPosition what lies there or behind is needed; {@link Long#MAX_VALUE} when nothing is
-     * @return the {@link #startPosition} when there is nothing to delete
+     * @param neededPosition data at or after this position must be kept; {@link Long#MAX_VALUE} if there is none
      */
     public long retentionPosition(long nowMs, long neededPosition) {
         return retentionPosition(timeMs -> nowMs - timeMs, neededPosition);
     }
 
     /**
-     * As {@link #retentionPosition(long, long)}, for who knows better how much time has passed.
+     * Like {@link #retentionPosition(long, long)}, with a caller-supplied measure of age.
      *
-     * @param ageMs tells how old something is that was written at a time
+     * @param ageMs maps a write timestamp to its age
      */
     public long retentionPosition(LongUnaryOperator ageMs, long neededPosition) {
         return Math.max(bounds.startPosition(), retention.position(ageMs, neededPosition));
     }
 
     /**
-     * Lets the log begin at a position; segments before it are deleted when their readers have gone, and when two checkpoints are behind
-     * them: where another node has decided on it, that may be later. Called from apply.
+     * Advances the log start position; called while applying a record. Earlier segments are deleted once they have no
+     * readers and two checkpoints follow them, which may be later on a follower.
      */
     public void trim(long position) {
         if (position > bounds.startPosition()) {
@@ -716,30 +718,33 @@ public final class CommitLog implements AutoCloseable {
     }
 
     /**
-     * Adds work of the owner to what the log does in the background, a little at a time; for work that may wait for the
-     * disk. It must not throw anything that is no bug.
+     * Adds an incremental task, which may block on disk I/O, to the log's background work. The task must handle its
+     * own expected failures.
      *
-     * @param work returns whether something was done, and there may be more
+     * @param work returns whether it did something and may have more to do
      */
     public void addBackgroundWork(BooleanSupplier work) {
         maintenance.add(nowMs -> work.getAsBoolean());
     }
 
-    /** Lets the background work begin soon. Any thread */
+    /** Wakes the maintenance thread. Thread-safe. */
     public void wakeBackground() {
         maintenance.wake();
     }
 
     /**
-     * Does one round of background work. Only for logs without a thread of their own.
+     * Runs one round of background work. Only for logs without a maintenance thread.
      *
-     * @return whether something was done
+     * @return whether any work was done
      */
     public boolean maintain() {
         return maintenance.doWork();
     }
 
-    /** Forces what is written, ends the thread and closes the files. Does nothing to what is only appended. */
+    /**
+     * Stops the maintenance thread, fsyncs what was written and closes the files. Records that were appended but not
+     * written are discarded.
+     */
     @Override
     public void close() throws IOException {
         maintenance.stop();
@@ -752,7 +757,7 @@ public final class CommitLog implements AutoCloseable {
         }
     }
 
-    @SuppressWarnings("try") // each is closed, whatever the others do
+    @SuppressWarnings("try") // closes every resource, even if another one throws
     private void closeFiles() throws IOException {
         endVisits();
         try (Closeable unlocks = lock;

@@ -1,7 +1,7 @@
 package io.ternmq.log;
 
 /**
- * A control record, big-endian. Size and magic sit where a message record has them.
+ * Byte layout of a control record, big-endian. Size and magic are at the same offsets as in a message record.
  * <pre>
  *   0          4          8      12
  *   +----------+----------+------+-------- … ------+

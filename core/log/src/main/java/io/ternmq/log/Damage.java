@@ -3,9 +3,12 @@ package io.ternmq.log;
 import java.util.HashSet;
 import java.util.Set;
 
-/** Which places of the log were found damaged: each is counted and reported once. Any thread. */
+/** Tracks the corrupt ranges found in the log, so that each is counted and reported once. Thread-safe. */
 final class Damage {
-    /** Who reads a ruined file meets as many places as it had messages: further ones are neither counted nor reported. */
+    /**
+     * A destroyed file yields one corrupt range per message, so ranges beyond this number are neither counted nor
+     * reported.
+     */
     static final int PLACES_MAX = 10_000;
 
     private final LogListener listener;
@@ -23,10 +26,9 @@ final class Damage {
             }
             last = positions.size() == PLACES_MAX;
         }
-        listener.damaged(position, bytes, last ? reason + "; further places are not told of" : reason);
+        listener.damaged(position, bytes, last ? reason + "; further corrupt ranges are not reported" : reason);
     }
 
-    /** That place is whole again. */
     synchronized void mended(long position) {
         positions.remove(position);
     }

@@ -4,16 +4,16 @@ import io.ternmq.log.storage.LogDirectory;
 import java.io.IOException;
 
 /**
- * What the log's disk holds.
+ * Size and free space of the log's disk.
  *
- * @param totalBytes how large it is; 0 when it does not say
- * @param usableBytes how much may still be written
+ * @param totalBytes total size; 0 if unknown
+ * @param usableBytes free space
  */
 public record DiskSpace(long totalBytes, long usableBytes) {
     static DiskSpace of(LogDirectory directory) {
         try {
             return new DiskSpace(directory.totalBytes(), directory.usableBytes());
-        } catch (IOException e) { // who writes the log reports a folder that is gone
+        } catch (IOException e) { // the log writer reports a missing directory
             return new DiskSpace(0, 0);
         }
     }

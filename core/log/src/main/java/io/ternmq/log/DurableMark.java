@@ -10,9 +10,9 @@ import java.nio.ByteBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * The file {@code durable}: how far the log is known to be forced. Two slots are written in turn, each after a force of
- * the log, so that whichever slot a crash leaves says nothing but the truth. The file itself is forced from time to time
- * only: after a power cut it may know less than the truth.
+ * The file {@code durable}, which stores the position up to which the log is known to be fsynced. Two slots are
+ * written alternately, each after an fsync of the log, so any slot that survives a crash is a safe lower bound. The
+ * file itself is only fsynced periodically, so it may lag after a power failure.
  * <pre>
  *   0 and 4096
  *   +-------+-------+----------+----------+----------+----------+
@@ -49,7 +49,7 @@ final class DurableMark implements AutoCloseable {
         this.existed = existed;
     }
 
-    /** Reads what is known; an unknown mark has no good slot. */
+    /** Opens or creates the file and reads it. The position is unknown if neither slot is valid. */
     static DurableMark open(LogDirectory directory) throws IOException {
         boolean exists = directory.list().contains(NAME);
         DurableMark mark = new DurableMark(directory.open(NAME, exists ? OpenMode.WRITE : OpenMode.CREATE), exists);
@@ -74,7 +74,7 @@ final class DurableMark implements AutoCloseable {
         position = slot.getLong(POSITION, BIG_ENDIAN);
     }
 
-    /** A slot that cannot be read is as good as none: the mark then says less than the truth, as it may. */
+    /** An unreadable slot counts as absent, which is safe because the position is only a lower bound. */
     private boolean isWhole(long at) {
         try {
             return file.read(bytes.clear(), at) == SLOT_BYTES;
@@ -83,7 +83,7 @@ final class DurableMark implements AutoCloseable {
         }
     }
 
-    /** @return whether the file was there and said nothing: it was cut, or damaged, or never written */
+    /** Returns whether the file existed but had no valid slot: it was truncated, corrupt or never written. */
     synchronized boolean isUnreadable() {
         return existed && !known;
     }
@@ -100,7 +100,7 @@ final class DurableMark implements AutoCloseable {
         return position;
     }
 
-    /** Notes that the log has been forced up to a position. */
+    /** Records that the log has been fsynced up to the position. */
     synchronized void note(long newLogId, long newPosition) throws IOException {
         sequence++;
         slot.putInt(0, MAGIC_VALUE, BIG_ENDIAN);
@@ -116,7 +116,7 @@ final class DurableMark implements AutoCloseable {
         forced = false;
     }
 
-    /** @return whether there was something to force */
+    /** Returns whether there was anything to fsync. */
     boolean force() throws IOException {
         synchronized (this) {
             if (forced) {

@@ -8,36 +8,38 @@ import java.util.function.LongSupplier;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Finds what the log itself says of the record at a position: the entry around it, whose table has the record's checksum.
- * Nothing leads from a position to its entry, so the header is searched backwards, a few KiB first; an entry of usual size
- * costs about a tenth of a millisecond. Any thread, each with its own {@link ReadScratch}.
+ * Finds the entry that contains a position; the entry's table holds the record's checksum. No index maps positions to
+ * entries, so the header is searched backwards, starting with a few KiB; this takes about 0.1 ms for a typical entry.
+ * Thread-safe if each thread uses its own {@link ReadScratch}.
  */
 final class EntryAround {
     private static final int STEP_BYTES_MIN = 4 * 1024;
     private static final int STEP_BYTES_MAX = 128 * 1024;
-    /** What a header is known by. */
+    /** Length of the prefix that identifies an entry header. */
     private static final int MARK_BYTES = EntryLayout.POSITION + Long.BYTES;
 
-    /** What is at a position. */
     enum Found {
-        /** {@link ReadScratch#entry} is at the row of that message, and its record is good. */
+        /** A valid message; {@link ReadScratch#entry} is positioned at its row. */
         MESSAGE,
         /** A message that fails its checksum. */
         DAMAGED_MESSAGE,
-        /** No good entry holds the position. */
+        /** No valid entry contains the position. */
         NO_ENTRY,
-        /** An entry, but no message begins there. */
+        /** An entry contains the position, but no message starts there. */
         NO_MESSAGE
     }
 
     private final LongSupplier logId;
 
-    /** @param logId the log's id, asked when something is to be found */
     EntryAround(LongSupplier logId) {
         this.logId = logId;
     }
 
-    /** @param limit the segment's end, or where what may be read ends before it */
+    /**
+     * Looks up the record at a position.
+     *
+     * @param limit the end of the segment or of the readable range, whichever is lower
+     */
     Found find(Segment segment, long position, long limit, ReadScratch scratch) throws IOException {
         long lowest = Math.max(segment.begin(), position - EntryLayout.TOTAL_BYTES_MAX);
         long before = position - EntryLayout.HEADER_BYTES + 1;
@@ -54,7 +56,7 @@ final class EntryAround {
         return Found.NO_ENTRY;
     }
 
-    /** @return the last position before {@code before} where a header may begin, or -1 */
+    /** Returns the last candidate header position before {@code before}, or -1. */
     private long lastHeader(Segment segment, long from, long before, ReadScratch scratch) throws IOException {
         int bytes = (int) (before - from) + MARK_BYTES - 1;
         if (segment.file().read(scratch.cleared(bytes), from - segment.begin()) < bytes) {
@@ -75,7 +77,10 @@ final class EntryAround {
         return -1;
     }
 
-    /** @return how far before a byte the magic may begin next, when it does not begin there: its four bytes differ */
+    /**
+     * Returns how far the backward search for the magic may skip from this byte. Relies on the magic's four bytes
+     * being distinct.
+     */
     private static int stepBack(byte at) {
         return switch (at) {
             case (byte) (EntryLayout.MAGIC_VALUE >>> 16) -> 1;
@@ -85,7 +90,7 @@ final class EntryAround {
         };
     }
 
-    /** @return whether the whole entry is in the scratch, and its header and table are good: {@link ReadScratch#entry} */
+    /** Loads the whole entry into {@link ReadScratch#entry} and returns whether its header and table are valid. */
     boolean load(Segment segment, long header, long limit, ReadScratch scratch) throws IOException {
         EntryView entry = scratch.entry();
         entry.wrap(scratch.cleared(EntryLayout.HEADER_BYTES), 0);

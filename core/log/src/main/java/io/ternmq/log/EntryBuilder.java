@@ -9,8 +9,8 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Makes the entries of a batch in one buffer. Positions and offsets are known as soon as a record is appended, because
- * the table lies behind the records; checksums of entries are computed when they are closed. Writer thread.
+ * Builds the entries of a batch in one buffer. Positions and offsets are known as soon as a record is appended,
+ * because the table follows the records; an entry's checksum is computed when it is closed. Writer thread only.
  */
 final class EntryBuilder implements AutoCloseable {
     private static final int INITIAL_BYTES = 128 * 1024;
@@ -33,20 +33,24 @@ final class EntryBuilder implements AutoCloseable {
     private int tableLength;
     private int rowBegin;
 
-    /** What all of that was when the command began: to drop its records is to go back there. */
+    /** State at the start of the current command, for rollback. */
     private int commandBegin;
 
     private int commandTableBegin;
     private int commandRecordCount;
     private boolean commandOpensEntry;
 
-    /** @param batchBytesMax the most that is in it before it is {@link #written}, headers and tables included */
+    /**
+     * Creates a builder.
+     *
+     * @param batchBytesMax maximum bytes buffered before {@link #written} is called, including headers and tables
+     */
     EntryBuilder(int batchBytesMax) {
         this.batch = new GrowingBuffer(INITIAL_BYTES, Math.max(INITIAL_BYTES, batchBytesMax));
         this.table = new GrowingBuffer(INITIAL_TABLE_BYTES, Math.max(INITIAL_BYTES, batchBytesMax));
     }
 
-    /** Goes on behind what is in the log. */
+    /** Resumes at the end of the existing log. */
     void resume(long newLogId, ChainLink next) {
         logId = newLogId;
         beginPosition = next.position();
@@ -55,7 +59,7 @@ final class EntryBuilder implements AutoCloseable {
         timeMs = next.timeMs();
     }
 
-    /** @param newTimeMs is taken unless it is before the time of the last entry */
+    /** Advances the timestamp; an earlier value is ignored. */
     void time(long newTimeMs) {
         timeMs = Math.max(timeMs, newTimeMs);
     }
@@ -64,12 +68,12 @@ final class EntryBuilder implements AutoCloseable {
         return timeMs;
     }
 
-    /** @return where the bytes not yet handed over begin in the log */
+    /** Returns the log position of the first buffered byte. */
     long beginPosition() {
         return beginPosition;
     }
 
-    /** @return the bytes in the buffer, with the table that an open entry still needs */
+    /** Returns the number of buffered bytes, including the table of the open entry. */
     int pendingBytes() {
         return length + tableLength;
     }
@@ -78,7 +82,7 @@ final class EntryBuilder implements AutoCloseable {
         return entryOpen ? length - entryBegin + tableLength : 0;
     }
 
-    /** @return the log's end, were every entry closed now */
+    /** Returns the position at which the log would end if the open entry were closed now. */
     long endPosition() {
         return beginPosition + pendingBytes();
     }
@@ -87,7 +91,6 @@ final class EntryBuilder implements AutoCloseable {
         return new ChainLink(endPosition(), entryIndex, previousChecksum, timeMs);
     }
 
-    /** A command begins; its records go into one entry. */
     void beginCommand() {
         commandBegin = length;
         commandTableBegin = tableLength;
@@ -95,7 +98,7 @@ final class EntryBuilder implements AutoCloseable {
         commandOpensEntry = !entryOpen;
     }
 
-    /** Forgets the records of the command that has begun last. */
+    /** Rolls back the records of the current command. */
     void dropCommand() {
         length = commandBegin;
         tableLength = commandTableBegin;
@@ -103,16 +106,16 @@ final class EntryBuilder implements AutoCloseable {
         entryOpen &= !commandOpensEntry;
     }
 
-    /** @return the bytes of the command's records and of their rows in the table, as {@link CommandLimits} counts them */
+    /** Returns the size of the command's records and table rows, counted as in {@link CommandLimits}. */
     int commandBytes() {
         int header = commandOpensEntry && entryOpen ? EntryLayout.HEADER_BYTES : 0;
         return length - commandBegin - header + tableLength - commandTableBegin;
     }
 
     /**
-     * Puts the messages of the command into the indexes, where the writer finds them from now on.
+     * Adds the command's messages to the indexes, making them visible to the writer.
      *
-     * @param keyHashes has room for the keys of one record
+     * @param keyHashes scratch space for the keys of one record
      */
     void indexCommand(Indexes indexes, long[] keyHashes) {
         UnsafeBuffer rows = table.buffer();
@@ -148,11 +151,7 @@ final class EntryBuilder implements AutoCloseable {
         }
     }
 
-    /**
-     * Appends a message's record and fills its holes.
-     *
-     * @return its position in the log
-     */
+    /** Appends a message record, fills in its placeholder fields and returns its log position. */
     long appendMessage(DirectBuffer src, int index, int recordLength, long queueOffset) {
         int at = addRecord(recordLength);
         UnsafeBuffer buffer = batch.buffer();
@@ -164,9 +163,8 @@ final class EntryBuilder implements AutoCloseable {
     }
 
     /**
-     * Appends a message's record once more; it keeps all but its position, and notes where it was first.
-     *
-     * @return its position in the log
+     * Appends a copy of a message record and returns its log position. The copy differs only in its position and also
+     * stores the original position.
      */
     long appendMoved(DirectBuffer src, int index, int recordLength) {
         int at = addRecord(recordLength);
@@ -178,11 +176,7 @@ final class EntryBuilder implements AutoCloseable {
         return position;
     }
 
-    /**
-     * Appends a control record.
-     *
-     * @return its position in the log
-     */
+    /** Appends a control record and returns its log position. */
     long appendControl(int kind, DirectBuffer src, int index, int payloadLength) {
         int recordLength = ControlRecordLayout.PAYLOAD + payloadLength;
         int at = addRecord(recordLength);
@@ -195,7 +189,7 @@ final class EntryBuilder implements AutoCloseable {
         return beginPosition + at;
     }
 
-    /** Says where the last record goes. */
+    /** Sets the queue and offset of the last record. */
     void addDestination(int queueNo, long offset, int tagHash) {
         table.ensure(tableLength + EntryLayout.DESTINATION_BYTES, tableLength);
         UnsafeBuffer rows = table.buffer();
@@ -206,7 +200,7 @@ final class EntryBuilder implements AutoCloseable {
         tableLength += EntryLayout.DESTINATION_BYTES;
     }
 
-    /** Says by which keys the last record is found. */
+    /** Sets the key hashes of the last record. */
     void addKeys(long[] keyHashes, int count) {
         table.ensure(tableLength + count * EntryLayout.KEY_BYTES, tableLength);
         UnsafeBuffer rows = table.buffer();
@@ -241,7 +235,7 @@ final class EntryBuilder implements AutoCloseable {
         recordCount++;
     }
 
-    /** Puts the table behind the records and seals the entry; nothing happens when none is open. */
+    /** Appends the table after the records and seals the entry. Does nothing if no entry is open. */
     void closeEntry() {
         if (!entryOpen) {
             return;
@@ -272,7 +266,7 @@ final class EntryBuilder implements AutoCloseable {
         tableLength = 0;
     }
 
-    /** Takes an entry as another log has sealed it; it continues this one, and no entry is open. */
+    /** Appends an entry sealed by the leader. It must continue this log, and no entry may be open. */
     void appendSealed(EntryView entry) {
         int bytes = entry.totalBytes();
         batch.ensure(length + bytes, length);
@@ -284,12 +278,10 @@ final class EntryBuilder implements AutoCloseable {
         timeMs = next.timeMs();
     }
 
-    /** @return bytes of the closed entries in the buffer */
     int closedBytes() {
         return entryOpen ? entryBegin : length;
     }
 
-    /** @return the size of the entry that begins at {@code at} in the buffer */
     int totalBytes(int at) {
         return batch.buffer().getInt(at + EntryLayout.TOTAL_BYTES, BIG_ENDIAN);
     }
@@ -298,7 +290,7 @@ final class EntryBuilder implements AutoCloseable {
         return batch.range(begin, end);
     }
 
-    /** Forgets the bytes, which have been written. Every entry is closed. */
+    /** Clears the buffer after it has been written. No entry may be open. */
     void written() {
         beginPosition += length;
         length = 0;

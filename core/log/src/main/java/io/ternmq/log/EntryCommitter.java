@@ -2,22 +2,22 @@ package io.ternmq.log;
 
 import java.nio.ByteBuffer;
 
-/** Makes sealed entries part of a log that several nodes have. Called by the log's writer, which waits. */
+/** Commits sealed entries to a replicated log. Called synchronously on the log's writer thread. */
 @FunctionalInterface
 public interface EntryCommitter {
     /**
-     * Returns once the entries cannot be lost.
+     * Blocks until the entries are committed.
      *
      * @param entries whole entries; valid only during the call
-     * @throws RuntimeException when nobody knows whether they are part of the log: this one must be closed and opened anew
+     * @throws RuntimeException if the outcome is unknown; the log must then be closed and reopened
      */
     void commit(ByteBuffer entries);
 
     /**
-     * Returns once it is sure that nobody else decides what becomes part of the log: what was read and decided here without an entry may be
-     * told then. At once where nobody else ever can.
+     * Blocks until this node is confirmed to still be the leader, so that results which wrote no entry may be
+     * returned. Returns immediately without replication.
      *
-     * @throws RuntimeException when somebody else may decide: this log must be closed and opened anew
+     * @throws RuntimeException if another node may be the leader; the log must then be closed and reopened
      */
     default void confirm() {}
 }

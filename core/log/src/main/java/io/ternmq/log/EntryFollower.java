@@ -5,8 +5,8 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes entries that the leading node has sealed: after the checks of a start, it changes what the leader has changed, in the same
- * order. Writer thread.
+ * Applies entries sealed by the leader: verifies them as recovery does, then makes the same changes as the leader in
+ * the same order. Writer thread only.
  */
 final class EntryFollower {
     private final EntryBuilder entries;
@@ -23,7 +23,7 @@ final class EntryFollower {
         this.logId = logId;
     }
 
-    /** Takes all whole entries of the buffer, whose position is behind them then. */
+    /** Consumes all whole entries in the buffer and advances its position past them. */
     void take(ByteBuffer bytes) {
         passOverKnown(bytes);
         int end = check(bytes);
@@ -35,7 +35,7 @@ final class EntryFollower {
         }
     }
 
-    /** After a start, entries come again that are in the log; the last of them must be the one it ends with. */
+    /** Skips entries that are redelivered after a restart. The last of them must match the last entry of this log. */
     private void passOverKnown(ByteBuffer bytes) {
         ChainLink end = entries.nextLink();
         while (bytes.remaining() >= EntryLayout.HEADER_BYTES) {
@@ -47,7 +47,7 @@ final class EntryFollower {
             boolean isLast = view.next().position() == end.position();
             if (view.next().position() > end.position() || (isLast && view.checksum() != end.previousChecksum())) {
                 throw new ForeignEntryException("entry at " + view.position()
-                        + ": this log has another one there (expected: the same on all nodes)");
+                        + ": differs from the local entry at that position (expected: the same on all nodes)");
             }
             bytes.position(bytes.position() + view.totalBytes());
         }
@@ -59,7 +59,7 @@ final class EntryFollower {
         }
     }
 
-    /** @return behind the last whole entry */
+    /** Verifies the entries and returns the buffer index after the last whole one. */
     private int check(ByteBuffer bytes) {
         ChainLink expected = entries.nextLink();
         int at = bytes.position();
@@ -90,7 +90,7 @@ final class EntryFollower {
             return problem;
         }
         if (!view.continues(expected)) {
-            return "it is number " + view.entryIndex() + " and does not continue this log";
+            return "entry index " + view.entryIndex() + " and does not continue this log";
         }
         view.beginRows();
         while (view.nextRow()) {
@@ -115,7 +115,7 @@ final class EntryFollower {
         }
     }
 
-    /** Tells the state's owner of the current row's message. */
+    /** Notifies the state of the message in the current row. */
     static void tell(EntryView entry, LogState state) {
         if (entry.kind() == RecordKind.MESSAGE) {
             state.message(entry.buffer(), entry.recordIndex(), entry.recordBytes(), entry.recordPosition());

@@ -1,7 +1,7 @@
 package io.ternmq.log;
 
 /**
- * Where the fields of an entry sit; big-endian. {@code docs/storage-format.md} says what each means.
+ * Byte layout of a log entry, big-endian. {@code docs/storage-format.md} describes the fields.
  * <pre>
  *   0      4      6       8       12      16      20        28
  *   +------+------+-------+-------+-------+-------+---------+
@@ -15,16 +15,15 @@ package io.ternmq.log;
  *   +----------+----------+----------+----------+----------+----------+
  *   68                              table offset                total bytes
  *   +---------------- … ------------+-------------- … -----------+
- *   | records, back to back         | table: one row a record    |
+ *   | records, back to back         | table: one row per record  |
  *   +---------------- … ------------+-------------- … -----------+
- *
  *   row: length 4 · CRC-32C 4 · kind 1 · destinations 1 · keys 1 · 0
  *        then for each destination: queue 4 · offset 8 · tag hash 4, and for each key: its hash 8
  * </pre>
  */
 final class EntryLayout {
     static final int MAGIC_VALUE = 0x5445524E; // "TERN"
-    /** Entries of format 1 are as these, but hashed their keys in another way. */
+    /** Format 1 has the same layout but a different key hash function. */
     static final int FORMAT_VALUE = 2;
 
     static final int FEATURE_LEVEL_VALUE = 1;
@@ -57,9 +56,9 @@ final class EntryLayout {
     static final int DESTINATION_BYTES = 16;
     static final int KEY_BYTES = 8;
 
-    /** A row counts destinations and keys in a byte. */
+    /** A row stores its destination count and key count in one byte each. */
     static final int KEYS_MAX = 255;
-    /** No entry is longer: a command of 16 MiB with its table. */
+    /** Maximum entry size: a 16 MiB command plus its table. */
     static final int TOTAL_BYTES_MAX = 24 * 1024 * 1024;
 
     private EntryLayout() {}

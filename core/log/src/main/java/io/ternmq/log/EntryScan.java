@@ -8,8 +8,8 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the entries of one segment after another, in large steps, and checks headers and tables. What the disk does not
- * give fails its checks. For one thread.
+ * Scans segments sequentially with large reads and verifies entry headers and tables. Unreadable pages fail
+ * verification like corrupt data. Not thread-safe.
  */
 final class EntryScan implements AutoCloseable {
     static final long NOT_FOUND = -1;
@@ -27,13 +27,12 @@ final class EntryScan implements AutoCloseable {
     private int windowBytes;
     private @Nullable String problem;
 
-    /** @param unread notes what the disk does not give */
     EntryScan(long logId, UnreadPages unread) {
         this.logId = logId;
         this.unread = unread;
     }
 
-    /** Reads in this segment from now on. */
+    /** Selects the segment for subsequent reads. */
     void in(Segment newSegment) {
         if (segment != newSegment) {
             segment = newSegment;
@@ -41,7 +40,10 @@ final class EntryScan implements AutoCloseable {
         }
     }
 
-    /** @return whether an entry with a good header and table begins at the position: {@link #entry}, else {@link #problem} */
+    /**
+     * Returns whether an entry with a valid header and table starts at the position. If so, see {@link #entry};
+     * otherwise {@link #problem}.
+     */
     boolean read(long position) throws IOException {
         problem = null;
         int at = load(position, EntryLayout.HEADER_BYTES);
@@ -68,7 +70,9 @@ final class EntryScan implements AutoCloseable {
         return problem == null;
     }
 
-    /** Reads once more from the file, for it may have been in the middle of being written. As {@link #read}. */
+    /**
+     * Like {@link #read}, but bypasses the buffer, because the entry may have been partially written at the last read.
+     */
     boolean readAgain(long position) throws IOException {
         windowBytes = 0;
         return read(position);
@@ -78,7 +82,7 @@ final class EntryScan implements AutoCloseable {
         return entry;
     }
 
-    /** @return why the entry's current record fails its check */
+    /** Returns why the current record failed verification. */
     String recordProblem() {
         long begin = entry.recordPosition();
         return unread.reason(begin, begin + entry.recordBytes(), "the record's checksum does not match");
@@ -88,12 +92,14 @@ final class EntryScan implements AutoCloseable {
         return unread;
     }
 
-    /** @return what was wrong with what was read last */
+    /** Returns why the last read failed. */
     String problem() {
         return problem == null ? "" : problem;
     }
 
-    /** @return the first position at or behind {@code from} where a good entry begins, or {@link #NOT_FOUND} in this segment */
+    /**
+     * Returns the position of the first valid entry at or after {@code from} in this segment, or {@link #NOT_FOUND}.
+     */
     long resync(long from) throws IOException {
         long position = from;
         int at = load(position, EntryLayout.HEADER_BYTES);
@@ -126,7 +132,7 @@ final class EntryScan implements AutoCloseable {
         return NOT_FOUND;
     }
 
-    /** @return the position behind the segment's last byte that is not zero; {@code from} when none follows it */
+    /** Returns the position after the segment's last non-zero byte, or {@code from} if only zeros follow. */
     long lastNonZeroEnd(long from) throws IOException {
         long found = from;
         long position = from;
@@ -140,7 +146,7 @@ final class EntryScan implements AutoCloseable {
 
     private long lastNonZeroEnd(long from, long end) {
         long at = end;
-        // Most of a segment may be empty: eight bytes at a time.
+        // Most of a segment may be zeros, so compare eight bytes at a time.
         while (at - Long.BYTES >= from && window.buffer().getLong((int) (at - Long.BYTES - windowBegin)) == 0) {
             at -= Long.BYTES;
         }
@@ -150,7 +156,7 @@ final class EntryScan implements AutoCloseable {
         return at > from ? at : NOT_FOUND;
     }
 
-    /** @return the loaded bytes from the position on; nothing behind the segment's end */
+    /** Returns the bytes starting at the position, which must all be within the segment. */
     ByteBuffer bytes(long position, int count) throws IOException {
         int at = load(position, count);
         if (at < 0) {
@@ -159,7 +165,7 @@ final class EntryScan implements AutoCloseable {
         return window.range(at, at + count);
     }
 
-    /** @return where the position lies in the window; -1 when the segment has fewer bytes behind it than asked for */
+    /** Returns the index of the position in the window, or -1 if fewer than {@code bytes} remain in the segment. */
     private int load(long position, int bytes) throws IOException {
         if (position < windowBegin || position + bytes > windowBegin + windowBytes) {
             fill(position, bytes);

@@ -7,7 +7,7 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** Looks at an entry in a buffer, and at the rows of its table one by one. For one thread. */
+/** A flyweight over an entry in a buffer, with a cursor over the rows of its table. Not thread-safe. */
 final class EntryView {
     private final RangeChecksum checksum = new RangeChecksum();
     private final UnsafeBuffer buffer = new UnsafeBuffer(0, 0);
@@ -19,7 +19,7 @@ final class EntryView {
     private int recordIndex;
     private int nextRecordIndex;
 
-    @SuppressWarnings("ReferenceEquality") // the same memory, not the same bytes
+    @SuppressWarnings("ReferenceEquality") // compares identity, not content
     void wrap(ByteBuffer newBytes, int index) {
         if (bytes != newBytes) {
             bytes = newBytes;
@@ -32,7 +32,7 @@ final class EntryView {
         return buffer;
     }
 
-    /** @return where the entry begins in the buffer */
+    /** Returns the entry's start index in the buffer. */
     int index() {
         return at;
     }
@@ -107,17 +107,17 @@ final class EntryView {
         return buffer.getLong(at + field, BIG_ENDIAN);
     }
 
-    /** @return what is wrong with the header's fields, before the rest of the entry is at hand; or null */
+    /** Validates the header alone. Returns a description of the problem, or null. */
     @Nullable
     String headerProblem(long position, long logId) {
         if (intAt(EntryLayout.MAGIC) != EntryLayout.MAGIC_VALUE) {
             return "no entry begins here";
         }
         if (longAt(EntryLayout.POSITION) != position) {
-            return "the entry says it lies at " + longAt(EntryLayout.POSITION);
+            return "the entry's stored position is " + longAt(EntryLayout.POSITION);
         }
         if (logId() != logId) {
-            return "the entry is of another log";
+            return "the entry belongs to another log";
         }
         int total = totalBytes();
         int table = tableOffset();
@@ -125,10 +125,10 @@ final class EntryView {
                 && total <= EntryLayout.TOTAL_BYTES_MAX
                 && table >= EntryLayout.HEADER_BYTES
                 && table <= total;
-        return fits ? null : "the entry's sizes are impossible";
+        return fits ? null : "the entry's sizes are invalid";
     }
 
-    /** @return what is wrong with the whole entry but its records, all of it being at hand; or null */
+    /** Validates a fully loaded entry, except for its records. Returns a description of the problem, or null. */
     @Nullable
     String problem() {
         int table = tableOffset();
@@ -141,7 +141,7 @@ final class EntryView {
                     + featureLevel() + " (expected: at most " + EntryLayout.FORMAT_VALUE + ", "
                     + EntryLayout.FEATURE_LEVEL_VALUE + "; the log was written by a newer TernMQ)");
         }
-        return rowsFit() ? null : "the entry's table does not fit its records";
+        return rowsFit() ? null : "the entry's table does not match its records";
     }
 
     private boolean rowsFit() {
@@ -174,13 +174,13 @@ final class EntryView {
 
     // ---- rows
 
-    /** Goes before the first row. */
+    /** Positions the cursor before the first row. */
     void beginRows() {
         nextRow = at + tableOffset();
         nextRecordIndex = at + EntryLayout.HEADER_BYTES;
     }
 
-    /** @return false behind the last row */
+    /** Advances to the next row; returns false after the last one. */
     boolean nextRow() {
         if (nextRow >= at + totalBytes()) {
             return false;
@@ -192,7 +192,7 @@ final class EntryView {
         return true;
     }
 
-    /** @return where the record begins in the buffer */
+    /** Returns the record's start index in the buffer. */
     int recordIndex() {
         return recordIndex;
     }

@@ -2,7 +2,7 @@ package io.ternmq.log;
 
 import org.jspecify.annotations.Nullable;
 
-/** The first failure of a write or a force. It is never forgotten: everything that would write afterwards is refused. Any thread. */
+/** Latches the first write or fsync failure, so that all later writes are rejected. Thread-safe. */
 final class Failure {
     private final LogListener listener;
     private volatile @Nullable LogFailedException first;
@@ -11,20 +11,20 @@ final class Failure {
         this.listener = listener;
     }
 
-    /** Keeps the failure, unless there is one already. */
+    /** Records the failure unless one is already recorded. */
     synchronized void note(String what, Throwable cause) {
         if (first == null) {
             LogFailedException failed =
-                    new LogFailedException(what + " failed; the log stops and must be opened anew: " + cause, cause);
+                    new LogFailedException(what + " failed; the log is stopped and must be reopened: " + cause, cause);
             first = failed;
             listener.failed(failed);
         }
     }
 
-    /** @return what the caller must throw */
+    /** Records the failure and returns the exception for the caller to throw. */
     LogFailedException fail(String what, Throwable cause) {
         note(what, cause);
-        return new LogFailedException(what + " failed; the log stops and must be opened anew: " + cause, cause);
+        return new LogFailedException(what + " failed; the log is stopped and must be reopened: " + cause, cause);
     }
 
     boolean failed() {

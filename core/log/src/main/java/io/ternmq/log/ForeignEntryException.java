@@ -1,6 +1,6 @@
 package io.ternmq.log;
 
-/** An entry of another node is no continuation of this log. */
+/** Thrown when a replicated entry is corrupt or does not continue the local log. */
 public final class ForeignEntryException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

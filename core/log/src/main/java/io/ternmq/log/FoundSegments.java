@@ -8,10 +8,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The segments that lie in the folder, oldest first, before it is known which of their bytes are the log. */
+/** The segment files found in the directory, oldest first, before recovery has determined where the log ends. */
 final class FoundSegments implements AutoCloseable {
-    /** What is said of bytes between two files, where one is missing or cut. */
-    static final String MISSING = "no file has these bytes: one is missing or was cut";
+    /** Corruption reason for a gap between two segments. */
+    static final String MISSING = "a segment file is missing or truncated";
 
     private final LogDirectory directory;
     private final List<Segment> segments = new ArrayList<>();
@@ -58,12 +58,12 @@ final class FoundSegments implements AutoCloseable {
         return segments.get(0).begin();
     }
 
-    /** @return behind the last byte of the last file; 0 without any */
+    /** Returns the position after the last byte of the last file, or 0 if there are no files. */
     long endPosition() {
         return segments.isEmpty() ? 0 : last().end();
     }
 
-    /** @return the segment with a byte at the position, or null */
+    /** Returns the segment that contains the position, or null. */
     @Nullable
     Segment at(long position) {
         for (int i = segments.size() - 1; i >= 0; i--) {
@@ -75,7 +75,7 @@ final class FoundSegments implements AutoCloseable {
         return null;
     }
 
-    /** @return the first position at or behind {@code from} where a good entry begins, or {@link EntryScan#NOT_FOUND} */
+    /** Returns the position of the first valid entry at or after {@code from}, or {@link EntryScan#NOT_FOUND}. */
     long resync(EntryScan scan, long from) throws IOException {
         for (Segment segment : segments) {
             if (segment.end() > from) {
@@ -89,13 +89,12 @@ final class FoundSegments implements AutoCloseable {
         return EntryScan.NOT_FOUND;
     }
 
-    /** Adds an empty segment behind the last. */
     void addEmpty(long begin) throws IOException {
         StorageFile file = directory.open(Segment.name(begin), OpenMode.CREATE);
         segments.add(new Segment(begin, file, begin, begin));
     }
 
-    /** Takes the last segment's entries to end at a position; what the file has behind it is zeros. */
+    /** Sets the end of the last segment's entries. The rest of the file must be zeros. */
     void endAt(long position) throws IOException {
         Segment last = last();
         long filledEnd = last.begin() + last.file().size();

@@ -4,7 +4,7 @@ import java.nio.ByteBuffer;
 import org.agrona.BufferUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** Off-heap bytes that grow up to a bound and are used again and again. For one thread. */
+/** A reusable off-heap buffer that grows up to a limit. Not thread-safe. */
 final class GrowingBuffer implements AutoCloseable {
     private final int bytesMax;
     private final UnsafeBuffer buffer;
@@ -24,12 +24,12 @@ final class GrowingBuffer implements AutoCloseable {
         return bytes;
     }
 
-    /** @return the bytes from {@code begin} to {@code end}; the same object each time */
+    /** Returns the shared buffer, set to the range from {@code begin} to {@code end}. */
     ByteBuffer range(int begin, int end) {
         return bytes.clear().limit(end).position(begin);
     }
 
-    /** Makes room for {@code capacity} bytes and keeps the first {@code used}. */
+    /** Ensures a capacity of {@code capacity} bytes, preserving the first {@code used}. */
     void ensure(int capacity, int used) {
         if (capacity > bytes.capacity()) {
             grow(capacity, used);

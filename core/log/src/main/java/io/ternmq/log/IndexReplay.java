@@ -5,8 +5,8 @@ import io.ternmq.log.index.QueueIndex;
 import java.io.IOException;
 
 /**
- * Puts the messages of entries into the indexes while the log is opened. When an index contradicts the log, the log is
- * right: the index gets nothing more and is made anew.
+ * Indexes the messages of replayed entries during recovery. If an index contradicts the log, the log wins: indexing
+ * stops and the index is rebuilt.
  */
 final class IndexReplay {
     private final Indexes indexes;
@@ -23,12 +23,12 @@ final class IndexReplay {
         return mismatched;
     }
 
-    /** The indexes are new. */
+    /** Resets the mismatch flag after the indexes were recreated. */
     void begin() {
         mismatched = false;
     }
 
-    /** Puts the current row's message, or a hole, into the indexes; of a moved one its new place. */
+    /** Indexes the current row's message: a hole if it is corrupt, the new position if it was moved. */
     void message(EntryView entry, boolean good) {
         if (mismatched) {
             return;
@@ -78,7 +78,10 @@ final class IndexReplay {
         indexes.keys().append(keyHashes, keyCount, entry.recordPosition(), entry.timeMs());
     }
 
-    /** The index takes a jump of many offsets for a contradiction; the log knows that it is damage, and makes the holes in steps. */
+    /**
+     * Fills a large offset gap with holes in steps. The index would treat one large jump as a mismatch, but here it is
+     * known to be caused by corruption.
+     */
     private void fillLongGap(int queueNo, long offset, long position) {
         QueueIndex queues = indexes.queues();
         long next = queues.nextOffset(queueNo);
@@ -88,7 +91,10 @@ final class IndexReplay {
         }
     }
 
-    /** Walks good entries between two positions; control records are in the restored state already. */
+    /**
+     * Indexes the valid entries between two positions. Control records are skipped; the restored state already
+     * includes them.
+     */
     void run(FoundSegments segments, EntryScan scan, long from, long end) throws IOException {
         long position = segments.resync(scan, from);
         while (position != EntryScan.NOT_FOUND && position < end && !mismatched) {
@@ -96,7 +102,7 @@ final class IndexReplay {
             entry.beginRows();
             while (entry.nextRow()) {
                 if (RecordKind.isMessage(entry.kind())) {
-                    message(entry, true); // records are checked when they are read
+                    message(entry, true); // records are verified when they are read
                 }
             }
             progress.at(position);

@@ -3,7 +3,9 @@ package io.ternmq.log;
 import io.ternmq.log.index.KeyIndex;
 import java.io.IOException;
 
-/** Lets the indexes make files ahead of their need and merge runs of keys. A full disk only delays it. Maintenance thread. */
+/**
+ * Preallocates index files and merges key index runs, on the maintenance thread. A full disk only delays this work.
+ */
 final class IndexUpkeep implements Maintenance.Task {
     private static final long RETRY_MS = 1_000;
 

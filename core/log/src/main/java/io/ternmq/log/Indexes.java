@@ -6,7 +6,10 @@ import io.ternmq.log.index.QueueIndex;
 import io.ternmq.log.storage.LogDirectory;
 import java.io.IOException;
 
-/** The two indexes that follow from the log. They are made anew while the log is opened when their files are of no use. */
+/**
+ * The queue index and the key index. Both are derived from the log, and are rebuilt during recovery if their files are
+ * unusable.
+ */
 final class Indexes implements AutoCloseable {
     private final LogDirectory directory;
     private final LogBounds bounds;
@@ -28,19 +31,19 @@ final class Indexes implements AutoCloseable {
         return keys;
     }
 
-    /** Drops what there is and begins with empty indexes. */
+    /** Discards both indexes and creates empty ones. */
     void createEmpty() throws IOException {
         queues.close();
         queues = QueueIndex.createEmpty(directory, bounds);
         keys.clear();
     }
 
-    /** Everything that the log retains has been replayed. */
+    /** Called when replay has finished. */
     void recovered() throws IOException {
         queues.recovered();
     }
 
-    /** Returns once the files hold what they held when it was called. Maintenance thread. */
+    /** Makes all index changes made before the call durable. Maintenance thread only. */
     void forceFiles() throws IOException {
         keys.writeRuns();
         queues.forceFiles();

@@ -1,6 +1,9 @@
 package io.ternmq.log;
 
-/** Forces the log when the writer has asked for it without waiting, and the durable mark every second. Maintenance thread. */
+/**
+ * Fsyncs the log on request (asynchronous flush), and the flushed-position file once a second. Runs on the maintenance
+ * thread.
+ */
 final class LateForce implements Maintenance.Task {
     private static final long MARK_EVERY_MS = 1_000;
 
@@ -12,7 +15,7 @@ final class LateForce implements Maintenance.Task {
         this.force = force;
     }
 
-    /** Any thread. */
+    /** Requests an fsync. Thread-safe. */
     void request() {
         requested = true;
     }

@@ -6,55 +6,63 @@ import java.io.IOException;
 import org.agrona.DirectBuffer;
 
 /**
- * Goes through a log's entries and records as they lie on the disk, damaged ones too, and changes nothing: it takes no
- * lock, so the log may be in use, and then the last entries may be missing. For one thread.
+ * Read-only iteration over a log's entries and records as stored on disk, including corrupt ones. Takes no lock, so
+ * the log may be in use, in which case the newest entries may be missing. Not thread-safe.
  */
 public final class LogDump implements AutoCloseable {
-    /** Takes what is found, in the log's order. */
+    /** Receives entries, records and corrupt ranges in log order. */
     public interface Visitor {
-        /** @return false to stop */
+        /**
+         * Receives an entry header.
+         *
+         * @return false to stop
+         */
         boolean entry(Entry entry);
 
         /**
-         * Takes a record of the last entry.
+         * Receives a message record of the current entry.
          *
-         * @param buffer holds the record as it lies on the disk; valid only during the call
+         * @param buffer holds the record as stored; valid only during the call
          * @return false to stop
          */
         boolean message(Row record, DirectBuffer buffer, int index, int length);
 
         /**
-         * Takes a control record of the last entry.
+         * Receives a control record of the current entry.
          *
          * @param buffer holds its payload; valid only during the call
          * @return false to stop
          */
         boolean control(Row record, DirectBuffer buffer, int index, int length);
 
-        /** Bytes that are no good entry; zeros at a segment's end are not reported. @return false to stop */
+        /**
+         * Receives a range that is not a valid entry. Trailing zeros of a segment are not reported.
+         *
+         * @return false to stop
+         */
         boolean damaged(long position, long bytes, String reason);
     }
 
     /**
      * An entry's header.
      *
-     * @param chained whether it continues the entry before it
+     * @param chained whether it continues the preceding entry
      */
     public record Entry(
             long position, int bytes, long entryIndex, long term, long timeMs, int recordCount, boolean chained) {}
 
     /**
-     * What an entry's table says of a record; the first destination stands for all there are today.
+     * A record's row in the entry's table. Only the first destination is given; records currently have at most one.
      *
-     * @param kind 0 for a message, 129 for one that was moved
-     * @param queueNo of the queue it goes to; -1 for a control record
-     * @param queueOffset in that queue; -1 for a control record
-     * @param good whether its checksum matches
+     * @param kind 0 for a message, 129 for a moved message
+     * @param queueNo the destination queue; -1 for a control record
+     * @param queueOffset the offset in that queue; -1 for a control record
+     * @param good whether the record's checksum matches
      */
     public record Row(
             long position, int kind, int queueNo, long queueOffset, int tagHash, int keyCount, boolean good) {}
 
-    /** How often a place is read before it counts as damaged; the log may be in use. */
+    /** Number of reads before a position counts as corrupt; a live log may be writing it. */
     private static final int LOOKS_AT_DAMAGE = 20;
 
     private final FoundSegments segments;
@@ -66,9 +74,9 @@ public final class LogDump implements AutoCloseable {
     }
 
     /**
-     * Opens a log to look at it.
+     * Opens a log read-only.
      *
-     * @param directory the shard's folder
+     * @param directory the shard's directory
      */
     public static LogDump open(LogDirectory directory) throws IOException {
         FoundSegments segments = FoundSegments.open(directory.child(CommitLog.SEGMENTS), OpenMode.READ);
@@ -76,7 +84,7 @@ public final class LogDump implements AutoCloseable {
         return new LogDump(segments, new EntryScan(LogIdProbe.of(segments, 0), unread));
     }
 
-    /** Visits everything from the first entry at or behind a position on. */
+    /** Visits the log, starting with the first entry at or after the position. */
     public void visit(long fromPosition, Visitor visitor) throws IOException {
         ChainLink expected = ChainLink.FIRST;
         boolean first = true;
@@ -107,7 +115,7 @@ public final class LogDump implements AutoCloseable {
         }
     }
 
-    /** @return where the next good entry begins, or the segment's end; negative when the visitor wants no more */
+    /** Returns the start of the next valid entry, or the segment's end; negated if the visitor asked to stop. */
     private long firstGood(long position, Segment segment, Visitor visitor, boolean first) throws IOException {
         String reason = scan.problem();
         long found = scan.resync(position);
@@ -124,7 +132,10 @@ public final class LogDump implements AutoCloseable {
         return more && (found == EntryScan.NOT_FOUND || scan.read(found)) ? next : -next;
     }
 
-    /** What looked like damage while the writer was at it is a good entry soon after, and is the one read last then. */
+    /**
+     * Rereads a position that may have looked corrupt only because it was being written. On success it is the scan's
+     * current entry.
+     */
     private boolean wasBeingWritten(long position) throws IOException {
         for (int i = 0; i < LOOKS_AT_DAMAGE; i++) {
             if (scan.readAgain(position)) {

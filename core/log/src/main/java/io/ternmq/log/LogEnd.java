@@ -1,10 +1,10 @@
 package io.ternmq.log;
 
 /**
- * Where a log ends, and what it ends with: two nodes with the same end have the same log.
+ * Identifies the end of a log. Replicas with equal ends have identical logs.
  *
- * @param position behind the last entry
- * @param entryIndex how many entries there were since the log was made
- * @param checksum of the last entry, which holds that of the one before it; 0 without any
+ * @param position the position after the last entry
+ * @param entryIndex the number of entries since the log was created
+ * @param checksum checksum of the last entry, which chains all earlier ones; 0 for an empty log
  */
 public record LogEnd(long position, long entryIndex, int checksum) {}

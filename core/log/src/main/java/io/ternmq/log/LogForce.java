@@ -2,7 +2,10 @@ package io.ternmq.log;
 
 import java.io.IOException;
 
-/** Forces the log and notes how far. The writer forces inline; the maintenance thread does when asked; one at a time. */
+/**
+ * Fsyncs the log and records the flushed position. Called inline by the writer thread or by the maintenance thread,
+ * one at a time.
+ */
 final class LogForce {
     private final SegmentFiles files;
     private final DurableMark durable;
@@ -31,28 +34,24 @@ final class LogForce {
         return logId;
     }
 
-    /**
-     * Forces the mark itself.
-     *
-     * @return whether there was something to force
-     */
+    /** Fsyncs the flushed-position file and returns whether it had changed. */
     boolean forceMark() {
         try {
             return !failure.failed() && durable.force();
         } catch (IOException e) {
-            throw failure.fail("force of the durable mark", e);
+            throw failure.fail("fsync of the flushed-position file", e);
         }
     }
 
-    /** Returns once everything that was written before the call is on the disk, and that is noted. */
+    /** Fsyncs everything written before the call and records the flushed position. */
     synchronized void force() {
         forceRecords();
         note();
     }
 
     /**
-     * Returns once everything that was written before the call is on the disk. {@link #note} follows when nobody waits any
-     * more: until then a crash finds the mark a little behind the truth, as it may be anyway.
+     * Fsyncs everything written before the call. {@link #note} can follow later, off the latency path, because the
+     * recorded position is only a lower bound.
      */
     synchronized void forceRecords() {
         failure.check();
@@ -63,12 +62,12 @@ final class LogForce {
         try {
             files.force(forcedPosition);
         } catch (IOException e) {
-            throw failure.fail("force of the log", e);
+            throw failure.fail("fsync of the log", e);
         }
         forcedPosition = target;
     }
 
-    /** Notes how far the log is forced; does nothing when that is noted. */
+    /** Records the flushed position if it has advanced. */
     synchronized void note() {
         failure.check();
         if (notedPosition >= forcedPosition) {
@@ -77,7 +76,7 @@ final class LogForce {
         try {
             durable.note(logId, forcedPosition);
         } catch (IOException e) {
-            throw failure.fail("write of the durable mark", e);
+            throw failure.fail("write of the flushed-position file", e);
         }
         notedPosition = forcedPosition;
     }

@@ -5,7 +5,7 @@ import static java.nio.ByteOrder.BIG_ENDIAN;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/** Finds out the id of a log whose other files are missing: what the first entry of a segment says. */
+/** Reads the log id from the first entry of a segment, for a log whose other files are missing. */
 final class LogIdProbe {
     private LogIdProbe() {}
 
@@ -25,7 +25,7 @@ final class LogIdProbe {
         try {
             return segment.file().read(header, 0) == EntryLayout.HEADER_BYTES;
         } catch (IOException e) {
-            return false; // another segment says it, too
+            return false; // try the next segment
         }
     }
 }

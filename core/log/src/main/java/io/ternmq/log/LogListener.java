@@ -1,34 +1,37 @@
 package io.ternmq.log;
 
-/** Is told what operators want to know. Called from any of the engine's threads; must return at once and throw nothing. */
+/** Receives log events of interest to operators. Called from any engine thread; must not block or throw. */
 public interface LogListener {
-    /** Hears nothing. */
+    /** Ignores all events. */
     LogListener SILENT = new LogListener() {};
 
-    /** Opening the log takes long: so much of what must be read is read. Told every few seconds. */
+    /** Reports the progress of a long recovery every few seconds. */
     default void opening(long readBytes, long totalBytes) {}
 
-    /** A part of the log does not pass its checks. Told once for each place while the log is open. */
+    /** A range of the log failed verification. Called once per range while the log is open. */
     default void damaged(long position, long bytes, String reason) {}
 
-    /** Recovery cut bytes that nobody was told are durable. */
+    /** Recovery truncated a torn tail, which had never been acknowledged as durable. */
     default void tornTailCut(long position, long bytes) {}
 
     /** A checkpoint was written and verified. */
     default void checkpointKept(long position, long bytes) {}
 
-    /** A checkpoint could not be written; the older ones are kept and the next one is tried later. */
+    /** A checkpoint could not be written. Older checkpoints are kept, and another is attempted later. */
     default void checkpointFailed(Throwable cause) {}
 
     /** A segment was deleted by retention. */
     default void segmentDeleted(String name) {}
 
-    /** A segment that retention has given up could not be deleted, or its zeros not be cut; tried again later. Told once a segment. */
+    /**
+     * An expired segment could not be deleted, or a full segment's preallocated tail not be truncated. Called once per
+     * segment; the operation is retried.
+     */
     default void segmentNotDeleted(String name, Throwable cause) {}
 
-    /** The disk's reserve was reached ({@code full}) or there is room again. */
+    /** Free disk space dropped to the reserve ({@code full} is true) or recovered. */
     default void diskFull(boolean full) {}
 
-    /** A write or force failed, or an invariant broke: the log writes nothing more and must be opened anew. */
+    /** A write or fsync failed, or an invariant was violated. The log accepts no more writes and must be reopened. */
     default void failed(Throwable cause) {}
 }

@@ -10,16 +10,16 @@ import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads published messages straight from the segments, and checks every one: its checksum, its own position, its
- * structure. What does not pass is counted, reported once and skipped. Any of the engine's threads, each with its own
- * {@link ReadScratch}; never a thread of a caller from outside, whose interrupt would close the files for all.
+ * Reads published messages directly from the segments and verifies each one's checksum, stored position and structure.
+ * Corrupt messages are counted, reported once and skipped. Usable from any engine thread with its own
+ * {@link ReadScratch}, but never from an application thread: an interrupt would close the files for all readers.
  */
 public final class LogReader {
-    /** Up to the store timestamp with a long born host, and its eight bytes. */
+    /** Record prefix length that includes the store timestamp, even with an IPv6 born host. */
     private static final int TIME_BYTES =
             MessageRecordLayout.BORN_HOST + MessageRecordLayout.HOST_BYTES_IPV6 + Long.BYTES;
 
-    /** Up to the record's own position, and with it. */
+    /** Record prefix length that includes the record's stored position. */
     private static final int LOOK_BYTES = MessageRecordLayout.PHYSICAL_OFFSET + Long.BYTES;
 
     private final SegmentFiles files;
@@ -47,9 +47,8 @@ public final class LogReader {
     /**
      * Reads messages of a queue in order.
      *
-     * @param fromOffset the first to look at
-     * @param filter looks at tag hashes before anything is read
-     * @param sink gets each message that passes
+     * @param filter applied to the tag hashes in the index, before records are read
+     * @param sink receives each matching message
      */
     public ReadResult read(
             int queueNo, long fromOffset, ReadLimits limits, TagFilter filter, RecordSink sink, ReadScratch scratch) {
@@ -85,23 +84,23 @@ public final class LogReader {
         return ReadResult.End.LIMIT;
     }
 
-    /** What came of reading one message. */
+    /** The result of reading one message. */
     public enum Reading {
-        /** The sink has taken it. */
+        /** The sink accepted the message. */
         READ,
-        /** There is no such message, or none any more. */
+        /** The message does not exist or has been deleted. */
         NONE,
-        /** It does not pass its checks. */
+        /** The message failed verification. */
         DAMAGED,
-        /** The disk did not give it; it may be there, and another time it may be read. */
+        /** An I/O error occurred; a later read may succeed. */
         UNREADABLE
     }
 
     /**
-     * Reads the message of an index entry. One that is damaged or unreadable is counted, and reported once.
+     * Reads the message of an index entry. A corrupt or unreadable message is counted and reported once.
      *
-     * @param entries copied from the index
-     * @param i of an entry that is no hole
+     * @param entries entries copied from the index
+     * @param i index of an entry that is not a hole
      */
     public Reading readEntry(IndexEntries entries, int i, RecordSink sink, ReadScratch scratch) {
         long position = entries.position(i);
@@ -131,28 +130,28 @@ public final class LogReader {
     }
 
     /**
-     * Reads the message whose record begins at a position. Positions come from outside, so nothing is taken for granted: what
-     * the log's own tables say of that position decides, and the whole record must be good.
+     * Reads the message whose record starts at a position. The position is untrusted client input, so it is checked
+     * against the entry's table and the whole record is verified.
      *
-     * @return false when no published message could be read at the position
+     * @return false if no published message could be read there
      */
     public boolean readAt(long position, RecordSink sink, ReadScratch scratch) {
         return tryReadAt(position, sink, scratch) == Reading.READ;
     }
 
     /**
-     * As {@link #readAt}; says what came of it. Damage is counted, and reported once. What does not look like a record of that
-     * position is no message: a position from outside may be any.
+     * Like {@link #readAt}, but returns the detailed result. Corruption is counted and reported once. Bytes that do
+     * not look like a record for that position are not corruption, since clients may pass any position.
      */
     public Reading tryReadAt(long position, RecordSink sink, ReadScratch scratch) {
         return tryTwice(position, scratch, segment -> readAt(segment, position, sink, scratch));
     }
 
     /**
-     * As {@link #tryReadAt(long, RecordSink, ReadScratch)}, of a message that is likely in that queue: its index has what the
-     * record is checked by, so that nothing else needs to be read.
+     * Like {@link #tryReadAt(long, RecordSink, ReadScratch)}, with a hint of the message's queue. The queue index
+     * holds the checksum, which avoids reading the whole entry.
      *
-     * @param queueNo -1 when it is not known
+     * @param queueNo -1 if unknown
      */
     public Reading tryReadAt(int queueNo, long position, RecordSink sink, ReadScratch scratch) {
         IndexEntries entries = scratch.entries();
@@ -173,7 +172,7 @@ public final class LogReader {
                 && !entries.isHole(0);
     }
 
-    /** Reads something in a segment that is held meanwhile. */
+    /** A read that runs while a reference to the segment is held. */
     private interface SegmentRead {
         Reading read(Segment segment) throws IOException;
     }
@@ -217,7 +216,7 @@ public final class LogReader {
             case DAMAGED_MESSAGE ->
                 damage.report(position, scratch.entry().recordBytes(), "the record does not match its checksum");
             case NO_ENTRY ->
-                damage.report(position, MessageRecordLayout.RECORD_BYTES_MIN, "the record is in no entry that is good");
+                damage.report(position, MessageRecordLayout.RECORD_BYTES_MIN, "the record is not in a valid entry");
             case NO_MESSAGE -> {
                 return Reading.NONE;
             }
@@ -231,7 +230,7 @@ public final class LogReader {
                 && sink.accept(entry.buffer(), entry.recordIndex(), entry.recordBytes(), record.queueOffset());
     }
 
-    /** What costs next to nothing to find out, so that a position from outside costs no more as a rule. */
+    /** A cheap plausibility check that rejects most invalid positions. */
     private boolean looksLikeMessage(Segment segment, long position, ReadScratch scratch) throws IOException {
         long limit = Math.min(segment.end(), bounds.committedPosition());
         if (limit - position < MessageRecordLayout.RECORD_BYTES_MIN
@@ -247,7 +246,7 @@ public final class LogReader {
                 && record.getLong(MessageRecordLayout.PHYSICAL_OFFSET, BIG_ENDIAN) == position;
     }
 
-    /** @return when the oldest entry that is kept was written, in milliseconds since 1970; -1 when it cannot be read */
+    /** Returns the timestamp of the oldest retained entry in epoch milliseconds, or -1 if it cannot be read. */
     public long oldestMs(ReadScratch scratch) {
         Segment segment = files.hold(bounds.startPosition());
         if (segment == null) {
@@ -264,7 +263,10 @@ public final class LogReader {
         }
     }
 
-    /** @return the first offset of the queue whose store time is at or behind {@code timeMs}; its maximum offset when none is */
+    /**
+     * Returns the queue's first offset with a store time at or after {@code timeMs}, or its max offset if there is
+     * none.
+     */
     public long offsetOfTime(int queueNo, long timeMs, ReadScratch scratch) {
         long low = indexes.queues().minOffset(queueNo);
         long high = indexes.queues().maxOffset(queueNo);
@@ -273,7 +275,7 @@ public final class LogReader {
             long probed = middle;
             long found = storeTimeMs(queueNo, probed, scratch);
             while (found < 0 && probed + 1 < high) {
-                // a hole has no time: its successor speaks for it, and a long run of them is known at once
+                // a hole has no timestamp, so use the next message; long runs of holes are skipped in one step
                 probed = Math.max(
                         probed + 1, Math.min(high - 1, scratch.entries().firstOffset()));
                 found = storeTimeMs(queueNo, probed, scratch);
@@ -287,7 +289,10 @@ public final class LogReader {
         return low;
     }
 
-    /** @return when the message at the offset was stored, in milliseconds since 1970; -1 when there is none. Reads its head alone */
+    /**
+     * Returns the store time of the message at the offset in epoch milliseconds, or -1 if there is none. Reads only
+     * the record header.
+     */
     public long storeTimeMs(int queueNo, long offset, ReadScratch scratch) {
         IndexEntries entries = scratch.entries();
         boolean known = indexes.queues().copy(queueNo, offset, 1, entries) == 1
@@ -321,7 +326,7 @@ public final class LogReader {
         return record.getLong(MessageRecordLayout.storeTimestamp(sysFlag), BIG_ENDIAN);
     }
 
-    /** @return behind the last record that can be read; it only rises */
+    /** Returns the position after the last readable record. It never decreases. */
     public long endPosition() {
         return bounds.committedPosition();
     }

@@ -4,20 +4,18 @@ import io.ternmq.log.index.KeyIndex;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * Every bound and interval of a log, checked when it is made.
+ * The limits and intervals of a log, validated on construction.
  *
- * @param segmentBytes a segment ends with the entry that reaches it
- * @param zeroFillAheadBytes how far the segment is filled with zeros ahead of the writer
- * @param entryBytes an entry is closed when it reaches this many bytes, at a command's end
- * @param recordBytesMax the largest record
- * @param commandBytesMax the largest command, counted as {@link CommandLimits} says
- * @param retention what is deleted when
- * @param reserveBytes the disk's last bytes, which only control and carried records may use
- * @param checkpoint when checkpoints are due
- * @param keyRunEntries how many keys are sorted into one run
- * @param scrubBytesPerSecond how fast old bytes are read to find damage; 0 never reads them
- * @param backgroundThread false when the owner calls {@link CommitLog#maintain} itself
- * @param newLogId the id that a log gets when it is made here; any number
+ * @param segmentBytes size at which a segment is rolled, at an entry boundary
+ * @param zeroFillAheadBytes how much is preallocated with zeros ahead of the writer
+ * @param entryBytes size at which an entry is closed, at a command boundary
+ * @param recordBytesMax maximum record size
+ * @param commandBytesMax maximum command size, counted as in {@link CommandLimits}
+ * @param reserveBytes free disk space reserved for control records and copied-forward records
+ * @param keyRunEntries number of keys per sorted run of the key index
+ * @param scrubBytesPerSecond read rate of the background scan for corruption; 0 disables it
+ * @param backgroundThread false if the owner calls {@link CommitLog#maintain} itself
+ * @param newLogId the id to use if a new log is created; any number
  */
 public record LogSettings(
         int segmentBytes,
@@ -36,7 +34,6 @@ public record LogSettings(
     private static final int MIB = 1024 * KIB;
     private static final long HOUR_MS = 3_600_000;
 
-    /** Checks every value. */
     public LogSettings {
         requireRange("segmentBytes", segmentBytes, 4 * KIB, Integer.MAX_VALUE);
         requireRange("zeroFillAheadBytes", zeroFillAheadBytes, 0, 64 * MIB);
@@ -50,13 +47,12 @@ public record LogSettings(
     }
 
     /**
-     * What retention deletes.
+     * The retention policy.
      *
-     * @param ageMs whole segments whose last entry is older
-     * @param bytesMax the oldest segments, while the log is larger
+     * @param ageMs segments whose last entry is older than this are deleted
+     * @param bytesMax the oldest segments are deleted while the log is larger than this
      */
     public record Retain(long ageMs, long bytesMax) {
-        /** Checks both. */
         public Retain {
             requireRange("retention.ageMs", ageMs, 1, Long.MAX_VALUE);
             requireRange("retention.bytesMax", bytesMax, 1, Long.MAX_VALUE);
@@ -64,25 +60,23 @@ public record LogSettings(
     }
 
     /**
-     * When a checkpoint is due: whichever comes first, and never without a new record.
+     * The checkpoint interval. A checkpoint is due when either limit is reached and the log has new records.
      *
-     * @param bytes bytes appended since the last one
-     * @param ms milliseconds since the last one
+     * @param bytes bytes appended since the last checkpoint
+     * @param ms milliseconds since the last checkpoint
      */
     public record CheckpointEvery(long bytes, long ms) {
-        /** Checks both. */
         public CheckpointEvery {
             requireRange("checkpoint.bytes", bytes, 1, Long.MAX_VALUE);
             requireRange("checkpoint.ms", ms, 1, Long.MAX_VALUE);
         }
     }
 
-    /** @return what one command may bring */
     public CommandLimits limits() {
         return new CommandLimits(recordBytesMax, commandBytesMax);
     }
 
-    /** @return the defaults, with a new random log id */
+    /** Returns the defaults, with a new random log id. */
     public static LogSettings defaults() {
         return new LogSettings(
                 256 * MIB,
@@ -99,7 +93,6 @@ public record LogSettings(
                 ThreadLocalRandom.current().nextLong());
     }
 
-    /** @return the same with other sizes of segments, of the part filled ahead, and of entries */
     public LogSettings withSizes(int newSegmentBytes, int newZeroFillAheadBytes, int newEntryBytes) {
         return new LogSettings(
                 newSegmentBytes,
@@ -116,7 +109,6 @@ public record LogSettings(
                 newLogId);
     }
 
-    /** @return the same with other limits of what one command may bring */
     public LogSettings withLimits(int newRecordBytesMax, int newCommandBytesMax) {
         return new LogSettings(
                 segmentBytes,
@@ -133,7 +125,6 @@ public record LogSettings(
                 newLogId);
     }
 
-    /** @return the same with another retention and another reserve */
     public LogSettings withSpace(Retain newRetention, long newReserveBytes) {
         return new LogSettings(
                 segmentBytes,
@@ -150,7 +141,6 @@ public record LogSettings(
                 newLogId);
     }
 
-    /** @return the same with another pace of checkpoints */
     public LogSettings withCheckpoint(CheckpointEvery newCheckpoint) {
         return new LogSettings(
                 segmentBytes,
@@ -167,7 +157,7 @@ public record LogSettings(
                 newLogId);
     }
 
-    /** @return the same without a thread of its own and with a given log id: everything happens when the owner says so */
+    /** Returns a deterministic copy: no maintenance thread, and a fixed log id. */
     public LogSettings withoutBackgroundThread(long logId) {
         return new LogSettings(
                 segmentBytes,
@@ -184,7 +174,6 @@ public record LogSettings(
                 logId);
     }
 
-    /** @return the same with a given id for a log that is made here */
     public LogSettings withNewLogId(long logId) {
         return new LogSettings(
                 segmentBytes,
@@ -201,7 +190,6 @@ public record LogSettings(
                 logId);
     }
 
-    /** @return the same with another pace of the scrub */
     public LogSettings withScrub(int newScrubBytesPerSecond) {
         return new LogSettings(
                 segmentBytes,
@@ -218,7 +206,6 @@ public record LogSettings(
                 newLogId);
     }
 
-    /** @return the same with other sizes of the key index's sorted runs */
     public LogSettings withKeyRunEntries(int newKeyRunEntries) {
         return new LogSettings(
                 segmentBytes,

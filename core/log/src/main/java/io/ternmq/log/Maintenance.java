@@ -7,22 +7,22 @@ import java.util.function.LongSupplier;
 import org.agrona.concurrent.EpochClock;
 import org.jspecify.annotations.Nullable;
 
-/** Does the log's background work, on a thread of its own or whenever its owner says so. */
+/** Runs the log's background tasks, either on a dedicated thread or when the owner calls it. */
 final class Maintenance {
-    /** One kind of work, a little at a time. */
+    /** An incremental background task. */
     interface Task {
         /**
-         * What goes wrong with the disk is the task's own to report and to try again, but for a failed write or force of the
-         * log; whatever else it throws is a bug, and stops the log.
+         * Does a bounded amount of work. A task reports and retries its own I/O errors, except a failed write or fsync
+         * of the log; any other exception is a bug and stops the log.
          *
-         * @return whether something was done, and there may be more
+         * @return whether it did something and may have more to do
          */
         boolean work(long nowMs);
     }
 
-    /** Between two rounds while the log is written or scrubbed. */
+    /** Pause between rounds while the log is being written or scrubbed. */
     private static final long BUSY_PAUSE_NS = 100_000_000;
-    /** Between two rounds while nothing happens: an idle server costs next to nothing. */
+    /** Pause between rounds while idle, to keep an idle server's CPU use low. */
     private static final long IDLE_PAUSE_NS = 1_000_000_000;
 
     private final EpochClock clock;
@@ -33,7 +33,11 @@ final class Maintenance {
     private volatile boolean running;
     private volatile @Nullable Thread thread;
 
-    /** @param activity a number that changes whenever something is written or scrubbed */
+    /**
+     * Creates the runner.
+     *
+     * @param activity a counter that changes whenever the log is written or scrubbed
+     */
     Maintenance(EpochClock clock, Failure failure, LongSupplier activity) {
         this.clock = clock;
         this.failure = failure;
@@ -71,7 +75,7 @@ final class Maintenance {
         return idle ? IDLE_PAUSE_NS : BUSY_PAUSE_NS;
     }
 
-    /** @return whether something was done */
+    /** Runs each task once and returns whether any did work. */
     boolean doWork() {
         boolean worked = false;
         long nowMs = clock.time();
@@ -88,19 +92,18 @@ final class Maintenance {
         try {
             return task.work(nowMs);
         } catch (LogFailedException e) {
-            return false; // told already
+            return false; // already reported
         } catch (RuntimeException e) {
             failure.note("background work", e);
             return false;
         }
     }
 
-    /** Does not wait for the next round. */
     void wake() {
         LockSupport.unpark(thread);
     }
 
-    /** Ends the thread after the work at hand. */
+    /** Stops the thread and waits for its current work to finish. */
     void stop() {
         running = false;
         Thread stopping = thread;

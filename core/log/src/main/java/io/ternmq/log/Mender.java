@@ -3,7 +3,7 @@ package io.ternmq.log;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/** Puts back what a disk has damaged, from a copy of the same log elsewhere. Any thread, one at a time. */
+/** Repairs corrupt ranges of the log with bytes from a replica. Thread-safe; one repair runs at a time. */
 final class Mender {
     private final SegmentFiles files;
     private final EntryAround entryAround;
@@ -17,7 +17,7 @@ final class Mender {
         this.damage = damage;
     }
 
-    /** @return whether the part is whole now, or gone with retention; else it is as it was before */
+    /** Returns true if the range is repaired or already deleted by retention. Otherwise the old bytes are restored. */
     synchronized boolean mend(long position, ByteBuffer bytes) throws IOException {
         Segment segment = files.hold(position);
         if (segment == null) {
@@ -25,7 +25,7 @@ final class Mender {
         }
         try (ReadScratch scratch = new ReadScratch()) {
             if (position + bytes.remaining() > Math.min(segment.end(), force.forcedPosition())) {
-                return false; // the writer is at work there
+                return false; // the range may still be being written
             }
             long at = position - segment.begin();
             ByteBuffer before = ByteBuffer.allocate(bytes.remaining());
@@ -49,11 +49,11 @@ final class Mender {
         try {
             return segment.file().read(into, at) == into.capacity();
         } catch (IOException unreadable) {
-            return false; // that is why it is written over
+            return false; // expected: the range is being repaired
         }
     }
 
-    /** @return whether the entry that begins or lies around there is good, with all that it holds */
+    /** Returns whether the entry at or around the position, and its records from there on, are valid. */
     private boolean isWhole(Segment segment, long position, ReadScratch scratch) throws IOException {
         boolean found = entryAround.load(segment, position, segment.end(), scratch)
                 || entryAround.find(segment, position, segment.end(), scratch) != EntryAround.Found.NO_ENTRY;

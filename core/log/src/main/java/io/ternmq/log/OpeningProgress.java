@@ -2,7 +2,7 @@ package io.ternmq.log;
 
 import org.agrona.concurrent.EpochClock;
 
-/** Tells every few seconds how much of a log has been read while it is opened, so that nobody takes a long start for a dead one. */
+/** Reports recovery progress every few seconds, so that a long startup is not mistaken for a hang. */
 final class OpeningProgress {
     static final long INTERVAL_MS = 3_000;
 
@@ -18,13 +18,13 @@ final class OpeningProgress {
         this.toldMs = clock.time();
     }
 
-    /** What lies between these positions will be read. */
+    /** Sets the range that will be read. */
     void begin(long newBegin, long newEnd) {
         begin = newBegin;
         end = newEnd;
     }
 
-    /** Everything before the position has been read. */
+    /** Records that everything before the position has been read. */
     void at(long position) {
         long nowMs = clock.time();
         if (nowMs - toldMs >= INTERVAL_MS) {

@@ -2,7 +2,10 @@ package io.ternmq.log;
 
 import io.ternmq.log.index.LogBounds;
 
-/** Between which positions readers may read. Both only rise. Written by the writer, read by any thread. */
+/**
+ * The range of positions visible to readers. Both bounds only increase. Written by the writer thread, read by any
+ * thread.
+ */
 final class PublishedBounds implements LogBounds {
     private volatile long committedPosition;
     private volatile long startPosition;

@@ -2,9 +2,12 @@ package io.ternmq.log;
 
 import io.ternmq.log.index.IndexEntries;
 
-/** One read of a queue: which entries are wanted, which of them lie together, and what has been handed over. For one thread. */
+/**
+ * One read of a queue: filters index entries, coalesces nearby records into spans, and tracks what was delivered. Not
+ * thread-safe.
+ */
 final class QueueRead {
-    /** A gap of other queues' messages costs less to read over than a system call, up to about this. */
+    /** Up to about this size, reading across a gap of other queues' messages is cheaper than another system call. */
     private static final int GAP_BYTES_MAX = 32 * 1024;
 
     private final SpanReader spans;
@@ -15,7 +18,7 @@ final class QueueRead {
     private int count;
     private int bytes;
     private int damagedCount;
-    /** Whether the span could not be read as a whole. */
+    /** Set when reading the whole span failed, so records are read individually. */
     private boolean oneByOne;
 
     QueueRead(SpanReader spans, ReadLimits limits, TagFilter filter, RecordSink sink) {
@@ -29,17 +32,16 @@ final class QueueRead {
         nextOffset = fromOffset;
     }
 
-    /** Nothing is there before that offset any more. */
+    /** Skips offsets that no longer exist. */
     void skipTo(long offset) {
         nextOffset = Math.max(nextOffset, offset);
     }
 
-    /** @return where to go on */
     long nextOffset() {
         return nextOffset;
     }
 
-    /** Without a filter there is no point in copying more entries than messages are wanted. */
+    /** Without a filter, no more index entries are needed than messages were requested. */
     int copyCountMax() {
         return filter == TagFilter.ALL ? Math.max(1, limits.countMax() - count) : Integer.MAX_VALUE;
     }
@@ -49,10 +51,10 @@ final class QueueRead {
     }
 
     /**
-     * Reads and hands over what is wanted of these entries. Stops where one has gone since it was copied out of the index:
-     * it may have been moved, so the index has to be asked again.
+     * Reads the matching entries and passes them to the sink. Stops at a record deleted since its entry was copied: it
+     * may have been moved, so the index must be queried again.
      *
-     * @return false when a limit was reached or the sink wanted no more
+     * @return false if a limit was reached or the sink stopped the read
      */
     boolean take(IndexEntries entries) {
         int i = 0;
@@ -85,7 +87,7 @@ final class QueueRead {
         return usedCount >= limits.countMax() || (usedCount > 0 && usedBytes + (long) nextBytes > limits.bytesMax());
     }
 
-    /** @return behind the last entry that is read together with entry {@code begin} */
+    /** Reads the span that starts with entry {@code begin} and returns the index after its last entry. */
     private int spanEnd(IndexEntries entries, int begin) {
         long spanBegin = entries.position(begin);
         long segmentEnd = spans.hold(spanBegin);
@@ -124,7 +126,7 @@ final class QueueRead {
                 if (index == SpanReader.GONE) {
                     return true;
                 } else if (index == SpanReader.UNREADABLE && count > 0) {
-                    return false; // what was read goes out first; the next read tries once more
+                    return false; // deliver what was read; the next read retries this record
                 } else if (index < 0) {
                     skip(entries, i, index);
                 } else {

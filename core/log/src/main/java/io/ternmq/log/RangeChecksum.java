@@ -3,7 +3,7 @@ package io.ternmq.log;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
-/** CRC-32C over ranges of buffers, without garbage. For one thread. */
+/** Allocation-free CRC-32C over buffer ranges. Not thread-safe. */
 final class RangeChecksum {
     private final CRC32C crc = new CRC32C();
 
@@ -13,7 +13,7 @@ final class RangeChecksum {
         return (int) crc.getValue();
     }
 
-    /** CRC of two ranges of a buffer, one behind the other. */
+    /** Returns the CRC of the concatenation of two ranges. */
     int of(ByteBuffer buffer, int index, int length, int secondIndex, int secondLength) {
         crc.reset();
         update(buffer, index, length);

@@ -1,14 +1,13 @@
 package io.ternmq.log;
 
 /**
- * Where a read stops.
+ * Limits for one read.
  *
- * @param countMax messages handed to the sink
- * @param bytesMax their bytes; the first message is handed over however large it is
- * @param scanCountMax messages looked at, with those that the filter refuses
+ * @param countMax maximum number of messages passed to the sink
+ * @param bytesMax maximum total size; the first message is delivered regardless
+ * @param scanCountMax maximum number of messages examined, including those filtered out
  */
 public record ReadLimits(int countMax, int bytesMax, int scanCountMax) {
-    /** Checks each. */
     public ReadLimits {
         requirePositive("countMax", countMax);
         requirePositive("bytesMax", bytesMax);

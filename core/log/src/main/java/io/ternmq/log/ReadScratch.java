@@ -5,12 +5,14 @@ import java.nio.ByteBuffer;
 import org.agrona.BufferUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** What a thread needs to read: a buffer off the heap and room for index entries. One a thread; never shared. */
+/**
+ * Per-thread working memory for reads: an off-heap buffer and space for index entries. Never share it between threads.
+ */
 public final class ReadScratch implements AutoCloseable {
     static final int ENTRIES_MAX = 256;
 
     private static final int INITIAL_BYTES = 64 * 1024;
-    /** A longer span is read in pieces; only a larger record makes the buffer grow beyond. */
+    /** Longer spans are split; only a single larger record grows the buffer beyond this. */
     static final int SPAN_BYTES_MAX = 512 * 1024;
 
     private final IndexEntries entries = new IndexEntries(ENTRIES_MAX);
@@ -19,7 +21,6 @@ public final class ReadScratch implements AutoCloseable {
     private final UnsafeBuffer view = new UnsafeBuffer(0, 0);
     private ByteBuffer buffer = ByteBuffer.allocateDirect(INITIAL_BYTES);
 
-    /** Makes a scratch of 64 KiB, which grows with what is read. */
     public ReadScratch() {
         view.wrap(buffer);
     }
@@ -28,7 +29,6 @@ public final class ReadScratch implements AutoCloseable {
         return entries;
     }
 
-    /** @return looks at an entry in the buffer */
     EntryView entry() {
         return entry;
     }
@@ -41,7 +41,7 @@ public final class ReadScratch implements AutoCloseable {
         return view;
     }
 
-    /** @return an empty buffer with room for {@code bytes} */
+    /** Returns the cleared buffer with its limit at {@code bytes}, growing it if needed. */
     ByteBuffer cleared(int bytes) {
         if (buffer.capacity() < bytes) {
             BufferUtil.free(buffer);
@@ -55,7 +55,7 @@ public final class ReadScratch implements AutoCloseable {
         return checksum.of(buffer, index, length);
     }
 
-    /** Gives back an oversized buffer. */
+    /** Releases an oversized buffer. */
     void shrink() {
         if (buffer.capacity() > SPAN_BYTES_MAX) {
             BufferUtil.free(buffer);
@@ -64,7 +64,6 @@ public final class ReadScratch implements AutoCloseable {
         }
     }
 
-    /** Frees the buffer. */
     @Override
     public void close() {
         view.wrap(0, 0);

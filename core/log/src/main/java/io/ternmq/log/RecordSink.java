@@ -2,15 +2,15 @@ package io.ternmq.log;
 
 import org.agrona.DirectBuffer;
 
-/** Takes records that were read. */
+/** Receives the records of a read. */
 @FunctionalInterface
 public interface RecordSink {
     /**
-     * Takes one record; its bytes are valid only during the call.
+     * Receives one record.
      *
-     * @param buffer holds the record
-     * @param offset its number in the queue
-     * @return false to leave this record and stop here
+     * @param buffer holds the record; valid only during the call
+     * @param offset its queue offset
+     * @return false to stop without consuming this record
      */
     boolean accept(DirectBuffer buffer, int index, int length, long offset);
 }

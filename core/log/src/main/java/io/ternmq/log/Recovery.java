@@ -6,13 +6,16 @@ import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Opens what is in the folder: the newest good checkpoint, what lies behind it, and a clean end. See {@code docs/storage-format.md}. */
+/**
+ * Recovers a log from its directory: restores the newest valid checkpoint, replays the entries after it and truncates
+ * a torn tail. See {@code docs/storage-format.md}.
+ */
 final class Recovery {
     /**
-     * What was found.
+     * The result of recovery.
      *
-     * @param next what the next entry continues; the log is forced up to its position
-     * @param unread what the disk did not give of what was replayed
+     * @param next chain values for the next entry; the log is fsynced up to its position
+     * @param unread the unreadable ranges within the replayed part
      */
     record Outcome(long logId, ChainLink next, RecoveryReport report, List<UnreadPages.Part> unread) {}
 
@@ -44,7 +47,11 @@ final class Recovery {
         this.progress = progress;
     }
 
-    /** @param newLogId the id of a log that is made here */
+    /**
+     * Runs recovery.
+     *
+     * @param newLogId the id to use if a new log is created
+     */
     Outcome run(long newLogId) throws IOException {
         files.spare().discard();
         int refusedCheckpoints = checkpoints.verifyAll();
@@ -73,8 +80,8 @@ final class Recovery {
     private Outcome create(FoundSegments found, long newLogId) throws IOException {
         if (durable.known() && durable.position() > 0) {
             throw new LogRefusedException("log: no segment and no checkpoint (expected: a log of "
-                    + durable.position() + " bytes, as the file " + DurableMark.NAME
-                    + " says); put the files back, or take that file away, too, to begin with an empty log");
+                    + durable.position() + " bytes, according to the file " + DurableMark.NAME
+                    + "); restore the files, or delete that file too to start with an empty log");
         }
         durable.note(newLogId, 0);
         durable.force();
@@ -86,33 +93,31 @@ final class Recovery {
         return new Outcome(newLogId, ChainLink.FIRST, RecoveryReport.OF_NEW_LOG, List.of());
     }
 
-    /** Checkpoints alone know the topics and the groups' progress, but no message. */
+    /** Checkpoints alone hold topics and committed offsets, but no messages. */
     private static void refuseWithoutSegments(FoundSegments found, @Nullable CheckpointSummary checkpoint) {
         if (found.isEmpty()) {
             String expected = checkpoint == null ? "" : " of " + checkpoint.position() + " bytes";
-            throw new LogRefusedException("log: no file in the folder '" + CommitLog.SEGMENTS
+            throw new LogRefusedException("log: no file in the directory '" + CommitLog.SEGMENTS
                     + "', though there are checkpoints (expected: a log" + expected
-                    + "); put that folder's files back, or"
-                    + " take away everything beside it, too, to begin with an empty log");
+                    + "); restore that directory's files, or delete the files next to it too to start with an " + "empty log");
         }
     }
 
-    /** There was a log: something knew it and cannot be read any more either. */
+    /**
+     * An unreadable checkpoint or flushed-position file proves that a log existed, so the segments must hold entries.
+     */
     private static void refuseWithoutEntries(FoundSegments found, EntryScan scan) throws IOException {
         if (found.resync(scan, found.begin()) == EntryScan.NOT_FOUND) {
             throw new LogRefusedException(
-                    "log: its files are empty or hold nothing that was written by a log, and so do"
-                            + " the files beside them (expected: a log); put the folder's files back from a backup, or take all of"
-                            + " them away to begin with an empty log");
+                    "log: the segments contain no valid entry, and the files next to them are empty or " + "corrupt (expected: a log); restore the directory from a backup, or delete all its files " + "to start with an empty log");
         }
     }
 
     private static void refuseWithoutBeginning(
             FoundSegments found, @Nullable CheckpointSummary checkpoint, int refusedCheckpoints) {
         if (checkpoint == null && found.begin() > 0) {
-            throw new LogRefusedException("log: it begins at " + found.begin() + " and no checkpoint is good ("
-                    + refusedCheckpoints + " are not; expected: one good checkpoint, or the log from 0 on);"
-                    + " put back the checkpoint files of this folder");
+            throw new LogRefusedException("log: it begins at " + found.begin() + " and has no valid checkpoint ("
+                    + refusedCheckpoints + " corrupt; expected: one valid checkpoint, or a log that begins at 0); restore the " + "checkpoint files of this directory");
         }
     }
 
@@ -181,7 +186,7 @@ final class Recovery {
         return scan.read(first.begin()) && scan.entry().format() < EntryLayout.FORMAT_VALUE;
     }
 
-    /** What was in a file that is missing or cut is told once, here, and not message by message to whoever reads. */
+    /** Reports missing or truncated files once here, instead of once per message on reads. */
     private void tellMissingFiles(FoundSegments found) {
         long position = bounds.startPosition();
         for (Segment segment : found.all()) {
@@ -192,7 +197,7 @@ final class Recovery {
         }
     }
 
-    /** @return whether the indexes had to be made anew */
+    /** Returns whether the indexes had to be rebuilt. */
     private boolean restore(FoundSegments found, EntryScan scan, CheckpointSummary checkpoint, IndexReplay index)
             throws IOException {
         CheckpointRestore restore = new CheckpointRestore(checkpoints, indexes, state);
@@ -215,7 +220,7 @@ final class Recovery {
         progress.begin(bounds.startPosition(), found.endPosition());
         index.run(found, scan, bounds.startPosition(), end);
         if (index.mismatched()) {
-            throw new IndexMismatchException("index: it contradicts the log even when made anew from it");
+            throw new IndexMismatchException("index: inconsistent with the log even after a rebuild");
         }
     }
 

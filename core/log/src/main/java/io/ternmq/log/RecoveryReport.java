@@ -3,17 +3,17 @@ package io.ternmq.log;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What opening a log found.
+ * The findings of recovery.
  *
  * @param checkpointPosition where replay began; 0 without a checkpoint
- * @param replayedBytes bytes of the log that were read behind it
- * @param tornBytes bytes behind the known durable position that were cut
- * @param damagedRecords records that fail their checksum, now holes
- * @param damagedEntries places where entries cannot be read
- * @param refusedCheckpoints newer checkpoints that were not good
- * @param indexRebuilt whether the index was made anew from the log
- * @param olderEntries whether the log begins with entries of an earlier format: their messages are not found by key
- * @param readOnlyReason why nothing may be written until {@link CommitLog#acceptDamage()}, or null
+ * @param replayedBytes number of bytes replayed from there
+ * @param tornBytes bytes truncated after the known durable position
+ * @param damagedRecords records that failed their checksum and became holes
+ * @param damagedEntries ranges in which entries cannot be read
+ * @param refusedCheckpoints checkpoints that failed verification
+ * @param indexRebuilt whether the index was rebuilt from the log
+ * @param olderEntries whether the log begins with entries of an earlier format, whose messages cannot be found by key
+ * @param readOnlyReason why the log is read-only until {@link CommitLog#acceptDamage()}, or null
  */
 public record RecoveryReport(
         long checkpointPosition,

@@ -2,7 +2,7 @@ package io.ternmq.log;
 
 import org.jspecify.annotations.Nullable;
 
-/** Applies the records of entries that are read while the log is opened. Its counts are part of the report. */
+/** Applies the records of replayed entries during recovery, and counts corruption for the recovery report. */
 final class Replay {
     private final IndexReplay indexes;
     private final LogState state;
@@ -28,7 +28,7 @@ final class Replay {
         return readOnlyReason;
     }
 
-    /** An entry cannot be read: what it held is unknown. */
+    /** Records an unreadable entry, whose content is unknown. */
     void entryDamaged(long position, long end) {
         damagedEntryCount++;
         mayHideControlRecords(position, end);
@@ -36,12 +36,12 @@ final class Replay {
 
     private void mayHideControlRecords(long position, long end) {
         if (readOnlyReason == null) {
-            readOnlyReason = "damage at positions " + position + " to " + end
+            readOnlyReason = "corruption at positions " + position + " to " + end
                     + " of the log may hide changes of topics, groups or offsets; read-only until an operator accepts it";
         }
     }
 
-    /** Applies all records. A damaged message leaves a hole. */
+    /** Applies all records of the entry. A corrupt message leaves a hole. */
     void entry(EntryScan scan, Damage damage) {
         EntryView entry = scan.entry();
         entry.beginRows();

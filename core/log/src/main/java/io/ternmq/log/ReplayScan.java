@@ -3,9 +3,9 @@ package io.ternmq.log;
 import java.io.IOException;
 
 /**
- * Walks the entries behind a checkpoint up to the log's end, and says what is damage and what is a torn tail: behind the
- * known durable position the first thing that does not pass its checks, or does not chain, ends the log; before it,
- * it is damage, and the log goes on with the next entry that is good.
+ * Scans the entries from a checkpoint to the end of the log and distinguishes corruption from a torn tail. After the
+ * known durable position, the first entry that is invalid or breaks the chain ends the log. Before that position it is
+ * corruption, and replay continues with the next valid entry.
  */
 final class ReplayScan {
     private final FoundSegments segments;
@@ -13,9 +13,11 @@ final class ReplayScan {
     private final Replay replay;
     private final OpeningProgress progress;
     private final Damage damage;
-    /** What is at or behind it may be torn. */
+    /** Data at or after this position may be torn. */
     private final long durablePosition;
-    /** False when the mark is missing: then damage is told from a torn tail only by good entries behind it. */
+    /**
+     * False if the flushed position is missing; then only later valid entries distinguish corruption from a torn tail.
+     */
     private final boolean durableKnown;
 
     private ChainLink expected = ChainLink.FIRST;
@@ -38,12 +40,15 @@ final class ReplayScan {
         this.durableKnown = durableKnown;
     }
 
-    /** @return true when forced bytes at the log's end are missing or unreadable: the next entry goes behind them */
+    /**
+     * Returns whether fsynced bytes at the end of the log are missing or unreadable. The next entry is then written
+     * after them.
+     */
     boolean tailLost() {
         return tailLost;
     }
 
-    /** @return what the next entry must continue */
+    /** Replays to the end of the log and returns the chain values for the next entry. */
     ChainLink run(ChainLink from) throws IOException {
         expected = from;
         boolean more = true;
@@ -69,12 +74,12 @@ final class ReplayScan {
         return durable && stepOverDamage(position, readable);
     }
 
-    /** A torn tail is nothing to tell of, but that the disk does not give it may be. */
+    /** A torn tail is normal, but an I/O error while reading it is reported. */
     private void tellUnread(long position) {
         UnreadPages unread = scan.unread();
         if (unread.hits(position, Long.MAX_VALUE)) {
             long end = unread.end();
-            damage.report(position, end - position, unread.reason(position, end, "") + "; taken for a torn tail");
+            damage.report(position, end - position, unread.reason(position, end, "") + "; treated as a torn tail");
         }
     }
 
@@ -99,11 +104,7 @@ final class ReplayScan {
         expected = scan.entry().next();
     }
 
-    /**
-     * Goes on with the next good entry.
-     *
-     * @return false when there is none
-     */
+    /** Continues with the next valid entry; returns false if there is none. */
     private boolean stepOverDamage(long position, boolean readable) throws IOException {
         String reason = readable ? "the entry does not continue the one before it" : scan.problem();
         long next = segments.resync(scan, position);

@@ -4,7 +4,10 @@ import java.io.IOException;
 import java.util.List;
 import java.util.function.LongUnaryOperator;
 
-/** Finds where the log should begin by age and size: whole segments, behind two verified checkpoints. Writer thread. */
+/**
+ * Computes the log start position by age and size. Only whole segments that precede two verified checkpoints are
+ * deleted. Writer thread only.
+ */
 final class Retention {
     private static final long UNREADABLE = Segment.TIME_UNKNOWN;
 
@@ -21,7 +24,10 @@ final class Retention {
         this.entryAround = entryAround;
     }
 
-    /** @return a segment's first position, not behind {@code needed}; the log's own when nothing is to be deleted */
+    /**
+     * Returns the start of a segment, not after {@code needed}; the start of the first segment if nothing can be
+     * deleted.
+     */
     long position(LongUnaryOperator ageMs, long needed) {
         Segment[] segments = files.all();
         long begin = segments[0].begin();
@@ -31,7 +37,7 @@ final class Retention {
             boolean tooLarge = end - begin > retain.bytesMax();
             long firstMs = firstTimeMs(segments[i]);
             if (!tooLarge && firstMs == UNREADABLE) {
-                continue; // the next one speaks for it
+                continue; // decide by the next segment's timestamp
             }
             if (!tooLarge && ageMs.applyAsLong(firstMs) <= retain.ageMs()) {
                 break;
@@ -41,7 +47,10 @@ final class Retention {
         return begin;
     }
 
-    /** @return what lies before it is needed by no replay, were the newest checkpoint lost, too; 0 while there are fewer than two */
+    /**
+     * Returns the position before which replay needs no data, even if the newest checkpoint is lost; 0 with fewer than
+     * two checkpoints.
+     */
     long replayablePosition() {
         List<CheckpointSummary> kept = checkpoints.kept();
         return kept.size() < Checkpoints.KEPT
@@ -49,7 +58,10 @@ final class Retention {
                 : Math.min(kept.get(0).replay().position(), kept.get(1).replay().position());
     }
 
-    /** @return the time of the segment's first entry: no entry before it is younger. One that is damaged could say anything */
+    /**
+     * Returns the timestamp of the segment's first entry, an upper bound for all earlier entries. The entry is
+     * verified first, since a corrupt timestamp could be anything.
+     */
     private long firstTimeMs(Segment segment) {
         if (segment.firstTimeMs() != UNREADABLE || !segment.hold()) {
             return segment.firstTimeMs();
@@ -60,7 +72,7 @@ final class Retention {
             }
             return segment.firstTimeMs();
         } catch (IOException e) {
-            return UNREADABLE; // asked again next time
+            return UNREADABLE; // retried on the next call
         } finally {
             segment.release();
             scratch.shrink();

@@ -6,16 +6,19 @@ import java.util.function.BooleanSupplier;
 import org.agrona.concurrent.EpochClock;
 
 /**
- * Whether what is about to be written fits on the disk. The file system is asked, not more often than every {@value
- * #ASK_EVERY_MS} ms unless there is little left. What clients send needs the reserve to be free; control records and what the
- * log carries along may use the reserve and, when that is gone, the zeros that are already written: these are as good as
- * space that nobody else can take. Writer thread, but for {@link #full} and {@link #usableBytes}.
+ * Decides whether a write fits on the disk. Queries the file system at most every {@value #ASK_EVERY_MS} ms unless
+ * space is low. Client messages must leave the reserve free. Control records and copied-forward records may use the
+ * reserve and then the preallocated zeros, which no other process can take. Writer thread only, except for
+ * {@link #full} and {@link #usableBytes}.
  */
 final class Room {
     private static final long ASK_EVERY_MS = 200;
-    /** With less than this, or than the reserve, files of the index are made before they are needed; the file system is asked after each write. */
+    /**
+     * With less free space than this or the reserve, index files are preallocated and the file system is queried after
+     * each write.
+     */
     private static final long LITTLE_BYTES = 16L * 1024 * 1024;
-    /** A write that failed while there was no more room than this beside its bytes did so because of that. */
+    /** A failed write is attributed to a full disk if less than this would have remained after it. */
     private static final long SLACK_BYTES = 1024 * 1024;
 
     private final SegmentFiles files;
@@ -30,10 +33,14 @@ final class Room {
     private long usableBytes;
     private boolean stalled;
     private boolean told;
-    /** Set by the thread that fills ahead, which looks again from time to time. */
+    /** Set by the preallocation task, which rechecks periodically. */
     private volatile boolean full;
 
-    /** @param indexRoom makes sure that the indexes take what a command brings, whatever the disk has; says whether they do */
+    /**
+     * Creates the guard.
+     *
+     * @param indexRoom preallocates the index space that a command needs and returns whether it succeeded
+     */
     Room(
             SegmentFiles files,
             Failure failure,
@@ -58,22 +65,24 @@ final class Room {
         return full;
     }
 
-    /** @return whether the zeros ahead run short, though there is room for more */
+    /** Returns whether the preallocated space is running low and the disk has space for more. */
     boolean wantsFill() {
         Segment active = files.active();
         return !full && active.filledEnd() - active.end() < aheadBytesLow;
     }
 
     /**
-     * @param bytes what will be written, with what waits in the batch
-     * @param carried whether it may use the reserve and the zeros
+     * Returns whether a write fits.
+     *
+     * @param bytes the size to write, including the buffered batch
+     * @param carried whether the write may use the reserve and the preallocated space
      */
     boolean holds(long bytes, boolean carried) {
         long nowMs = clock.time();
         boolean isNew = askAgain(nowMs);
         boolean holds = admits(bytes, carried);
         if (!holds && carried && !isNew) {
-            ask(nowMs); // there may be room again, and what the log carries may get no second chance
+            ask(nowMs); // space may have been freed, and such a write may not get a second chance
             holds = admits(bytes, true);
         }
         if (!holds) {
@@ -91,9 +100,9 @@ final class Room {
     }
 
     /**
-     * A write has failed. When that was for want of room, nothing else {@link #holds} until {@link #written}.
+     * Called after a failed write. If the disk is full, {@link #holds} returns false until {@link #written} is called.
      *
-     * @return whether it was, and the same bytes may be written once there is room
+     * @return whether the disk is full, so that the same write can be retried later
      */
     boolean isStalledBy(long bytes) {
         ask(clock.time());
@@ -104,7 +113,7 @@ final class Room {
         return stalled;
     }
 
-    /** Everything that was to be written is. */
+    /** Called when all buffered data has been written. */
     void written() {
         stalled = false;
     }
@@ -116,7 +125,7 @@ final class Room {
         }
     }
 
-    /** Whether zeros are where the bytes will come to lie: ahead in this segment, or in the next one. */
+    /** Returns whether the bytes fit into preallocated space, in this segment or the spare one. */
     private boolean isFilled(long bytes) {
         Segment active = files.active();
         return bytes <= active.filledEnd() - active.end()
@@ -128,7 +137,7 @@ final class Room {
         return usableBytes - (files.writtenPosition() - askedPosition) >= bytes;
     }
 
-    /** @return whether the file system was asked */
+    /** Queries the file system if due, and returns whether it did. */
     private boolean askAgain(long nowMs) {
         boolean isOld = nowMs - askedMs >= ASK_EVERY_MS || nowMs < askedMs || askedMs == Long.MIN_VALUE;
         boolean isDue = isOld || (usableBytes < reserveBytes + LITTLE_BYTES && files.writtenPosition() > askedPosition);
@@ -144,21 +153,20 @@ final class Room {
         try {
             usableBytes = usableBytes();
         } catch (IOException e) {
-            usableBytes = 0; // a disk that does not answer takes nothing
+            usableBytes = 0; // treat an I/O error as a full disk
         }
     }
 
     /**
-     * Asks the file system. Any thread.
+     * Queries the file system for free bytes. Thread-safe.
      *
-     * @return what is free
-     * @throws LogFailedException when the log's folder is gone: nobody would find what is still written to its open files
+     * @throws LogFailedException if the log's directory was deleted, since writes to its open files would be lost
      */
     long usableBytes() throws IOException {
         try {
             return files.directory().usableBytes();
         } catch (NoSuchFileException gone) {
-            throw failure.fail("search for the log's folder", gone);
+            throw failure.fail("access to the log directory", gone);
         }
     }
 }

@@ -4,16 +4,16 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the whole log again and again, slowly, so that damage is known before a copy of the data has gone elsewhere too.
- * It goes only through what is forced, and rests for a day when it has come to the end. Maintenance thread.
+ * Slowly rereads the fsynced part of the log to detect corruption while an intact copy still exists elsewhere. Pauses
+ * for a day after each pass. Runs on the maintenance thread.
  */
 final class Scrubber implements Maintenance.Task, AutoCloseable {
     private static final long PASS_PAUSE_MS = 86_400_000;
-    /** Less than this is not worth a round. */
+    /** A round is skipped until its read budget reaches this size. */
     private static final int BUDGET_BYTES_MIN = 256 * 1024;
-    /** However long nothing was read, no more than this is read in one round. */
+    /** Maximum bytes read per round. */
     private static final int BUDGET_BYTES_MAX = 1024 * 1024;
-    /** A bad page may take the disk seconds: so many are tried in one round, and then others have their turn. */
+    /** Maximum unreadable pages tried per round, because each may block for seconds and delay other tasks. */
     private static final int UNREAD_PAGES_MAX = 4;
 
     private static final long UNREAD_PAUSE_MS = 10_000;
@@ -24,7 +24,7 @@ final class Scrubber implements Maintenance.Task, AutoCloseable {
     private final long bytesPerSecond;
     private final UnreadPages unread = new UnreadPages(UNREAD_PAGES_MAX);
     private @Nullable EntryScan scan;
-    /** No entry is known to begin at the position: the disk gave too little to find the next one. */
+    /** Set when read errors prevented finding the next entry, so the position is not an entry boundary. */
     private boolean lost;
 
     private long logId;
@@ -39,13 +39,12 @@ final class Scrubber implements Maintenance.Task, AutoCloseable {
         this.bytesPerSecond = bytesPerSecond;
     }
 
-    /** Starts with the log's id and at a position. */
     void resume(long newLogId, long from) {
         logId = newLogId;
         position = from;
     }
 
-    /** @return up to where this pass has come */
+    /** Returns the position that the current pass has reached. */
     long position() {
         return position;
     }
@@ -73,7 +72,7 @@ final class Scrubber implements Maintenance.Task, AutoCloseable {
         if (!unread.isEmpty()) {
             pausedUntilMs = nowMs + UNREAD_PAUSE_MS;
         }
-        return false; // a round a wake-up is the pace
+        return false; // run only one round per wake-up
     }
 
     private void scrub(long until, long end) {
@@ -94,7 +93,7 @@ final class Scrubber implements Maintenance.Task, AutoCloseable {
         }
     }
 
-    /** @return false when the disk gives too little to go on for now */
+    /** Returns false if read errors end this round. */
     private boolean scrub(EntryScan reader, Segment segment, long until, long end) {
         reader.in(segment);
         while (position < Math.min(until, end)) {
@@ -124,7 +123,7 @@ final class Scrubber implements Maintenance.Task, AutoCloseable {
         position = goodAt;
     }
 
-    /** Goes on behind what was tried, with the next round. */
+    /** Skips the attempted range; the next round continues after it. */
     private void giveUp(Segment segment, IOException cause) {
         long triedEnd = Math.min(segment.end(), Math.max(position + 1, unread.end()));
         if (!lost) {

@@ -2,10 +2,10 @@ package io.ternmq.log;
 
 import org.jspecify.annotations.Nullable;
 
-/** Has entries committed before they are written, where a log has somebody for that. Writer thread. */
+/** Passes sealed entries to the committer, if the log is replicated, before they are written. Writer thread only. */
 final class SealedEntries {
     private @Nullable EntryCommitter committer;
-    /** What lies before it is committed, written or not. */
+    /** Entries before this position are committed, though not necessarily written. */
     private long committedPosition;
 
     void by(EntryCommitter newCommitter, long position) {
@@ -13,14 +13,16 @@ final class SealedEntries {
         committedPosition = position;
     }
 
-    /** Returns once what needs no entry may be told. */
+    /** Blocks until leadership is confirmed. */
     void confirm() {
         if (committer != null) {
             committer.confirm();
         }
     }
 
-    /** Commits the closed entries that were not yet; they may wait in the buffer for room on the disk. */
+    /**
+     * Commits the closed entries not yet committed. Committed entries may still be in the buffer if the disk is full.
+     */
     void commit(EntryBuilder entries) {
         if (committer == null) {
             return;

@@ -8,17 +8,16 @@ import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * One file of the log, from its first position to where the next one begins. Readers hold it while they read; when
- * retention has given it up and the last reader has gone, it may be closed and deleted. The end and what is filled
- * ahead change under the segment's own lock, because the writer may overtake the thread that fills.
+ * One file of the log. Reference-counted: it may be closed and deleted once retention has retired it and the last
+ * reader has released it. The preallocated end changes under the segment's lock, because the writer may overtake the
+ * preallocating thread.
  */
 final class Segment {
     private static final String SUFFIX = ".log";
     private static final int NAME_DIGITS = 20;
-    /** What no entry says. */
     static final long TIME_UNKNOWN = -1;
 
-    /** Readers plus one for being part of the log. */
+    /** The number of readers, plus one while the segment is part of the log. */
     private final AtomicInteger holders = new AtomicInteger(1);
 
     private final long begin;
@@ -29,8 +28,10 @@ final class Segment {
     private long firstTimeMs = TIME_UNKNOWN;
 
     /**
-     * @param end position behind the last entry
-     * @param filledEnd position behind the zeros that were written ahead
+     * Creates a segment.
+     *
+     * @param end position after the last entry
+     * @param filledEnd position after the preallocated zeros
      */
     Segment(long begin, StorageFile file, long end, long filledEnd) {
         this.begin = begin;
@@ -69,7 +70,7 @@ final class Segment {
         return sealed;
     }
 
-    /** @return the time of the first entry, once it has been read. Writer thread */
+    /** Returns the cached timestamp of the first entry, or {@link #TIME_UNKNOWN}. Writer thread only. */
     long firstTimeMs() {
         return firstTimeMs;
     }
@@ -82,7 +83,7 @@ final class Segment {
         return file;
     }
 
-    /** Writes entries behind the last one. Writer thread. */
+    /** Appends entries. Writer thread only. */
     void append(ByteBuffer entries) throws IOException {
         long newEnd = end + entries.remaining();
         if (newEnd <= filledEnd) {
@@ -98,7 +99,11 @@ final class Segment {
         filledEnd = Math.max(filledEnd, newEnd);
     }
 
-    /** Writes filler over a part of the entries that could not be read, and forces it. Writer thread. @return up to where */
+    /**
+     * Overwrites an unreadable range with filler and fsyncs it. Writer thread only.
+     *
+     * @return the position reached
+     */
     long bury(long from, long to) throws IOException {
         long until = Math.min(to, end);
         byte[] filler = new byte[(int) (until - from)];
@@ -108,7 +113,10 @@ final class Segment {
         return until;
     }
 
-    /** Writes zeros behind what is filled, unless the segment is sealed. Maintenance thread; the writer waits only where it needs these bytes. */
+    /**
+     * Extends the preallocated zeros unless the segment is sealed. Runs on the maintenance thread; blocks the writer
+     * only if it writes past the preallocated end.
+     */
     synchronized boolean fill(ByteBuffer zeros) throws IOException {
         if (sealed) {
             return false;
@@ -119,12 +127,12 @@ final class Segment {
         return true;
     }
 
-    /** No entry comes behind the last one any more. */
+    /** Marks the segment as full; no more entries are appended. */
     synchronized void seal() {
         sealed = true;
     }
 
-    /** Gives back the disk space behind the last entry. Maintenance thread. */
+    /** Truncates the preallocated space after the last entry. Maintenance thread only. */
     synchronized void cutFill() throws IOException {
         if (sealed && filledEnd > end) {
             file.truncate(end - begin);
@@ -132,7 +140,10 @@ final class Segment {
         }
     }
 
-    /** @return false when the segment has gone; else {@link #release} must follow */
+    /**
+     * Acquires a reference, which {@link #release} must release. Returns false if the segment is already retired and
+     * unreferenced.
+     */
     boolean hold() {
         int count = holders.get();
         while (count > 0) {
@@ -148,7 +159,7 @@ final class Segment {
         holders.decrementAndGet();
     }
 
-    /** @return whether nobody reads it and it is no part of the log */
+    /** Returns whether the segment is retired and has no readers. */
     boolean free() {
         return holders.get() == 0;
     }

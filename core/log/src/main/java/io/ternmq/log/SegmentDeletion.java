@@ -4,8 +4,8 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Deletes segments that retention has given up, and cuts the zeros behind those that are full. What fails is told, and
- * tried again later: it costs room, nothing else. Maintenance thread.
+ * Deletes retired segments and truncates the preallocated tail of full ones, on the maintenance thread. A failure only
+ * wastes disk space; it is reported and retried.
  */
 final class SegmentDeletion implements Maintenance.Task {
     private static final long RETRY_MS = 10_000;
@@ -59,7 +59,7 @@ final class SegmentDeletion implements Maintenance.Task {
         return true;
     }
 
-    @SuppressWarnings("ReferenceEquality") // the same file
+    @SuppressWarnings("ReferenceEquality") // compares identity
     private boolean failed(Segment segment, IOException cause, long nowMs) {
         retryMs = nowMs + RETRY_MS;
         if (told != segment) {

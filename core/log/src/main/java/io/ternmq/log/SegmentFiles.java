@@ -10,8 +10,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The segments of a log, oldest first. The writer appends and rolls; any thread finds and holds; the maintenance thread
- * deletes what retention has given up.
+ * The segments of a log, oldest first. The writer thread appends and rolls, any thread may look up and acquire a
+ * segment, and the maintenance thread deletes retired ones.
  */
 final class SegmentFiles implements AutoCloseable {
     private final LogDirectory directory;
@@ -19,9 +19,9 @@ final class SegmentFiles implements AutoCloseable {
     private final SpareSegment spare;
     private final List<Segment> retired = new ArrayList<>();
 
-    /** Never changed in place. */
+    /** Copy-on-write. */
     private volatile Segment[] segments = new Segment[0];
-    /** What has been written, forced or not. */
+    /** End of the written data, whether or not it is fsynced. */
     private volatile long writtenPosition;
 
     private volatile boolean namesChanged;
@@ -32,7 +32,7 @@ final class SegmentFiles implements AutoCloseable {
         this.spare = new SpareSegment(directory);
     }
 
-    /** Takes the segments that were found, at least one; the last is written on. */
+    /** Adopts the recovered segments (at least one); the last becomes the active segment. */
     void resume(List<Segment> found) {
         segments = found.toArray(new Segment[0]);
         writtenPosition = active().end();
@@ -68,8 +68,8 @@ final class SegmentFiles implements AutoCloseable {
     }
 
     /**
-     * Writes all closed entries of the builder; a segment that is full ends between two of them. After an exception those that
-     * are written stay so, and the next call goes on with the rest. Writer thread.
+     * Writes all closed entries, rolling to a new segment at an entry boundary when one is full. After an exception,
+     * the next call resumes with the unwritten entries. Writer thread only.
      */
     void append(EntryBuilder entries) throws IOException {
         int bytes = entries.closedBytes();
@@ -112,7 +112,10 @@ final class SegmentFiles implements AutoCloseable {
         segments = grown;
     }
 
-    /** Forces every file that has bytes behind {@code forcedPosition}, and names before them. The caller sees to it that one thread does so at a time. */
+    /**
+     * Fsyncs the directory if it changed, then every file with data after {@code flushedPosition}. Callers must
+     * serialise calls.
+     */
     void force(long forcedPosition) throws IOException {
         if (namesChanged) {
             namesChanged = false;
@@ -125,14 +128,14 @@ final class SegmentFiles implements AutoCloseable {
         }
     }
 
-    /** @return the segment that holds the position, held for the caller; or null when it lies before or behind the log */
+    /** Acquires and returns the segment that contains the position, or returns null if it is outside the log. */
     @Nullable
     Segment hold(long position) {
         Segment segment = find(position);
         return segment != null && segment.hold() ? segment : null;
     }
 
-    /** @return where the first segment behind a position begins; the position itself when there is none */
+    /** Returns the start of the first segment after the position, or the position itself if there is none. */
     long nextBegin(long position) {
         for (Segment segment : segments) {
             if (segment.begin() > position) {
@@ -158,8 +161,8 @@ final class SegmentFiles implements AutoCloseable {
     }
 
     /**
-     * Writes filler over what could not be read when the log was opened, and forces it: nothing of it comes back when the disk
-     * gives it again. Writer thread.
+     * Overwrites the ranges that were unreadable during recovery and fsyncs them, so that their data cannot reappear
+     * later. Writer thread only.
      */
     void bury(List<UnreadPages.Part> unread) throws IOException {
         for (UnreadPages.Part part : unread) {
@@ -174,7 +177,7 @@ final class SegmentFiles implements AutoCloseable {
         }
     }
 
-    /** Gives up every segment that ends at or before the position; never the last. Writer thread. */
+    /** Retires every segment that ends at or before the position, except the active one. Writer thread only. */
     void trim(long position) {
         Segment[] current = segments;
         int count = 0;
@@ -193,7 +196,7 @@ final class SegmentFiles implements AutoCloseable {
         }
     }
 
-    /** @return a segment that nobody reads and that is to be deleted, the oldest first; or null. Maintenance thread */
+    /** Returns the oldest retired segment if it has no readers, otherwise null. Maintenance thread only. */
     @Nullable
     Segment firstRetired() {
         synchronized (retired) {
@@ -202,7 +205,7 @@ final class SegmentFiles implements AutoCloseable {
         }
     }
 
-    /** What {@link #firstRetired} gave is deleted. Maintenance thread. */
+    /** Removes a segment returned by {@link #firstRetired} after its file was deleted. Maintenance thread only. */
     void deleted(Segment segment) {
         synchronized (retired) {
             retired.remove(segment);

@@ -7,13 +7,13 @@ import java.io.IOException;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** Reads a span of one segment into the scratch and checks the records in it. For one thread. */
+/** Reads a contiguous span of a segment into the scratch buffer and verifies its records. Not thread-safe. */
 final class SpanReader {
-    /** The record does not pass its checks; reported. */
+    /** The record failed verification; already reported. */
     static final int DAMAGED = -1;
-    /** The record was there but retention has taken it. */
+    /** The record was deleted by retention. */
     static final int GONE = -2;
-    /** The disk does not give the record; not reported yet. */
+    /** Reading the record failed with an I/O error; not yet reported. */
     static final int UNREADABLE = -3;
 
     private final SegmentFiles files;
@@ -23,7 +23,7 @@ final class SpanReader {
     private @Nullable Segment held;
     private long spanBegin;
     private int spanBytes;
-    /** No file has the span; that was told when the log was opened. */
+    /** Set when no file contains the span; recovery has already reported that. */
     private boolean missing;
 
     private @Nullable IOException problem;
@@ -35,14 +35,22 @@ final class SpanReader {
         this.scratch = scratch;
     }
 
-    /** Holds the segment of the position until the next {@link #read}. @return where the segment ends; 0 when there is none */
+    /**
+     * Acquires the position's segment until the next {@link #read}.
+     *
+     * @return the segment's end, or 0 if there is no such segment
+     */
     long hold(long position) {
         Segment segment = files.hold(position);
         held = segment;
         return segment == null ? 0 : segment.end();
     }
 
-    /** Reads the span from the held segment and lets it go. @return false when the disk failed; its records may still be read one by one */
+    /**
+     * Reads the span from the acquired segment and releases the segment.
+     *
+     * @return false on an I/O error; the records may still be readable individually
+     */
     boolean read(long begin, int bytes) {
         spanBegin = begin;
         spanBytes = 0;
@@ -63,12 +71,15 @@ final class SpanReader {
         }
     }
 
-    /** Reads one record by itself from the held segment. @return as {@link #indexOf}, or {@link #UNREADABLE} */
+    /**
+     * Reads a single record from the acquired segment.
+     *
+     * @return the same as {@link #indexOf}, or {@link #UNREADABLE}
+     */
     int readOne(long position, int size, int crc) {
         return read(position, size) ? indexOf(position, size, crc) : UNREADABLE;
     }
 
-    /** Tells of a record that cannot be read. */
     void reportUnreadable(long position, int size) {
         damage.report(position, size, "cannot be read: " + (problem == null ? "" : problem.getMessage()));
     }
@@ -77,7 +88,7 @@ final class SpanReader {
         return scratch.view();
     }
 
-    /** @return where the record lies in {@link #view}; {@link #DAMAGED} or {@link #GONE} */
+    /** Verifies the record and returns its index in {@link #view}, or {@link #DAMAGED} or {@link #GONE}. */
     int indexOf(long position, int size, int crc) {
         int index = (int) (position - spanBegin);
         boolean good = index + size <= spanBytes

@@ -7,14 +7,17 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * A file of zeros that becomes the next segment by a rename, so that the writer meets no new file on its way. Its name
- * is not a segment's; one that is found when the log is opened is deleted.
+ * A preallocated file of zeros that is renamed to become the next segment, so that the writer need not create a file
+ * when it rolls. Recovery deletes a leftover one.
  */
 final class SpareSegment {
     static final String NAME = "next";
 
     private final LogDirectory directory;
-    /** Set when the file is ready, by the maintenance thread; cleared when it has been renamed, by the writer. So neither waits for the other. */
+    /**
+     * Set by the maintenance thread when the file is ready, and cleared by the writer after the rename, so neither
+     * blocks the other.
+     */
     private volatile long filledBytes;
 
     SpareSegment(LogDirectory directory) {
@@ -25,7 +28,7 @@ final class SpareSegment {
         return filledBytes;
     }
 
-    /** Makes the file, of {@code steps} times the zeros. Maintenance thread. */
+    /** Creates the file by writing the zeros {@code steps} times. Maintenance thread only. */
     void prepare(ByteBuffer zeros, int steps) throws IOException {
         if (filledBytes > 0) {
             return;
@@ -42,7 +45,7 @@ final class SpareSegment {
         filledBytes = bytes;
     }
 
-    /** @return how many zeros the renamed file holds; 0 when none was ready and nothing was renamed */
+    /** Renames the file and returns its size, or returns 0 if it was not ready. */
     long takeAs(String name) throws IOException {
         long taken = filledBytes;
         if (taken > 0) {

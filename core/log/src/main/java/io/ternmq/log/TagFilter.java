@@ -1,11 +1,18 @@
 package io.ternmq.log;
 
-/** Looks at the tag hash in the index before a message is read. Equal hashes of different tags pass: the exact comparison is the reader's. */
+/**
+ * Filters by the tag hash in the index, before a message is read. Hash collisions pass, so the reader must compare the
+ * tag itself.
+ */
 @FunctionalInterface
 public interface TagFilter {
-    /** Passes everything. */
+    /** Matches every message. */
     TagFilter ALL = tagHash -> true;
 
-    /** @param tagHash 0 when the message has no tag */
+    /**
+     * Returns whether the tag hash matches.
+     *
+     * @param tagHash 0 if the message has no tag
+     */
     boolean matches(int tagHash);
 }

@@ -4,8 +4,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * Ends the files where the log ends: what is behind is cut and zeroed, and the bytes that nobody knows to be forced are
- * written once more before they are forced, because a page that failed to reach the disk may look clean.
+ * Truncates the files to the recovered end of the log and zeroes the rest. Bytes not known to be durable are rewritten
+ * before the fsync, because a page whose write-back failed may look clean in the page cache.
  */
 final class TailCut {
     private static final int STEP_BYTES = 1024 * 1024;
@@ -19,9 +19,9 @@ final class TailCut {
     }
 
     /**
-     * Cuts everything behind the end.
+     * Discards everything after the end.
      *
-     * @return how many bytes that were not zero, up to the last of them
+     * @return the number of bytes discarded, up to the last non-zero one
      */
     long cut(long end) throws IOException {
         long tornBytes = 0;
@@ -29,7 +29,7 @@ final class TailCut {
             Segment last = segments.last();
             scan.in(last);
             tornBytes += scan.lastNonZeroEnd(last.begin()) - last.begin();
-            scan.in(segments.all().get(0)); // not to look into a closed file
+            scan.in(segments.all().get(0)); // avoid scanning a closed file
             segments.deleteLast();
         }
         Segment last = segments.last();
@@ -49,7 +49,10 @@ final class TailCut {
         }
     }
 
-    /** The forced bytes up to {@code end} are lost: the log goes on in a new segment there, and what is left stays as it is. */
+    /**
+     * Handles the loss of fsynced bytes before {@code end}: starts a new segment there and leaves the remaining data
+     * untouched.
+     */
     void continueBehindLoss(long end) throws IOException {
         while (!segments.isEmpty() && segments.last().begin() >= end) {
             segments.deleteLast();
@@ -62,7 +65,7 @@ final class TailCut {
         segments.addEmpty(end);
     }
 
-    /** Writes the bytes behind the known durable position again, but for those that the disk did not give, and forces files and names. */
+    /** Rewrites the readable bytes after the known durable position, then fsyncs the files and the directory. */
     void force(long durablePosition) throws IOException {
         for (Segment segment : segments.all()) {
             scan.in(segment);

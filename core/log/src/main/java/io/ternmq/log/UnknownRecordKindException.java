@@ -1,12 +1,11 @@
 package io.ternmq.log;
 
-/** A control record of a kind that this version does not know: the log was written by a newer one. */
+/** Thrown for a control record of an unknown kind, which means that a newer version wrote the log. */
 public final class UnknownRecordKindException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    /** @param kind the unknown kind */
     public UnknownRecordKindException(int kind) {
         super("kind of control record: " + kind
-                + " (expected: one this version knows; the log was written by a newer TernMQ)");
+                + " (expected: a known kind; the log was written by a newer TernMQ)");
     }
 }

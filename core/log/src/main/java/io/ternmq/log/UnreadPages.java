@@ -8,35 +8,39 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * What the disk did not give while the log was scanned. Where a read fails it is done again page by page, and what cannot
- * be read then is {@link #FILLER}: checksums fail there as they do on any damage. It stays filler however often it is
- * looked at, so that what was decided on it holds for the whole scan. For one thread.
+ * Tracks the pages that could not be read during a scan. A failed read is retried page by page, and unreadable pages
+ * are returned as {@link #FILLER}, so checksums fail as for any corruption. Such a page stays filler for the whole
+ * scan, which keeps recovery decisions consistent. Not thread-safe.
  */
 final class UnreadPages {
-    /** A log that has more of them is not opened: its disk is to be copied first. */
+    /** A log with more unreadable pages is not opened; it must be copied to a healthy disk first. */
     static final int COUNT_MAX = 1_024;
 
     static final byte FILLER = (byte) 0xFF;
 
-    /** What the system reads at once, or fails to. */
+    /** The unit in which the operating system's reads succeed or fail. */
     private static final int PAGE_BYTES = 4_096;
 
     private final int countMax;
-    /** Begin and end of each part; they do not overlap. */
+    /** Start and end of each unreadable range; ranges do not overlap. */
     private final TreeMap<Long, Long> parts = new TreeMap<>();
 
     private int count;
     private String reason = "";
 
-    /** Positions from {@code begin} on and before {@code end}. */
+    /** A range from {@code begin} (inclusive) to {@code end} (exclusive). */
     record Part(long begin, long end) {}
 
-    /** @param countMax so many pages are tried; at one more the disk is given up */
+    /**
+     * Creates a tracker.
+     *
+     * @param countMax number of unreadable pages tolerated before reads fail
+     */
     UnreadPages(int countMax) {
         this.countMax = countMax;
     }
 
-    /** Forgets all: the next reads try anew. */
+    /** Clears all ranges, so that later reads try the disk again. */
     void clear() {
         parts.clear();
         count = 0;
@@ -46,23 +50,23 @@ final class UnreadPages {
         return parts.isEmpty();
     }
 
-    /** @return whether a byte of that range could not be read */
+    /** Returns whether the range contains an unreadable byte. */
     boolean hits(long from, long to) {
         Map.Entry<Long, Long> before = parts.lowerEntry(to);
         return before != null && before.getValue() > from;
     }
 
-    /** @return why what fails its checks there does so: it could not be read, or {@code otherwise} */
+    /** Returns the I/O error if the range contains an unreadable byte, otherwise {@code fallback}. */
     String reason(long from, long to, String otherwise) {
         return hits(from, to) ? reason : otherwise;
     }
 
-    /** @return behind the last byte that could not be read; 0 when all could */
+    /** Returns the position after the last unreadable byte, or 0 if there is none. */
     long end() {
         return parts.isEmpty() ? 0 : parts.lastEntry().getValue();
     }
 
-    /** @return the first position at or behind {@code from} that could not be read, or {@code to} */
+    /** Returns the first unreadable position at or after {@code from}, or {@code to}. */
     long nextBegin(long from, long to) {
         if (hits(from, from + 1)) {
             return from;
@@ -71,7 +75,7 @@ final class UnreadPages {
         return next == null ? to : Math.min(to, next);
     }
 
-    /** @return the first position at or behind {@code from} that could be read, or {@code to} */
+    /** Returns the first readable position at or after {@code from}, or {@code to}. */
     long nextEnd(long from, long to) {
         long at = from;
         while (at < to && hits(at, at + 1)) {
@@ -85,7 +89,7 @@ final class UnreadPages {
         return part == null ? at : part.getValue();
     }
 
-    /** @return what could not be read between two positions */
+    /** Returns the unreadable ranges between two positions. */
     List<Part> within(long from, long to) {
         List<Part> found = new ArrayList<>();
         for (long at = nextBegin(from, to); at < to; at = nextBegin(nextEnd(at, to), to)) {
@@ -97,8 +101,8 @@ final class UnreadPages {
     /**
      * Reads from a segment until {@code dst} is full or the file ends.
      *
-     * @return how many bytes were read, filler among them
-     * @throws IOException when too many pages cannot be read; says so
+     * @return the number of bytes read, including filler
+     * @throws IOException if too many pages are unreadable
      */
     int read(Segment segment, ByteBuffer dst, long position) throws IOException {
         int begin = dst.position();
@@ -107,7 +111,7 @@ final class UnreadPages {
             try {
                 return segment.file().read(dst, position - segment.begin());
             } catch (IOException e) {
-                // page by page, then
+                // fall back to reading page by page
             }
         }
         int at = begin;
@@ -123,7 +127,7 @@ final class UnreadPages {
         return at - begin;
     }
 
-    /** @return up to where all or nothing is known to be unreadable, within a page */
+    /** Returns the end of the next piece: a known unreadable range, or untried bytes within one page. */
     private long partOrPageEnd(Segment segment, long from, long limit) {
         if (hits(from, from + 1)) {
             return nextEnd(from, limit);
@@ -151,8 +155,8 @@ final class UnreadPages {
     private void note(long begin, long end, IOException cause) throws IOException {
         if (count == countMax) {
             throw new IOException(
-                    "log: " + countMax + " pages and more cannot be read, the last at " + begin + " ("
-                            + cause.getMessage() + "); copy the folder to a good disk, as far as it can be read",
+                    "log: " + countMax + " or more pages cannot be read, the last at " + begin + " ("
+                            + cause.getMessage() + "); copy the readable parts of the directory to a healthy disk",
                     cause);
         }
         count++;

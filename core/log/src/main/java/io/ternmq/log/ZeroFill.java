@@ -4,14 +4,15 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * Writes zeros ahead of the writer and forces them, so that a force in the foreground finds only data, and a spare file
- * for the next segment. Stops before the disk's reserve, and looks again from time to time. Where the reserve is touched it
- * uses some of that for a few zeros more: they are the control records', whoever takes the rest. Maintenance thread.
+ * Preallocates by writing and fsyncing zeros ahead of the writer, so that a foreground fsync need not flush file
+ * metadata, and prepares the spare file for the next segment. Stops at the disk reserve and rechecks periodically.
+ * Within the reserve it still keeps a small preallocated range, which guarantees space for control records. Runs on
+ * the maintenance thread.
  */
 final class ZeroFill implements Maintenance.Task {
     private static final int STEP_BYTES_MAX = 1024 * 1024;
     private static final long LOOK_EVERY_MS = 500;
-    /** So many zeros are kept ahead on a full disk, in steps. */
+    /** Bytes kept preallocated on a full disk. */
     private static final int KEPT_BYTES = 512 * 1024;
 
     private static final int KEPT_STEP_BYTES = 64 * 1024;
@@ -56,7 +57,7 @@ final class ZeroFill implements Maintenance.Task {
             }
             return fills ? fill(active, limit, zeros) : spares && spare();
         } catch (IOException e) {
-            full(nowMs); // nothing but zeros was to be written
+            full(nowMs); // harmless: only zeros were being written
             return false;
         }
     }
@@ -87,7 +88,7 @@ final class ZeroFill implements Maintenance.Task {
         try {
             active.file().force();
         } catch (IOException e) {
-            throw failure.fail("force of a segment", e); // it may have been the writer's bytes
+            throw failure.fail("fsync of a segment", e); // the failed fsync may have covered the writer's data too
         }
         return true;
     }

@@ -1,21 +1,19 @@
 /**
- * The storage engine of a shard: one append-only log and the indexes that find a message in it. It knows queues by
- * number and records by kind, and nothing of topics or groups.
+ * The storage engine of a shard: one append-only commit log plus the indexes that locate messages in it. It identifies
+ * queues by number and records by kind, and knows nothing about topics or groups.
  *
- * <p>What it promises: what was forced and published is there after any crash, once and in order; what is damaged is
- * told, and takes nothing good with it.
- *
+ * <p>Guarantees: data that was fsynced and published survives any crash, exactly once and in order; corruption is
+ * reported and does not affect intact data.
  * <pre>
- *   log/                                  an entry is what one batch became
+ *   log/                                  an entry holds the records of one batch
  *   00000000000000000000.log  ├─entry─┼──entry──┼─entry─┤
- *   00000000000268431360.log  ├──entry──┼─entry─┼─ … zeros, filled ahead
+ *   00000000000268431360.log  ├──entry──┼─entry─┼─ … zeros, preallocated
  *                                       ▲       ▲
- *                     forced: durable ──┘       └── written: end
- *   index/        n-th message of a queue, messages with a key
- *   checkpoint-P  state and index tables at P; two are kept; opening replays what is behind the newest
+ *                    fsynced: durable ──┘       └── written: end
+ *   index/        queue index (offset to position) and key index
+ *   checkpoint-P  state and index tables at P; two are kept; recovery replays the log after the newest
  * </pre>
- *
- * Start at {@link io.ternmq.log.CommitLog}. Every byte on the disk is in {@code docs/storage-format.md}.
+ * Start at {@link io.ternmq.log.CommitLog}. The on-disk format is specified in {@code docs/storage-format.md}.
  */
 @NullMarked
 package io.ternmq.log;

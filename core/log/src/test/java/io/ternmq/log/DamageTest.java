@@ -31,7 +31,7 @@ class DamageTest {
                 damage.report(position, 1, "broken");
             }
         }
-        assertThat(told).hasSize(Damage.PLACES_MAX).last().asString().endsWith("further places are not told of");
+        assertThat(told).hasSize(Damage.PLACES_MAX).last().asString().endsWith("further corrupt ranges are not reported");
         assertThat(damage.count()).isEqualTo(Damage.PLACES_MAX);
     }
 }

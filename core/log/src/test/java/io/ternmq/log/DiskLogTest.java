@@ -121,7 +121,7 @@ class DiskLogTest {
             Files.move(folder, aside);
             await().untilAtomic(told, notNullValue());
             Files.move(aside, folder);
-            assertThat(told.get()).hasMessageContaining("folder").hasMessageContaining(folder.toString());
+            assertThat(told.get()).hasMessageContaining("directory").hasMessageContaining(folder.toString());
             assertThatThrownBy(() -> write(log, 0, 10)).isInstanceOf(LogFailedException.class);
             assertThat(count(log)).isEqualTo(COUNT);
         }

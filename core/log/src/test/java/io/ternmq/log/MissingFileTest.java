@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 /** What becomes of a log when one of its files is taken away or cut. */
 class MissingFileTest {
     private static final int COUNT = 100;
-    private static final String MISSING = "no file has these bytes";
+    private static final String MISSING = "a segment file is missing or truncated";
 
     private final LogFixture fixture = new LogFixture(1).open();
 
@@ -80,8 +80,8 @@ class MissingFileTest {
         files().forEach(fixture.disk::lose);
         assertThatThrownBy(fixture::open)
                 .isInstanceOf(LogRefusedException.class)
-                .hasMessageContaining("no file in the folder 'log'")
-                .hasMessageContaining("put that folder's files back");
+                .hasMessageContaining("no file in the directory 'log'")
+                .hasMessageContaining("restore that directory's files");
     }
 
     @Test

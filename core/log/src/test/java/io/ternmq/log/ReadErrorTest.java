@@ -179,7 +179,7 @@ class ReadErrorTest {
         fixture.disk.failReads(FIRST, 1000, Long.MAX_VALUE);
         assertThatThrownBy(fixture::open)
                 .hasRootCauseInstanceOf(IOException.class)
-                .hasMessageContaining("copy the folder");
+                .hasMessageContaining("copy the readable parts of the directory");
     }
 
     @Test

@@ -119,7 +119,7 @@ class RecoveryTest {
         assertThatThrownBy(fixture::open)
                 .cause()
                 .isExactlyInstanceOf(IOException.class)
-                .hasMessageContaining("index: no room");
+                .hasMessageContaining("index: failed to");
         fixture.kill().disk.capacity(Long.MAX_VALUE / 2);
         fixture.open();
         assertThat(fixture.messages(0)).containsExactly(0L, 1L, 2L);

@@ -6,21 +6,21 @@ import java.lang.reflect.Constructor;
 import org.agrona.DirectBuffer;
 
 /**
- * Lets Agrona's buffers reach the memory. They are made on a class of the JDK's own package {@code jdk.internal.misc}, which the JVM keeps to itself unless
- * it is started with {@code --add-opens}. No application should have to know that, so the package is exported to them here, and to nobody else.
+ * Exports the JDK package {@code jdk.internal.misc} to Agrona, whose buffers need it, so that applications do not have
+ * to start the JVM with {@code --add-opens}. The package is exported only to Agrona's module.
  */
 public final class BufferAccess {
 
     private static final String PACKAGE = "jdk.internal.misc";
-    /** What lookups of the JDK itself have: they may use everything. */
+    /** The access mode of the JDK's trusted lookup, which bypasses all access checks. */
     private static final int TRUSTED = -1;
 
     private BufferAccess() {}
 
     /**
-     * To be called before the first buffer is used, which would fail otherwise. Any thread, any number of times.
+     * Must be called before the first buffer is used. Thread-safe and idempotent.
      *
-     * @throws IllegalStateException when this JVM does not allow it; names the option that does
+     * @throws IllegalStateException if this JVM forbids it; the message names the required JVM option
      */
     public static void open() {
         openTo(DirectBuffer.class.getModule());
@@ -47,8 +47,8 @@ public final class BufferAccess {
     }
 
     /**
-     * The JDK has a door for libraries that serialize objects: it makes any constructor accessible. Through it comes the lookup for which nothing is closed.
-     * By name, since not every runtime has the module {@code jdk.unsupported}.
+     * Creates a trusted lookup through {@code ReflectionFactory}, which lets serialisation libraries call any
+     * constructor. Loaded by name, because some runtimes lack the module {@code jdk.unsupported}.
      */
     private static MethodHandles.Lookup trustedLookup() throws ReflectiveOperationException {
         Class<?> door = Class.forName("sun.reflect.ReflectionFactory");

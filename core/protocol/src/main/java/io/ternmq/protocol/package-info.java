@@ -1,7 +1,7 @@
 /**
- * The bytes that every other module agrees on: RocketMQ's message record and its remoting frames.
+ * The binary formats shared by all modules: RocketMQ's message record and its remoting frames.
  *
- * <p>Nothing here keeps state or waits: bytes in, values out, and back.
+ * <p>This module only encodes and decodes; it keeps no state and never blocks.
  */
 @NullMarked
 package io.ternmq.protocol;

@@ -32,9 +32,9 @@ import org.agrona.collections.IntArrayList;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The batch that the shard works on: commands decide into it one after the other, each seeing what the ones before it
- * have applied. Nothing of it is visible outside until the shard has committed it. A command that throws while it decides
- * fails alone: what it has appended is dropped before anybody saw it, and the batch goes on. Shard thread only.
+ * The shard's current batch. Commands execute into it in order, each seeing the changes of earlier ones. Nothing is
+ * visible outside the shard until the batch is committed. If a command throws, only that command fails: its appends
+ * are discarded and the batch continues. Shard thread only.
  */
 final class Batch implements Decision, StagedChanges.Target {
     private final CommitLog log;
@@ -55,17 +55,17 @@ final class Batch implements Decision, StagedChanges.Target {
     private long nowMs;
     private long bytes;
     private @Nullable Command deciding;
-    /** It has come to its end, and a part of the batch may be on its way. */
+    /** True once the current command has finished deciding; part of the batch may already have been written. */
     private boolean isWhole;
 
     private @Nullable Command waiting;
     private boolean begun;
     private final AtomicLong appendedMessages = new AtomicLong();
 
-    /** A topic that the command made or changed, and what it was before. */
+    /** A topic that the current command created or changed, with its previous value for rollback. */
     private record MadeTopic(TopicPut put, @Nullable Topic before) {}
 
-    /** @param failed hears of what a command threw that is no refusal, which is a fault of ours */
+    /** @param failed receives unexpected exceptions (not rejections) thrown by commands, which indicate a bug */
     Batch(
             CommitLog log,
             ShardState state,
@@ -87,7 +87,7 @@ final class Batch implements Decision, StagedChanges.Target {
         this.failed = failed;
     }
 
-    /** Begins anew, at the shard's time. */
+    /** Starts a new batch at the given shard time. */
     void clear(long timeMs) {
         nowMs = timeMs;
         bytes = 0;
@@ -95,7 +95,7 @@ final class Batch implements Decision, StagedChanges.Target {
         answered.clear();
     }
 
-    /** Lets those decide on that had much to look at. @return how many */
+    /** Resumes the commands that yielded with work remaining, and returns their count. */
     int addAgain() {
         int count = again.size();
         for (int left = count; left > 0; left--) {
@@ -104,12 +104,11 @@ final class Batch implements Decision, StagedChanges.Target {
         return count;
     }
 
-    /** @return whether {@link #addAgain} has something to do */
     boolean hasMore() {
         return !again.isEmpty();
     }
 
-    /** Lets one command decide. */
+    /** Executes one command. */
     void add(Command command) {
         deciding = command;
         if (!begun) {
@@ -131,15 +130,15 @@ final class Batch implements Decision, StagedChanges.Target {
         }
     }
 
-    /** @return whether the command came to its end; else nothing is left of what it has appended */
+    /** Returns whether the command finished; if not, its appends have been discarded. */
     private boolean decided(Command command) {
         long bytesBefore = bytes;
         try {
             command.decide(this);
             return true;
         } catch (LogFailedException e) {
-            throw e; // nothing more can be written
-        } catch (Throwable e) { // whatever it was: the others of the batch have nothing to do with it
+            throw e; // the log accepts no more writes
+        } catch (Throwable e) { // no failure of one command may affect the rest of the batch
             log.dropCommand();
             staged.clear();
             madeTopics.forEach(made -> state.takeBack(made.put(), made.before()));
@@ -159,17 +158,17 @@ final class Batch implements Decision, StagedChanges.Target {
         } else if (cause instanceof CommandTooLargeException) {
             command.refuse(Refusal.TOO_LARGE, String.valueOf(cause.getMessage()));
             if (command instanceof InternalCommand) {
-                failed.accept(cause); // nobody else hears of it
+                failed.accept(cause); // an internal command has no client to report to
             }
         } else {
-            command.refuse(Refusal.FAILED, "the server failed at it and has noted why; nothing was changed");
+            command.refuse(Refusal.FAILED, "internal server error, see the server log; nothing was changed");
             failed.accept(cause);
         }
     }
 
     /**
-     * The batch will not be committed here any more. What its commands have decided may be on the disk all the same, and be there after the
-     * next start: nobody knows what became of them. One that could not come to its end, and those that were to go on, are refused.
+     * Aborts the batch without committing it. Its records may still have reached the disk and survive a restart, so
+     * the outcome of its commands is unknown. A partially executed command and commands that yielded are rejected.
      */
     void endUncommitted(String reason) {
         if (hasRecords()) {
@@ -191,23 +190,21 @@ final class Batch implements Decision, StagedChanges.Target {
         again.clear();
     }
 
-    /** @return whether there is something to write */
     boolean hasRecords() {
         return bytes > 0;
     }
 
-    /** @return bytes of the records so far */
     long bytes() {
         return bytes;
     }
 
-    /** @return the next command to answer, in the order they came, or null; each is handed over once */
+    /** Removes and returns the next command to complete, in arrival order, or null. */
     @Nullable
     Command pollAnswered() {
         return answered.poll();
     }
 
-    /** Hands over those that append messages, in the order they came, before the batch is committed. */
+    /** Removes the append commands and passes them to the consumer in arrival order, before the batch is committed. */
     void takeSends(Consumer<Command> taker) {
         for (int left = answered.size(); left > 0; left--) {
             Command command = answered.remove();
@@ -219,12 +216,12 @@ final class Batch implements Decision, StagedChanges.Target {
         }
     }
 
-    /** @return messages appended since the shard was opened; any thread */
+    /** Returns the number of messages appended since the shard was opened. Thread-safe. */
     long appendedMessages() {
         return appendedMessages.get();
     }
 
-    /** @return the queues that were appended to since the caller last cleared the list */
+    /** Returns the queues appended to since the caller last cleared this list. */
     IntArrayList appendedQueues() {
         return appendedQueues;
     }
@@ -267,7 +264,7 @@ final class Batch implements Decision, StagedChanges.Target {
         if (!log.hasRoom(wantedBytes, false)) {
             command.refuse(
                     Refusal.DISK_FULL,
-                    log.space() + ": full but for its reserve (expected: room for " + wantedBytes + " bytes)");
+                    log.space() + ": full except for the reserve (expected: free space for " + wantedBytes + " bytes)");
             return false;
         }
         return true;
@@ -279,7 +276,7 @@ final class Batch implements Decision, StagedChanges.Target {
             return false;
         }
         if (!hasRoom(wantedBytes)) {
-            command.refuse(Refusal.DISK_FULL, space() + ": full (expected: room for " + wantedBytes + " bytes)");
+            command.refuse(Refusal.DISK_FULL, space() + ": full (expected: free space for " + wantedBytes + " bytes)");
             return false;
         }
         return true;
@@ -311,7 +308,7 @@ final class Batch implements Decision, StagedChanges.Target {
         long position = log.appendControl(record.kind(), recordOutput.buffer(), 0, recordOutput.length());
         bytes += recordOutput.length();
         staged.add(record, position);
-        if (record instanceof TopicPut put) { // whoever makes a topic goes on with it at once
+        if (record instanceof TopicPut put) { // applied immediately, because the command that creates a topic may use it right away
             madeTopics.push(new MadeTopic(put, state.topics().get(put.config().name())));
             state.apply(record, position);
         }

@@ -3,14 +3,16 @@ package io.ternmq.broker;
 import org.agrona.concurrent.NanoClock;
 
 /**
- * Decides how long a batch waits for others before it is forced. Those whose messages the last force carried likely send the next ones
- * at once, but need a moment to wake up: a force without them would make them wait for the whole of it and go with the next one, in two
- * groups for ever. So a batch waits until as many are together as were waiting at the last force, as long as they come one soon
- * after the other, and no longer than a force takes. Where fewer come, fewer are expected the next time. For whoever has the
- * shard's turn.
+ * Decides how long a batch waits for more producers before an fsync.
+ *
+ * <p>Producers acknowledged by the last fsync are likely to send again immediately, but need time to wake up. An fsync
+ * started without them would delay them by its full duration and split the producers into two alternating groups
+ * permanently. A batch therefore waits for as many producers as were pending at the last fsync, as long as they arrive
+ * in quick succession, and for at most the duration of one fsync. If fewer arrive, fewer are expected next time. Shard
+ * thread only.
  */
 final class GroupCommit {
-    /** The next one comes soon when it comes within such a part of the last force. */
+    /** The maximum gap between arrivals is the last fsync's duration divided by this value. */
     private static final int SOON_PART = 4;
 
     private final NanoClock clock;
@@ -25,20 +27,20 @@ final class GroupCommit {
         this.clock = clock;
     }
 
-    /** A force begins. */
+    /** Marks the start of an fsync. */
     void begin() {
         beganNanos = clock.nanoTime();
     }
 
-    /** The force that began has ended. */
+    /** Marks the end of the fsync. */
     void end() {
         lastNanos = clock.nanoTime() - beganNanos;
     }
 
     /**
-     * Those who waited for the force know that it has ended.
+     * Called after the producers waiting for the fsync were acknowledged.
      *
-     * @param writers how many they were, with those who came meanwhile
+     * @param writers their count, plus the commands that arrived in the meantime
      */
     void answered(int writers) {
         expected = writers;
@@ -47,7 +49,7 @@ final class GroupCommit {
         cameNanos = answeredNanos;
     }
 
-    /** @return whether a force should wait for others when so many writers are together */
+    /** Returns whether to delay the fsync for more producers, given the number already in the batch. */
     boolean isWorthWaiting(int writers) {
         if (writers == 0 || writers >= expected) {
             return false;
@@ -60,7 +62,7 @@ final class GroupCommit {
         return nowNanos - cameNanos < lastNanos / SOON_PART && nowNanos - answeredNanos < lastNanos;
     }
 
-    /** @return how long the last force took, in nanoseconds */
+    /** Returns the duration of the last fsync. */
     long lastNanos() {
         return lastNanos;
     }

@@ -9,11 +9,14 @@ import io.ternmq.broker.state.PendingProgress;
 import io.ternmq.log.CommitLog;
 import java.util.function.Consumer;
 
-/** What a shard does by the clock: progress to records, retention, checkpoints, late forces. Shard thread only. */
+/**
+ * The shard's periodic tasks: persisting consumer offsets, retention, checkpoints and periodic fsync. Shard thread
+ * only.
+ */
 final class Housekeeping {
-    /** So much of a group's progress may be lost in a crash; its messages then come again. */
+    /** Offsets committed within this interval may be lost in a crash, which causes redelivery. */
     static final long PROGRESS_INTERVAL_MS = 1_000;
-    /** How long the next slices of a checkpoint wait for those before them to be written, on a shard with nothing else to do. */
+    /** On an idle shard, the pause that lets checkpoint slices be written before the next ones are produced. */
     private static final long CHECKPOINT_PAUSE_MS = 2;
 
     private final CommitLog log;
@@ -25,7 +28,7 @@ final class Housekeeping {
     private long progressDueMs;
     private long forceDueMs;
     private long checkpointDueMs = Long.MAX_VALUE;
-    /** The disk had none for the last record of progress. */
+    /** The last offset record could not be written because the disk was full. */
     private boolean waitsForRoom;
 
     Housekeeping(ShardSettings settings, CommitLog log, PendingProgress progress, Leases leases, Trimming trimming) {
@@ -37,7 +40,7 @@ final class Housekeeping {
         this.forceIntervalMs = settings.flushIntervalMs();
     }
 
-    /** Hands over commands for what has come due. @return how many */
+    /** Submits commands for the tasks that are due, and returns their count. */
     int decide(long nowMs, Consumer<Command> executor) {
         int count = 0;
         if (hasProgress() && (nowMs >= progressDueMs || (progress.isFull() && !waitsForRoom))) {
@@ -48,7 +51,7 @@ final class Housekeeping {
         return count + trimming.decide(nowMs, executor);
     }
 
-    /** Does a little of what needs no record. @return how much was done */
+    /** Runs one step of the tasks that write no log record, and returns the amount of work done. */
     int work(long nowMs) {
         if (lateForces && nowMs >= forceDueMs) {
             forceDueMs = nowMs + forceIntervalMs;
@@ -59,7 +62,7 @@ final class Housekeeping {
         return count;
     }
 
-    /** @return when something of it is due, in milliseconds since 1970 */
+    /** Returns when the next task is due, in epoch milliseconds. */
     long nextMs() {
         long nextMs = Math.min(trimming.nextMs(), checkpointDueMs);
         if (hasProgress()) {
@@ -71,7 +74,7 @@ final class Housekeeping {
         return nextMs;
     }
 
-    /** What members have committed becomes a record; on a full disk it waits. */
+    /** Persists pending consumer offsets and lease changes; deferred while the disk is full. */
     void gatherProgress(Consumer<Command> executor) {
         leases.note(executor);
         executor.accept(new InternalCommand(this::noteProgress));

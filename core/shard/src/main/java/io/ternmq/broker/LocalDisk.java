@@ -3,10 +3,10 @@ package io.ternmq.broker;
 import io.ternmq.log.CommitLog;
 
 /**
- * Commits on this machine alone.
+ * Commits to the local disk only.
  *
- * @param forced whether a commit waits until the disk has it; else the operating system does, which survives a crash of the process and no
- *     power cut
+ * @param forced whether a commit waits for fsync; otherwise data reaches only the page cache and survives a process
+ *     crash but not a power failure
  */
 record LocalDisk(boolean forced) implements Replication {
     @Override

@@ -8,8 +8,8 @@ import org.agrona.concurrent.ManyToOneConcurrentArrayQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The commands that wait for the shard, bounded by count and by the bytes they hold. Any thread puts; whose turn it is
- * takes. The shard thread sleeps when there is nothing, until it is woken.
+ * The shard's command queue, bounded by count and by bytes. Any thread may offer; only the holder of the writer lock
+ * polls. The shard thread sleeps while the queue is empty.
  */
 final class Mailbox {
     private final ManyToOneConcurrentArrayQueue<Command> commands;
@@ -23,7 +23,7 @@ final class Mailbox {
         this.bytesMax = bytesMax;
     }
 
-    /** @return false when a limit is reached; the command was not taken */
+    /** Enqueues the command, or returns false if a limit is reached. */
     boolean offer(Command command) {
         int bytes = command.heldBytes();
         if (bytes > 0 && heldBytes.addAndGet(bytes) > bytesMax) {
@@ -37,20 +37,22 @@ final class Mailbox {
         return true;
     }
 
-    /** @return whether a command waits while the shard thread sleeps: who has put it must see to it that it is worked on */
+    /**
+     * Returns whether a command is queued while the shard thread sleeps. The submitter must then wake the thread or do
+     * the work itself.
+     */
     boolean isForgotten() {
-        // what was put must be visible before we look for a sleeper, as the sleeper looks again after it says it sleeps
+        // the offer must be visible before we read sleeper; sleep() rechecks the queue after setting it
         VarHandle.fullFence();
         return sleeper != null && !commands.isEmpty();
     }
 
-    /** @return the next command, or null when there is none */
     @Nullable
     Command poll() {
         return commands.poll();
     }
 
-    /** The command was answered; what it held is free. */
+    /** Releases the bytes held by a completed command. */
     void answered(Command command) {
         int bytes = command.heldBytes();
         if (bytes > 0) {
@@ -58,17 +60,18 @@ final class Mailbox {
         }
     }
 
-    /** @return how many commands may wait */
     int countMax() {
         return commands.capacity();
     }
 
-    /** @return how many commands wait */
     int count() {
         return commands.size();
     }
 
-    /** Sleeps until something is put, the time is over, or {@link #wake} or {@link #close} is called. Shard thread. */
+    /**
+     * Sleeps until the timeout, {@link #wake} or {@link #close}; returns immediately if a command is queued. Shard
+     * thread only.
+     */
     void sleep(long nanos) {
         sleeper = Thread.currentThread();
         VarHandle.fullFence();
@@ -78,16 +81,19 @@ final class Mailbox {
         sleeper = null;
     }
 
-    /** Ends the sleep of the shard thread; costs no system call when it does not sleep. */
+    /** Wakes the shard thread. Makes no system call if the thread is not sleeping. */
     void wake() {
-        VarHandle.fullFence(); // see isForgotten
+        VarHandle.fullFence(); // see isUnattended
         Thread thread = sleeper;
         if (thread != null) {
             LockSupport.unpark(thread);
         }
     }
 
-    /** Ends the sleep of the shard thread for ever: one that is about to begin, too, which {@link #wake} alone would miss. */
+    /**
+     * Wakes the shard thread and prevents any further sleep, including one about to begin, which {@link #wake} alone
+     * would miss.
+     */
     void close() {
         closed = true;
         wake();

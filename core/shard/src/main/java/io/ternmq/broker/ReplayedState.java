@@ -14,14 +14,17 @@ import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** Ties the state to the log: replays into it, and cuts it into slices for checkpoints. Shard thread only. */
+/**
+ * Connects the shard state to the log: replays records into it and serializes it in slices for checkpoints. Shard
+ * thread only.
+ */
 final class ReplayedState implements LogState, StateEffects {
     private final ShardState state = new ShardState(this);
 
     private final @Nullable RecentSends recentSends;
     private @Nullable CommitLog log;
 
-    /** @param recentSends gets the messages; null where nobody asks for them */
+    /** @param recentSends receives the replayed messages; null if they are not needed */
     ReplayedState(@Nullable RecentSends recentSends) {
         this.recentSends = recentSends;
     }

@@ -3,27 +3,27 @@ package io.ternmq.broker;
 import io.ternmq.log.CommitLog;
 
 /**
- * Makes of what a shard has decided something that cannot be lost: the one place through which a shard commits. Here that is the disk
- * of this machine; a cluster would wait for a majority of its nodes. Nothing is seen and nobody is answered before it has returned.
- * Called by whoever has the shard's turn.
+ * Makes a batch durable; the shard's only commit path. No change is visible and no response is sent until the commit
+ * returns. Shard thread only.
  */
 interface Replication {
     /**
-     * Commits all that was appended to the log and is not committed.
+     * Commits everything appended to the log since the last commit.
      *
-     * @return false when there is no room for it: it is kept, nothing else may be decided, and this is to be called again
-     * @throws RuntimeException when nobody knows whether it will be there after the next start. The shard ends then, and the commands of
-     *     the batch end as {@link io.ternmq.broker.command.Command#unknown unknown}
+     * @return false if the disk is full: the data is retained, no other command may execute, and the call must be
+     *     retried
+     * @throws RuntimeException if it is unknown whether the data will survive a restart. The shard then stops, and the
+     *     batch's commands end as {@link io.ternmq.broker.command.Command#unknown unknown}
      */
     boolean commit(CommitLog log);
 
     /**
-     * Returns once those may be answered whose requests left nothing to commit.
+     * Blocks until it is safe to respond to requests that wrote nothing.
      *
-     * @throws RuntimeException when this shard may not be the one that decides any more; it ends then
+     * @throws RuntimeException if this shard may no longer be the leader; the shard then stops
      */
     void confirm(CommitLog log);
 
-    /** Those who waited for a commit were answered: what can wait until then is done now. */
+    /** Called after the responses of a commit were sent, to run deferred work. */
     void answered(CommitLog log);
 }

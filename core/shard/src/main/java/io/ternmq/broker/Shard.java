@@ -27,21 +27,22 @@ import org.agrona.concurrent.NanoClock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A shard: one commit log, its state, and one writer that changes them. Commands are submitted by any thread and
- * answered once what they decided is committed; reads go to the log directly and see only what is committed.
+ * A shard: one commit log, its state and a single writer. Any thread may submit commands, which complete once their
+ * records are committed. Reads go directly to the log and see only committed data.
  *
- * <p>The writer is whoever has the turn. That is the shard's own thread while there is much to do. When it sleeps and an
- * event loop brings commands, {@link #work} lets the loop take the turn for a round: two thread switches cost more than
- * the round. What may take long is left to the shard's thread: what comes due by the clock, and forces, but for one of a
- * single command where the disk is quick.
- * "Shard thread" in comments means whoever has the turn.
+ * <p>The writer is the thread that holds the writer lock. Under load that is the shard's own thread. While it sleeps,
+ * {@link #work} lets the submitting event loop run an iteration inline, because two context switches cost more than
+ * the iteration. Slow work is left to the shard's own thread: timed tasks and fsync, except the fsync of a single
+ * command on a fast disk. In comments, "shard thread" means the holder of the writer lock.
  */
 public final class Shard implements AutoCloseable {
-    /** One for what is there, one for who waits for it, one to see that nothing is left. */
+    /**
+     * One iteration for the queued commands, one for the waiters they wake, and one to confirm that nothing is left.
+     */
     private static final int BORROWED_ROUNDS = 3;
-    /** With more than that, an event loop has better to do during the force: it takes in the next batch. */
+    /** With more commands, the event loop should read the next batch instead of blocking on fsync. */
     private static final int FORCED_COMMANDS_MAX = 1;
-    /** Other nodes are not to be waited for by an event loop. */
+    /** An event loop must never block on replication. */
     private static final int NO_COMMANDS = 0;
 
     private final CommitLog log;
@@ -56,7 +57,7 @@ public final class Shard implements AutoCloseable {
     private final AtomicBoolean closeBegun = new AtomicBoolean();
     private volatile boolean closing;
     private volatile boolean finished;
-    /** When the shard's thread wants to be awake again, in its clock's milliseconds. */
+    /** When the shard's thread will next wake up, in shard time. */
     private volatile long wakesMs = Long.MAX_VALUE;
 
     private Shard(ShardSettings settings, ShardLog opened, ShardLoop loop, Mailbox mailbox, Catalog catalog) {
@@ -70,7 +71,7 @@ public final class Shard implements AutoCloseable {
         this.thread = new Thread(this::run, "tern-shard");
     }
 
-    /** Opens the log in the folder and {@link #lead leads} it. */
+    /** Opens the log in the directory and calls {@link #lead}. */
     public static Shard open(
             ShardSettings settings,
             LogDirectory directory,
@@ -88,12 +89,12 @@ public final class Shard implements AutoCloseable {
     }
 
     /**
-     * Makes a shard of an open log: from now on it is decided here what becomes part of it. Makes the shard's own topics where they are
-     * missing. Nothing happens by itself before {@link #start}.
+     * Creates the shard that acts as the only writer of an open log, and creates any missing system topics. No
+     * background work runs before {@link #start}.
      *
-     * @param opened belongs to the shard, which closes it
-     * @param clock     wall-clock milliseconds
-     * @param nanoClock tells how much time passes
+     * @param opened owned and closed by the shard
+     * @param clock wall clock, in milliseconds
+     * @param nanoClock monotonic clock
      */
     public static Shard lead(
             ShardSettings settings, ShardLog opened, EpochClock clock, NanoClock nanoClock, ShardListener listener) {
@@ -106,9 +107,9 @@ public final class Shard implements AutoCloseable {
     }
 
     /**
-     * Lets a shard that opened read-only write again: the operator knows of the damage that {@link #recoveryReport} names,
-     * and that changes of state may be lost with it. Recorded in the log, so that every later start comes to the same.
-     * Before {@link #start}; does nothing when the shard is not read-only.
+     * Makes a shard that opened read-only writable again. The operator thereby accepts the corruption listed in
+     * {@link #recoveryReport} and the possible loss of state changes. This is recorded in the log, so later restarts
+     * reach the same state. Call before {@link #start}; does nothing unless the shard is read-only.
      */
     public void acceptDamage() {
         if (log.readOnlyReason() != null) {
@@ -117,20 +118,19 @@ public final class Shard implements AutoCloseable {
         }
     }
 
-    /** @return why nothing may be written until {@link #acceptDamage}, or null; before {@link #start} */
+    /** Returns why the shard is read-only until {@link #acceptDamage}, or null. Call before {@link #start}. */
     public @Nullable String readOnlyReason() {
         return log.readOnlyReason();
     }
 
-    /** Starts the shard's thread. */
     public void start() {
         thread.start();
     }
 
     /**
-     * Hands a command over. Any thread.
+     * Submits a command. Thread-safe.
      *
-     * @return false when the mailbox is full; the caller then answers 'busy' in its own protocol
+     * @return false if the mailbox is full; the caller then sends its protocol's "busy" response
      */
     public boolean submit(Command command) {
         boolean taken = enqueue(command);
@@ -141,24 +141,24 @@ public final class Shard implements AutoCloseable {
     }
 
     /**
-     * Hands a command over as {@link #submit} does, but the shard may sleep on: {@link #work} must follow soon. For
-     * those who bring several commands at a time. Any thread.
+     * Like {@link #submit}, but does not wake the shard, so the caller must call {@link #work} soon. Use it to submit
+     * several commands at once. Thread-safe.
      *
-     * @return false when the mailbox is full
+     * @return false if the mailbox is full
      */
     public boolean enqueue(Command command) {
         if (closing || !mailbox.offer(command)) {
             return false;
         }
-        if (finished) { // it closed in between
+        if (finished) { // the shard closed concurrently
             refuseRest();
         }
         return true;
     }
 
     /**
-     * Has what was enqueued worked on: by the shard's thread where it is awake already or must be, else here and now. A
-     * thread of ours that is never interrupted, and no command's callback.
+     * Processes the enqueued commands: on the shard's thread if it is awake or required, otherwise inline. Call only
+     * from a broker thread that is never interrupted, and never from a command's callback.
      */
     public void work() {
         if (!mailbox.isForgotten()) {
@@ -179,12 +179,15 @@ public final class Shard implements AutoCloseable {
         }
     }
 
-    /** @return whether the calling thread has the turn, as in what a command's callback does: it must not wait for the shard */
+    /**
+     * Returns whether the calling thread holds the writer lock, as in a command's callback. Such a thread must not
+     * block on the shard.
+     */
     public boolean isWorkedHere() {
         return turn.isHeldByCurrentThread();
     }
 
-    /** @return whether the shard's thread must go on */
+    /** Returns whether the shard's thread must be woken to continue. */
     private boolean workHere() {
         for (int round = 0; round < BORROWED_ROUNDS && loop.isQuick(); round++) {
             if (loop.doBorrowedWork() == 0) {
@@ -194,117 +197,122 @@ public final class Shard implements AutoCloseable {
         return true;
     }
 
-    /** @return the committed topics, groups and settings; any thread */
+    /** Returns the committed topics, groups and settings. Thread-safe. */
     public Catalog catalog() {
         return catalog;
     }
 
-    /** @return the account that this shard and its clients charge their memory to; any thread */
+    /** Returns the account that this shard and its clients charge their memory to. Thread-safe. */
     public MemoryAccount memory() {
         return memory;
     }
 
-    /** From now on the watch hears of committed messages in its queues, until it is closed. Any thread. */
+    /** Registers a watch, which is notified of messages committed to its queues until it is closed. Thread-safe. */
     public void watch(QueueWatch watch) {
         loop.watch(watch);
     }
 
-    /** @return how transactions begin and end; what any thread may call of it */
+    /** Returns the transaction service. Callers may use only its thread-safe methods. */
     public Transactions transactions() {
         return loop.transactions();
     }
 
-    /** @return what stores a message once that clients send again since its answer was lost with a node; null without a cluster. Any thread */
+    /** Returns the deduplicator for sends retried after a failover, or null outside a cluster. Thread-safe. */
     public @Nullable Repeats repeats() {
         return loop.repeats();
     }
 
-    /** @return consuming by lease; what any thread may call of it */
+    /** Returns the lease service. Callers may use only its thread-safe methods. */
     public Leases leases() {
         return loop.leases();
     }
 
-    /** @return to whom queues belong; what any thread may call of it */
+    /** Returns the queue ownership table. Callers may use only its thread-safe methods. */
     public QueueClaims claims() {
         return loop.claims();
     }
 
-    /** @return what one command may bring, to refuse what is more before it is submitted; any thread */
+    /**
+     * Returns the size limits of one command, so that oversized requests can be rejected before submission.
+     * Thread-safe.
+     */
     public CommandLimits limits() {
         return log.limits();
     }
 
-    /** @return reads committed messages; any thread of ours */
+    /** Returns the reader of committed messages, usable from any broker thread. */
     public LogReader reader() {
         return log.reader();
     }
 
-    /** @return the queues' extents; any thread */
+    /** Returns the queue index, with each queue's offset range. Thread-safe. */
     public QueueIndex queues() {
         return log.queues();
     }
 
-    /** @return finds messages by key; any thread of ours */
+    /** Returns the key index, usable from any broker thread. */
     public KeyIndex keys() {
         return log.keys();
     }
 
     /**
-     * The shard's time, by which all that waits is due. Any thread.
+     * Returns the shard time, the basis of all timeouts and delays. Thread-safe.
      *
-     * @return the clock's, in milliseconds since 1970, but never going back: while the clock is behind it, it goes on by the time that
-     *     passes, an eighth slower
+     * @return epoch milliseconds that follow the wall clock but never decrease: while the wall clock is behind, shard
+     *     time advances at 7/8 of real time
      */
     public long timeMs() {
         return loop.timeMs();
     }
 
     /**
-     * The shard's time at a moment of the clock, which is when something is due that shall not come before that moment. Any thread.
+     * Converts a wall-clock time to shard time, for scheduling work that must not run earlier. Thread-safe.
      *
-     * @param momentMs milliseconds since 1970
-     * @return the same as a rule; later while the shard's time is ahead of the clock
+     * @param momentMs epoch milliseconds
+     * @return normally the same value; a later one while shard time is ahead of the wall clock
      */
     public long timeAtMs(long momentMs) {
         return loop.timeAtMs(momentMs);
     }
 
-    /** @return by how many milliseconds the shard's time is ahead of the clock, which was set back; 0 as a rule; any thread */
+    /** Returns how far shard time is ahead of a wall clock that was set back; normally 0. Thread-safe. */
     public long timeAheadMs() {
         return loop.timeAheadMs();
     }
 
-    /** @return figures for operators; any thread */
+    /** Returns a snapshot of the shard's statistics. Thread-safe. */
     public ShardFigures figures() {
         return loop.figures();
     }
 
-    /** @return how many commands may wait; any thread */
+    /** Returns the mailbox capacity, in commands. Thread-safe. */
     public int mailboxCountMax() {
         return mailbox.countMax();
     }
 
-    /** @return what the log's disk holds; any thread */
+    /** Returns the usage of the log's disk. Thread-safe. */
     public DiskSpace diskSpace() {
         return log.diskSpace();
     }
 
-    /** @return what opening the log found */
     public RecoveryReport recoveryReport() {
         return log.recoveryReport();
     }
 
-    /** One round of work without the thread, for tests. @return how much was done */
+    /** Runs one iteration on the calling thread and returns the amount of work done. For tests. */
     int doWork() {
         return loop.doWork();
     }
 
-    /** One round of the log's background work, for tests whose log has no thread. @return whether something was done */
+    /**
+     * Runs one step of the log's background work and returns whether it did anything. For tests whose log has no
+     * thread.
+     */
     boolean maintain() {
         return log.maintain();
     }
 
-    /** Answers what was submitted, forces it, writes a checkpoint and closes the log. A second call does nothing. */
+    /** Completes the submitted commands, fsyncs, writes a checkpoint and closes the log. Idempotent. */
     @Override
     public void close() {
         if (!closeBegun.compareAndSet(false, true)) {
@@ -332,7 +340,7 @@ public final class Shard implements AutoCloseable {
                 stopped.await();
                 break;
             } catch (InterruptedException e) {
-                interrupted = true; // the log must not be closed under its writer
+                interrupted = true; // the log must not be closed while its writer is running
             }
         }
         if (interrupted) {
@@ -354,7 +362,7 @@ public final class Shard implements AutoCloseable {
         }
     }
 
-    /** @return how long to sleep at most; 0 when there may be more to do */
+    /** Runs one iteration and returns the maximum nanoseconds to sleep; 0 if more work may be pending. */
     private long takeTurn() {
         turn.lock();
         try {
@@ -379,7 +387,7 @@ public final class Shard implements AutoCloseable {
         refuseRest();
     }
 
-    /** What came too late for the last round is answered all the same, by whoever closes or by whoever brought it. */
+    /** Rejects commands that missed the last iteration. Called by the closing thread or by the submitter. */
     private void refuseRest() {
         turn.lock();
         try {

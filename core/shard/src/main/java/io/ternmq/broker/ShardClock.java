@@ -5,34 +5,34 @@ import org.agrona.concurrent.EpochClock;
 import org.agrona.concurrent.NanoClock;
 
 /**
- * The shard's time: the clock's, but it never goes back and never stands still.
+ * Shard time: follows the wall clock, but never goes backwards and never stops.
  *
- * <p>A clock may be set back, or may have been ahead when the log's last entry was written. Then the shard's time is ahead of it and
- * goes on by the time that really passes, an eighth slower, so that what waits comes due, nothing does early, and the clock
+ * <p>The wall clock may be set back, or may have been ahead when the last log entry was written. Shard time is then
+ * ahead and advances at 7/8 of real time, so that timeouts still expire, none expires early, and the wall clock
  * catches up.
  *
- * <p>{@link #advance} and {@link #takeUnseenMs} belong to whoever has the shard's turn, the rest to any thread.
+ * <p>{@link #advance} and {@link #takeUnseenMs} are for the shard thread only; the other methods are thread-safe.
  */
 final class ShardClock {
-    /** While it is ahead of the clock the shard's time loses one part in so many of what passes. */
+    /** While ahead of the wall clock, shard time loses elapsed time divided by this value. */
     private static final long LOST_PART = 8;
 
-    /** Clocks are corrected by less at a time. */
+    /** Smaller differences count as normal clock slewing, not as a jump. */
     private static final long SLEW_MS_MAX = 1_000;
 
     private final EpochClock clock;
     private final NanoClock nanoClock;
     private volatile Seen seen;
-    /** By how much the clock went on though no such time passed, or none was seen. */
+    /** Total forward jump of the wall clock, including downtime, not yet reported. */
     private long unseenMs;
 
-    /** What the shard's time was when so much time had passed. */
+    /** A shard time and the monotonic clock reading taken with it. */
     private record Seen(long timeMs, long nanos) {}
 
     /**
-     * @param clock wall-clock milliseconds
-     * @param nanoClock what passes, whatever happens to the clock
-     * @param lastMs the time of what was written last
+     * @param clock wall clock, in milliseconds
+     * @param nanoClock monotonic clock
+     * @param lastMs timestamp of the last log entry
      */
     ShardClock(EpochClock clock, NanoClock nanoClock, long lastMs) {
         this.clock = clock;
@@ -41,9 +41,9 @@ final class ShardClock {
         this.unseenMs = lastMs > 0 ? seen.timeMs - lastMs : 0;
     }
 
-    /** @return the shard's time now, in milliseconds since 1970, at least what was returned before */
+    /** Advances and returns the shard time, in epoch milliseconds. Never decreases. */
     long advance() {
-        // The clock first: what passes between the two readings would be counted twice, and this time be ahead.
+        // Read the wall clock first; otherwise the time between the two reads counts twice and shard time runs ahead.
         long clockMs = clock.time();
         long nanos = nanoClock.nanoTime();
         long atLeastMs = atLeastMs(seen, nanos);
@@ -58,31 +58,32 @@ final class ShardClock {
         return clockMs;
     }
 
-    /** @return by how many milliseconds the clock went on unseen since the last call, a start included */
+    /** Returns and resets the total forward clock jump since the last call, including downtime before startup. */
     long takeUnseenMs() {
         long taken = unseenMs;
         unseenMs = 0;
         return taken;
     }
 
-    /** @return the shard's time now, in milliseconds since 1970 */
+    /** Returns the current shard time, in epoch milliseconds. */
     long timeMs() {
         return Math.max(clock.time(), atLeastMs(seen, nanoClock.nanoTime()));
     }
 
-    /** @return by how many milliseconds the shard's time is ahead of the clock; 0 as a rule */
+    /** Returns how far shard time is ahead of the wall clock; normally 0. */
     long aheadMs() {
         return Math.max(0, atLeastMs(seen, nanoClock.nanoTime()) - clock.time());
     }
 
     /**
-     * The shard's time at a moment that somebody names by the clock. While the shard's time is ahead of it, the two meet later.
+     * Converts a wall-clock time to shard time. The two differ while shard time is ahead.
      *
-     * @param momentMs milliseconds since 1970
-     * @return what the shard's time will be then if nobody sets the clock again; a moment that is over as it is
+     * @param momentMs epoch milliseconds
+     * @return the shard time at that instant, assuming the clock is not adjusted again; a past time is returned
+     *     unchanged
      */
     long timeAtMs(long momentMs) {
-        // The clock last: what passes between the two readings would be waited for twice.
+        // Read the wall clock last; otherwise the time between the two reads is waited for twice.
         long atLeastMs = atLeastMs(seen, nanoClock.nanoTime());
         long waitMs = momentMs - clock.time();
         return waitMs <= 0 ? momentMs : Math.max(momentMs, atLeastMs + waitMs - waitMs / LOST_PART);

@@ -3,14 +3,14 @@ package io.ternmq.broker;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A shard's figures at one moment.
+ * A snapshot of a shard's statistics.
  *
- * @param appendedMessages messages appended since it was opened
- * @param committedPosition the end of what readers see, in bytes of the log
- * @param startPosition the first byte of the log that is kept
- * @param damageCount places of the log that were found damaged or unreadable since it was opened
- * @param waitingConsumers consumers that wait for a message
- * @param mailboxCount commands that wait
+ * @param appendedMessages messages appended since the shard was opened
+ * @param committedPosition end of the readable log, in bytes
+ * @param startPosition first retained byte of the log
+ * @param damageCount corrupt or unreadable log regions found since the shard was opened
+ * @param waitingConsumers consumers in a long poll
+ * @param mailboxCount queued commands
  * @param stoppedReason why the shard stopped, or null while it runs
  */
 public record ShardFigures(

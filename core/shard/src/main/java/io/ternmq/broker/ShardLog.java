@@ -17,8 +17,8 @@ import org.agrona.concurrent.EpochClock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A shard's log and the state that its records make: all that there is of a shard before somebody decides on it. Opened, it is as the
- * last writer left it; {@link Shard#lead} makes a shard of it. Belongs to one thread until then, and to the shard afterwards.
+ * A shard's log and the state replayed from it, without a writer. {@link Shard#lead} turns it into a running shard. It
+ * is confined to one thread until then, and owned by the shard afterwards.
  */
 public final class ShardLog implements AutoCloseable {
     private final CommitLog log;
@@ -43,10 +43,10 @@ public final class ShardLog implements AutoCloseable {
     }
 
     /**
-     * Opens the log in the folder and recovers it.
+     * Opens and recovers the log in the directory.
      *
-     * @param clock wall-clock milliseconds
-     * @throws io.ternmq.log.LogRefusedException when it cannot be opened without losing what was written; says what to do
+     * @param clock wall clock, in milliseconds
+     * @throws io.ternmq.log.LogRefusedException if opening would lose data; the message says what to do
      */
     public static ShardLog open(
             ShardSettings settings, LogDirectory directory, EpochClock clock, ShardListener listener)
@@ -55,9 +55,9 @@ public final class ShardLog implements AutoCloseable {
     }
 
     /**
-     * As {@link #open(ShardSettings, LogDirectory, EpochClock, ShardListener)}, for a node of a cluster.
+     * Like {@link #open(ShardSettings, LogDirectory, EpochClock, ShardListener)}, for a cluster node.
      *
-     * @param recentSends learns of all messages; the same one each time that this process opens the log
+     * @param recentSends receives every message; pass the same instance each time this process opens the log
      */
     public static ShardLog open(
             ShardSettings settings,
@@ -74,7 +74,9 @@ public final class ShardLog implements AutoCloseable {
         return opened;
     }
 
-    /** Charges the state as it is now. It is never rejected: what was stored must open, whatever the budget. */
+    /**
+     * Charges the current state to the memory budget. Never rejected: stored data must open regardless of the budget.
+     */
     void chargeState() {
         metadata.resize(state.metadataBytes());
         transactions.resize(state.transactionBytes());
@@ -86,39 +88,37 @@ public final class ShardLog implements AutoCloseable {
     }
 
     /**
-     * The log itself: a node that does not lead has it follow, and others read it.
-     *
-     * @return open until this is closed, or the shard that was made of it
+     * Returns the commit log, which a follower replicates into and readers read. It stays open until this object, or
+     * the shard created from it, is closed.
      */
     public CommitLog log() {
         return log;
     }
 
     /**
-     * The topics, groups and settings that are committed.
-     *
-     * @return the same one before and after a shard is made of this log; as {@link #publish} or the shard left it. Any thread
+     * Returns the committed topics, groups and settings, as last published by {@link #publish} or the shard. The
+     * instance stays the same when a shard is created from this log. Thread-safe.
      */
     public Catalog catalog() {
         return catalog;
     }
 
-    /** Tells the catalog everything. For who follows, before it does. */
+    /** Publishes the whole state to the catalog. A follower calls this before it starts replicating. */
     public void publishAll() {
         state.markAllChanged();
         publish();
     }
 
-    /** Tells the catalog what has changed. For who follows, between batches. */
+    /** Publishes state changes to the catalog. A follower calls this between batches. */
     public void publish() {
         chargeState();
         state.publish(catalog);
     }
 
     /**
-     * The shard that is made of this log commits what a majority of several nodes has, not what this disk has.
+     * Makes the shard created from this log commit to a quorum instead of the local disk.
      *
-     * @param committer waits for the majority
+     * @param committer waits for the quorum
      */
     public void commitBy(EntryCommitter committer) {
         log.commitBy(committer);
@@ -126,8 +126,8 @@ public final class ShardLog implements AutoCloseable {
     }
 
     /**
-     * The shard that is made of this log answers sends as soon as it has put them in order, before they are committed: they are lost if this
-     * node is. Readers see them once they are committed, as ever.
+     * Makes the shard created from this log acknowledge sends once they are sequenced, before the commit, so they can
+     * be lost with this node. Readers still see only committed messages.
      */
     public void answerSealed() {
         answersSealed = true;
@@ -137,32 +137,33 @@ public final class ShardLog implements AutoCloseable {
         return answersSealed;
     }
 
-    /** In so many parts the state is compared. */
+    /** Returns the number of parts into which the state digest is split. */
     public static int digestParts() {
         return Progress.PARTS;
     }
 
     /**
-     * Compares the state with that of other nodes, a part at a time. For who follows, between batches; and for who commits, in the commit.
+     * Computes the digest of one part of the state, for comparison between replicas. A follower calls this between
+     * batches, the leader during a commit.
      *
      * @param part 0 to {@link #digestParts}-1
-     * @return the same on all nodes that have the same entries; nothing while a command is being written, whose changes are not in the state yet
+     * @return a value that is equal on all nodes with the same entries; empty while a command is being written whose
+     *     changes are not yet applied
      */
     public OptionalLong digest(int part) {
         return isSettled ? OptionalLong.of(state.digest(part, log::nextOffset)) : OptionalLong.empty();
     }
 
-    /** The state has all that was decided, or has not for a moment. */
+    /** Sets whether the state reflects everything appended to the log. */
     void settled(boolean newSettled) {
         isSettled = newSettled;
     }
 
-    /** @return how the shard that is made of it commits */
     Replication replication(boolean isForced) {
         return new LocalDisk(isForced && !committedElsewhere);
     }
 
-    /** @return what tells repeated sends, for the shard that is made of it; null without a cluster */
+    /** Returns a deduplicator of retried sends for the shard, or null outside a cluster. */
     @Nullable
     Repeats repeats() {
         return recentSends == null ? null : new Repeats(recentSends, log);
@@ -176,7 +177,7 @@ public final class ShardLog implements AutoCloseable {
         return state;
     }
 
-    /** Gives the folder back; for a log that no shard was made of. */
+    /** Releases the directory. Only for a log that was not turned into a shard. */
     @Override
     public void close() throws IOException {
         memory.close();

@@ -33,19 +33,19 @@ import org.agrona.concurrent.NanoClock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The shard's rounds: take commands, let them decide, write, force, publish, answer. All of it belongs to whoever has
- * the shard's turn, but for {@link #figures}, {@link #timeMs}, {@link #timeAtMs}, {@link #timeAheadMs} and {@link #claims}.
+ * The shard's main loop: poll commands, execute them, write, fsync, publish, respond. Shard thread only, except
+ * {@link #figures}, {@link #timeMs}, {@link #timeAtMs}, {@link #timeAheadMs} and {@link #claims}.
  */
 final class ShardLoop {
-    /** A batch takes so many commands at most, so that the first one is not kept waiting for the last. */
+    /** Bounds the latency of the first command in a batch. */
     private static final int BATCH_COUNT_MAX = 1_024;
-    /** A batch ends with the command that reaches so many bytes. */
+    /** A batch ends with the command that reaches this size. */
     private static final long BATCH_BYTES_MAX = 4L * 1024 * 1024;
 
-    /** A force that an event loop may wait for; solid-state disks take a fraction of it. */
+    /** The longest fsync that an event loop may block on; SSDs take a fraction of it. */
     private static final long QUICK_FORCE_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
-    /** Between two looks at what has come, where a force takes long: to look all the time would take a core. */
+    /** Mailbox polling interval during group commit on a slow disk, where spinning would occupy a core. */
     private static final long GATHER_PAUSE_NANOS = TimeUnit.MICROSECONDS.toNanos(50);
 
     private final boolean syncFlush;
@@ -75,12 +75,12 @@ final class ShardLoop {
     private final @Nullable Repeats repeats;
     private long nowMs;
 
-    /** What was decided is not written, since the disk has no room for it. */
+    /** The current batch could not be written because the disk is full. */
     private boolean unwritten;
 
     private long writeAgainMs;
 
-    /** Commands of this round that bring messages. */
+    /** Number of commands in this iteration that carry messages. */
     private int writers;
 
     private volatile @Nullable String stoppedReason;
@@ -128,7 +128,7 @@ final class ShardLoop {
         this.batch = new Batch(log, state, progress, waiters, delayed, timed, leases, memory, listener::commandFailed);
     }
 
-    /** Makes what every shard has and publishes what the log remembers; before the first round. */
+    /** Creates the system topics and publishes the recovered state. Call before the first iteration. */
     void begin() {
         state.markAllChanged();
         batch.clear(nowMs);
@@ -155,12 +155,16 @@ final class ShardLoop {
         }
     }
 
-    /** One round. @return how much was done; 0 says that it may sleep for {@link #idleNanos} */
+    /**
+     * Runs one iteration.
+     *
+     * @return the amount of work done; if 0, the caller may sleep for {@link #idleNanos}
+     */
     int doWork() {
         return doWork(true);
     }
 
-    /** As {@link #doWork}, for threads that have more to do: nobody is waited for. */
+    /** Like {@link #doWork}, but never waits for group commit. For event loops. */
     int doBorrowedWork() {
         return doWork(false);
     }
@@ -171,23 +175,26 @@ final class ShardLoop {
         }
         try {
             return unwritten ? workOnFullDisk() : round(mayWait);
-        } catch (Throwable e) { // the top of the shard: whatever it was, nothing more may be written
+        } catch (Throwable e) { // top-level handler: after any failure, nothing more may be written
             stop(e);
             return 1;
         }
     }
 
-    /** @return how long to sleep at most when a round found nothing to do */
+    /** Returns the maximum time to sleep after an idle iteration. */
     long idleNanos() {
         return TimeUnit.MILLISECONDS.toNanos(Math.max(1, nextMs() - nowMs));
     }
 
-    /** @return whether a round will likely be a matter of microseconds: nothing is due, and the last force took no longer */
+    /**
+     * Returns whether an iteration is likely to take only microseconds: no timed task is due and the last fsync was
+     * fast.
+     */
     boolean isQuick() {
         return groupCommit.lastNanos() <= QUICK_FORCE_NANOS && nextMs() > clock.timeMs();
     }
 
-    /** @return when the next round is due though nobody brings a command, in milliseconds since 1970 */
+    /** Returns when the next timed task is due, in epoch milliseconds. */
     long nextMs() {
         if (unwritten) {
             return writeAgainMs;
@@ -197,7 +204,10 @@ final class ShardLoop {
         return waiters.isEmpty() ? nextMs : Math.min(nextMs, nowMs + Deadlines.TICK_MS);
     }
 
-    /** Answers what waits, writes what was gathered, forces it and makes a checkpoint: the next start is quick, where there can be one. */
+    /**
+     * Completes pending commands, writes pending offsets, fsyncs and writes a checkpoint, so that the next startup is
+     * fast.
+     */
     void finish() {
         while (mailbox.count() > 0 || (batch.hasMore() && !unwritten)) {
             doWork();
@@ -207,7 +217,7 @@ final class ShardLoop {
             doWork();
         }
         if (unwritten) {
-            stop(new IllegalStateException("closing, and the disk has no room for what was decided"));
+            stop(new IllegalStateException("disk full at shutdown, the last batch could not be written"));
         }
         waiters.wakeAll();
         waiters.drainReady(Command::complete);
@@ -216,13 +226,13 @@ final class ShardLoop {
         if (stoppedReason == null && !isReadOnly() && log.isLasting()) {
             try {
                 writeLast();
-            } catch (Throwable e) { // as in a round: what is not written by now is found by the next start
+            } catch (Throwable e) { // as in the main loop: the next startup recovers from the incomplete write
                 stop(e);
             }
         }
     }
 
-    /** Refuses what came after {@link #finish}. */
+    /** Rejects commands submitted after {@link #finish}. */
     void refuseRest() {
         int unused = refuseAll(Refusal.STOPPED, "shard: closed");
     }
@@ -241,7 +251,7 @@ final class ShardLoop {
         log.checkpointNow(nowMs);
     }
 
-    /** Any thread. */
+    /** Thread-safe. */
     void watch(QueueWatch watch) {
         watches.add(watch);
     }
@@ -263,17 +273,17 @@ final class ShardLoop {
         return transactions;
     }
 
-    /** @return the shard's time; any thread */
+    /** Thread-safe. */
     long timeMs() {
         return clock.timeMs();
     }
 
-    /** @return the shard's time at a moment of the clock; any thread */
+    /** Converts a wall-clock time to shard time. Thread-safe. */
     long timeAtMs(long momentMs) {
         return clock.timeAtMs(momentMs);
     }
 
-    /** @return by how much the shard's time is ahead of the clock; any thread */
+    /** Returns how far shard time is ahead of the wall clock. Thread-safe. */
     long timeAheadMs() {
         return clock.aheadMs();
     }
@@ -318,12 +328,12 @@ final class ShardLoop {
     }
 
     /**
-     * Somebody else took the room that the file system said there was, so what is decided cannot be written, and nothing may be
-     * decided on it: everything is refused until there is room again. What needs only the log's readers goes on.
+     * Runs an iteration while the batch cannot be written because another process used up the reported free space. No
+     * command may build on the unwritten batch, so all are rejected until space is available. Reads still work.
      */
     private int workOnFullDisk() {
         nowMs = clock.advance();
-        int count = refuseAll(Refusal.DISK_FULL, log.space() + ": full (expected: room for what was decided before)");
+        int count = refuseAll(Refusal.DISK_FULL, log.space() + ": full (expected: free space for the pending batch)");
         count += waiters.expire(nowMs);
         waiters.drainReady(Command::complete);
         if (nowMs >= writeAgainMs) {
@@ -333,14 +343,14 @@ final class ShardLoop {
         return count;
     }
 
-    /** @return 1 when there was some that counts */
+    /** Returns 1 if a clock jump is being recorded, otherwise 0. */
     private int lookForUnseenTime() {
         long unseenMs = clock.takeUnseenMs();
         if (unseenMs > 0 && unseenTime.passed(nowMs, unseenMs)) {
             listener.timeUnseen(unseenMs);
         }
         if (!unseenTime.isChanged() || !log.hasRoom(Decision.RECORDS_BYTES, true)) {
-            return 0; // on a full disk it is noted once there is room
+            return 0; // on a full disk, the jump is recorded once space is available
         }
         batch.add(new InternalCommand(unseenTime::note));
         return 1;
@@ -366,7 +376,7 @@ final class ShardLoop {
         return count;
     }
 
-    /** Takes what comes while a force is worth waiting. */
+    /** Keeps polling commands while group commit delays the fsync. */
     private int gather() {
         int count = 0;
         while (batch.bytes() < BATCH_BYTES_MAX && groupCommit.isWorthWaiting(writers)) {
@@ -379,7 +389,7 @@ final class ShardLoop {
         return count;
     }
 
-    @SuppressWarnings("ThreadPriorityCheck") // those waited for may need this core
+    @SuppressWarnings("ThreadPriorityCheck") // the awaited producers may need this core
     private void pause() {
         if (groupCommit.lastNanos() > QUICK_FORCE_NANOS) {
             LockSupport.parkNanos(GATHER_PAUSE_NANOS);

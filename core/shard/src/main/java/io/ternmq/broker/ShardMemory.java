@@ -8,7 +8,7 @@ import io.ternmq.broker.memory.MemoryAccount;
 import io.ternmq.broker.memory.MemoryUse;
 import io.ternmq.broker.state.PendingProgress;
 
-/** Keeps the memory budget up to date with what a leading shard holds. Shard thread only. */
+/** Keeps the memory budget up to date with the leader's memory use. Shard thread only. */
 final class ShardMemory {
     private static final long PURGE_INTERVAL_MS = 1_000;
 
@@ -37,7 +37,6 @@ final class ShardMemory {
         return opened.memory();
     }
 
-    /** Called after each command, so that the next one is admitted against current totals. */
     void update() {
         opened.chargeState();
         pendingOffsets.resize(progress.growthBytes());
@@ -46,9 +45,8 @@ final class ShardMemory {
     }
 
     /**
-     * Ends the waits of clients that have gone, while waits take much memory. Otherwise they last until their deadline.
-     *
-     * @return how many were ended
+     * Ends the long polls of disconnected clients when long polls use much memory; otherwise they last until their
+     * deadline. Returns the number ended.
      */
     int purgeAbandoned(long nowMs) {
         if (nowMs < purgeDueMs || waiting.bytes() < account().budget().reservedBytes(MemoryUse.WAITING) / 2) {

@@ -6,18 +6,18 @@ import io.ternmq.broker.transaction.TransactionSettings;
 import io.ternmq.log.LogSettings;
 
 /**
- * What can be set about a shard.
+ * A shard's configuration.
  *
- * @param log the storage engine's own settings
- * @param flush when an answer may be given
- * @param flushIntervalMs with {@link Flush#ASYNC}, how long appended messages may wait for their force; 1 to 60,000
- * @param mailboxCountMax requests that wait at most; a power of two
- * @param mailboxBytesMax bytes outside the heap that waiting requests hold at most
- * @param transactions when producers are asked about their transactions
- * @param queueLockMs how long those who consume a queue may be silent before others of their group who do it in the other way, by
- *     offset or by lease, get it; 1 to 600,000
- * @param openMessagesMax messages that all groups together may have taken by lease and not done; 1,024 or more
- * @param memory the budget that the shard and its clients are charged to; the shards of one process share it
+ * @param log storage engine settings
+ * @param flush when a write is acknowledged
+ * @param flushIntervalMs with {@link Flush#ASYNC}, the maximum delay before appended messages are fsynced; 1 to 60,000
+ * @param mailboxCountMax maximum number of queued requests; a power of two
+ * @param mailboxBytesMax maximum off-heap bytes held by queued requests
+ * @param transactions transaction check settings
+ * @param queueLockMs how long a queue's consumers may be inactive before group members using the other mode (offset or
+ *     lease) can take it over; 1 to 600,000
+ * @param openMessagesMax maximum number of leased, unacknowledged messages across all groups; 1,024 or more
+ * @param memory the budget that the shard and its clients are charged to, shared by all shards of a process
  */
 public record ShardSettings(
         LogSettings log,
@@ -29,11 +29,10 @@ public record ShardSettings(
         long queueLockMs,
         int openMessagesMax,
         MemoryBudget memory) {
-    /** When a message counts as stored. */
     public enum Flush {
-        /** Once it is forced to the disk: it survives a power cut. */
+        /** After fsync: survives a power failure. */
         SYNC,
-        /** Once it is handed to the operating system: it survives a crash of the process, not a power cut. */
+        /** After the write to the page cache: survives a process crash, but not a power failure. */
         ASYNC
     }
 
@@ -42,10 +41,9 @@ public record ShardSettings(
     private static final int FLUSH_INTERVAL_MS = 500;
     private static final long QUEUE_LOCK_MS_MAX = 600_000;
     private static final int OPEN_MESSAGES_MIN = 1_024;
-    /** An open message takes a quarter of it; the rest of the heap has other uses. */
+    /** An in-flight message uses a quarter of this; the rest is left for other uses of the heap. */
     private static final int HEAP_BYTES_PER_OPEN_MESSAGE = 1_024;
 
-    /** Checks every part. */
     public ShardSettings {
         if (flushIntervalMs < 1 || flushIntervalMs > 60_000) {
             throw new IllegalArgumentException("flushIntervalMs: " + flushIntervalMs + " (expected: 1..60000)");
@@ -67,7 +65,7 @@ public record ShardSettings(
         }
     }
 
-    /** The same, with as many open messages as the heap has room for. */
+    /** Derives the in-flight message limit and the memory budget from the heap size. */
     public ShardSettings(
             LogSettings log,
             Flush flush,
@@ -88,7 +86,6 @@ public record ShardSettings(
                 MemoryBudget.ofHeap());
     }
 
-    /** @return the defaults */
     public static ShardSettings of(LogSettings log, Flush flush) {
         return new ShardSettings(
                 log,
@@ -100,12 +97,11 @@ public record ShardSettings(
                 QueueClaims.LOCK_MS_DEFAULT);
     }
 
-    /** @return how many messages may be open in a heap of that size */
+    /** Returns the in-flight message limit for a heap of the given size. */
     public static int openMessagesMax(long heapBytes) {
         return (int) Math.max(OPEN_MESSAGES_MIN, Math.min(Integer.MAX_VALUE, heapBytes / HEAP_BYTES_PER_OPEN_MESSAGE));
     }
 
-    /** @return the same with these settings of the log */
     public ShardSettings withLog(LogSettings newLog) {
         return new ShardSettings(
                 newLog,
@@ -119,7 +115,6 @@ public record ShardSettings(
                 memory);
     }
 
-    /** @return the same with that many open messages at most */
     public ShardSettings withOpenMessagesMax(int countMax) {
         return new ShardSettings(
                 log,
@@ -133,7 +128,6 @@ public record ShardSettings(
                 memory);
     }
 
-    /** @return the same with that memory budget */
     public ShardSettings withMemory(MemoryBudget newMemory) {
         return new ShardSettings(
                 log,
@@ -147,7 +141,6 @@ public record ShardSettings(
                 newMemory);
     }
 
-    /** @return the same with these settings of transactions */
     public ShardSettings withTransactions(TransactionSettings newTransactions) {
         return new ShardSettings(
                 log,

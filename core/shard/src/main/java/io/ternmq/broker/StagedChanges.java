@@ -5,23 +5,22 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the command that decides has appended, in order: it changes state and wakes those who wait only once the command has
- * come to its end. Used again for each command; shard thread only.
+ * Buffers the current command's appends in order, so that state changes and wake-ups happen only after the command has
+ * finished. Reused for each command. Shard thread only.
  */
 final class StagedChanges {
     private static final int INITIAL_COUNT = 16;
-    /** A command of many messages leaves no more memory behind than that takes. */
+    /** Arrays that grew beyond this size are shrunk after the command. */
     private static final int KEPT_COUNT_MAX = 4_096;
 
     private @Nullable ControlRecord[] records = new ControlRecord[INITIAL_COUNT];
-    /** Where a control record lies, or the offset of a message. */
+    /** The log position of a control record, or the queue offset of a message. */
     private long[] places = new long[INITIAL_COUNT];
 
     private int[] queueNos = new int[INITIAL_COUNT];
     private int[] tagHashes = new int[INITIAL_COUNT];
     private int count;
 
-    /** Hears of the changes, one after the other. */
     interface Target {
         void recordAppended(ControlRecord record, long position);
 
@@ -42,7 +41,7 @@ final class StagedChanges {
         tagHashes[count++] = tagHash;
     }
 
-    /** Hands everything over and forgets it. */
+    /** Passes all changes to the target in order, then clears them. */
     void drainTo(Target target) {
         for (int i = 0; i < count; i++) {
             ControlRecord record = records[i];
@@ -55,7 +54,6 @@ final class StagedChanges {
         clear();
     }
 
-    /** Forgets everything. */
     void clear() {
         if (count > KEPT_COUNT_MAX) {
             resize(INITIAL_COUNT);

@@ -2,9 +2,12 @@ package io.ternmq.broker;
 
 import java.util.concurrent.TimeUnit;
 
-/** Says when the shard's time is far ahead of the clock, again every hour while it is, and when that is over. Shard thread only. */
+/**
+ * Reports when shard time is far ahead of the wall clock: at the start, hourly while it lasts, and at the end. Shard
+ * thread only.
+ */
 final class TimeWatch {
-    /** So far ahead nobody notices it. */
+    /** Smaller differences are not reported. */
     static final long AHEAD_MS_MAX = 5_000;
 
     static final long AGAIN_MS = TimeUnit.HOURS.toMillis(1);
@@ -21,7 +24,7 @@ final class TimeWatch {
         this.listener = listener;
     }
 
-    /** To be called in every round; looks at the clock once a second. */
+    /** Called in every iteration; checks the clock once per second. */
     void look(long nowMs) {
         if (nowMs < nextMs) {
             return;

@@ -13,16 +13,17 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Retention: lets the log begin later. What still waits for its time outlives it: messages of a delay level keep their
- * part of the log until they are delivered, within two hours; timers, undecided half messages and the newest message of
- * each key of compacted topics are copied to the log's head first, a little in each step. The log is cut only when every copy is on the disk. Shard thread only.
+ * Enforces retention by advancing the start of the log. Pending data is preserved: messages in a delay level pin their
+ * part of the log until they are delivered (at most two hours), while timers, pending half messages and the latest
+ * message per key of compacted topics are first copied forward to the end of the log in small steps. Old data is
+ * deleted only after all copies are durable. Shard thread only.
  */
 final class Trimming {
     private static final long INTERVAL_MS = 10_000;
-    /** Between two steps, and until the disk has what was copied. */
+    /** Pause between steps, and while waiting for the copies to become durable. */
     private static final long PAUSE_MS = 10;
 
-    /** Little, since it is this record that makes room: other records leave it more than that. */
+    /** Small, because this record is what frees space; other records leave more than this free. */
     private static final long RECORD_BYTES = 1_024;
 
     private static final long NONE = -1;
@@ -38,7 +39,7 @@ final class Trimming {
     private boolean failed;
     private long nextMs;
     private long target = NONE;
-    /** Everything that waited before the target is delivered or copied before this position; or {@link #NONE}. */
+    /** All pending data before the target was delivered or copied before this position; {@link #NONE} until then. */
     private long clearedPosition = NONE;
 
     Trimming(
@@ -60,12 +61,12 @@ final class Trimming {
         this.nextMs = nowMs + INTERVAL_MS;
     }
 
-    /** @return when there is something to do, in milliseconds since 1970 */
+    /** Returns when the next step is due, in epoch milliseconds. */
     long nextMs() {
         return nextMs;
     }
 
-    /** Hands over commands for what is to be done by now. @return how many */
+    /** Submits commands for the steps that are due, and returns their count. */
     int decide(long nowMs, Consumer<Command> executor) {
         if (nowMs < nextMs) {
             return 0;

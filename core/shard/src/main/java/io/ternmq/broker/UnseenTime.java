@@ -8,36 +8,31 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Time by which the clock went on though the shard did not see it pass: the clock was set ahead, or the machine was off. Nobody can tell
- * the one from the other, and messages that are minutes old must not be deleted for a clock that is wrong for a minute. So what was
- * written before does not age by it. That costs no disk that a shard without such a gap would not need. What is known of it is a
- * setting in the log. Shard thread only.
+ * Tracks forward jumps of the wall clock, caused by a clock adjustment or by downtime. The two are indistinguishable,
+ * and a briefly wrong clock must not delete recent messages, so jumps do not count towards the age of older data. This
+ * needs no more disk space than running without the gap. The jumps are persisted as a setting in the log. Shard thread
+ * only.
  */
 final class UnseenTime {
     static final SettingKey KEY = new SettingKey("TERN_TIME", "unseen");
 
-    /** So many gaps are told apart at most; of more the oldest count as one. */
+    /** Beyond this count, the oldest gaps are merged. */
     static final int GAPS_MAX = 32;
 
-    /** A gap below that part of the retention time changes little and is not noted. */
+    /** Gaps shorter than the retention time divided by this value are ignored. */
     private static final int LEAST_PART = 16;
 
     private static final long LEAST_MS = TimeUnit.MINUTES.toMillis(1);
     private static final String SEPARATOR = " ";
 
-    /** What was written before the moment is younger than it seems. */
+    /** Data written before {@code endMs} is {@code ms} younger than its timestamp suggests. */
     private record Gap(long endMs, long ms) {}
 
     private final long retentionMs;
     private final List<Gap> gaps = new ArrayList<>();
     private boolean changed;
 
-    /**
-     * Goes on with what the log remembers.
-     *
-     * @param retentionMs how old messages become
-     * @param noted the setting; null when there is none
-     */
+    /** @param noted the persisted setting, or null if there is none */
     UnseenTime(long retentionMs, @Nullable String noted) {
         this.retentionMs = retentionMs;
         String[] words = noted == null ? new String[0] : noted.split(SEPARATOR, -1);
@@ -47,16 +42,16 @@ final class UnseenTime {
     }
 
     /**
-     * The clock went on by so much that nobody saw pass.
+     * Registers a forward clock jump.
      *
-     * @param nowMs the shard's time behind the gap
-     * @return whether it is long enough to count
+     * @param nowMs the shard time after the jump
+     * @return whether the jump is long enough to count
      */
     boolean passed(long nowMs, long ms) {
         if (!isLong(ms)) {
             return false;
         }
-        gaps.removeIf(gap -> ageMs(gap.endMs, nowMs) > retentionMs); // what is older is old in any case
+        gaps.removeIf(gap -> ageMs(gap.endMs, nowMs) > retentionMs); // data before these gaps has expired anyway
         if (gaps.size() == GAPS_MAX) {
             Gap first = gaps.remove(0);
             gaps.set(0, new Gap(gaps.get(0).endMs, gaps.get(0).ms + first.ms));
@@ -66,7 +61,7 @@ final class UnseenTime {
         return true;
     }
 
-    /** @return how old something is that was written at a time, for retention */
+    /** Returns the age, for retention, of data written at the given time. */
     long ageMs(long timeMs, long nowMs) {
         long ageMs = nowMs - timeMs;
         for (Gap gap : gaps) {
@@ -75,17 +70,20 @@ final class UnseenTime {
         return ageMs;
     }
 
-    /** @return whether {@link #note} has something new to say */
+    /** Returns whether {@link #note} has changes to write. */
     boolean isChanged() {
         return changed;
     }
 
-    /** A clean stop: the next start shall know that time passed until now, though nothing was written lately. */
+    /**
+     * Called on clean shutdown, so that the next startup does not mistake the idle time since the last write for a
+     * jump.
+     */
     void stops(long nowMs, long lastWrittenMs) {
         changed |= isLong(nowMs - lastWrittenMs);
     }
 
-    /** Notes in the log what is known, and by the record's time that the shard was there. */
+    /** Writes the gaps to the log. The record's timestamp also shows that the shard was running at that time. */
     void note(Decision decision) {
         if (!decision.hasRoom(Decision.RECORDS_BYTES)) {
             return;

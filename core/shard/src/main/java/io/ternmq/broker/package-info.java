@@ -1,7 +1,7 @@
 /**
  * The shard: a deterministic state machine over its commit log.
  *
- * <p>Commands come in through a mailbox, records go out to the log; neither network nor files are reached from here.
+ * <p>Commands arrive through a mailbox and produce log records. This package does no direct network or file I/O.
  */
 @NullMarked
 package io.ternmq.broker;

@@ -4,12 +4,12 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.concurrent.ThreadLocalRandom;
 
-/** Makes names for clients that were given none. */
+/** Generates default client ids. */
 final class ClientIds {
 
     private ClientIds() {}
 
-    /** Host, process and a random number: different for each queue that is opened. */
+    /** Returns host, process id and a random number, so that each instance has a distinct id. */
     static String next() {
         long random = ThreadLocalRandom.current().nextLong() & 0xFFFF_FFFFL;
         return host() + '@' + ProcessHandle.current().pid() + '#' + Long.toHexString(random);

@@ -10,14 +10,13 @@ import java.util.TreeSet;
 import java.util.function.Function;
 
 /**
- * What can be set with {@code TernMQ.at(…).set(name, value)}. See {@code docs/client.md}.
+ * The options of {@code TernMQ.at(…).set(name, value)}. See {@code docs/client.md}.
  *
- * @param requestTimeout       how long a server may take to answer
- * @param compressionThreshold bodies of so many bytes or more are compressed
- * @param producerGroup        in whose name messages are sent that are in no transaction
- * @param ioThreads            event loops
- * @param limits               of each connection
- * @param registry             those for a registry that knows the servers, by their names
+ * @param compressionThreshold bodies of at least this many bytes are compressed
+ * @param producerGroup the group for non-transactional sends
+ * @param ioThreads the number of event loops
+ * @param limits per connection
+ * @param registry the service registry's settings
  */
 record ClientSettings(
         Duration requestTimeout,
@@ -41,7 +40,7 @@ record ClientSettings(
     private static final String BYTES_MAX = "connection.bytes-max";
     private static final String REGISTRY = "registry.";
 
-    /** @throws IllegalArgumentException when one of them is wrong; says name, value and what was expected */
+    /** @throws IllegalArgumentException if a setting is invalid or unknown */
     static ClientSettings read(Map<String, String> settings) {
         SettingsReader reader = new SettingsReader(settings);
         ConnectionLimits usual = ConnectionLimits.DEFAULT;
@@ -65,7 +64,7 @@ record ClientSettings(
         return read;
     }
 
-    /** Reads settings by name and knows which were asked for. */
+    /** Reads settings by name and records the names, to detect unknown ones. */
     private static final class SettingsReader {
 
         private final Map<String, String> settings;
@@ -105,7 +104,7 @@ record ClientSettings(
                     .orElseThrow(() -> wrong(name, value, expected));
         }
 
-        /** What these mean is known to who uses them. */
+        /** Returns the settings with a prefix, which their consumer validates. */
         Map<String, String> beginningWith(String prefix) {
             Map<String, String> found = new HashMap<>(settings);
             found.keySet().removeIf(name -> !name.startsWith(prefix));

@@ -10,41 +10,32 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Reads {@code tern://host:port[,host:port…]}, and {@code tern+consul://…} and the like, where a registry knows the servers. */
+/** Parses {@code tern://host:port[,host:port…]} and service registry addresses such as {@code tern+consul://…}. */
 public final class ServerAddress {
 
-    /** How such an address begins, before the colon. */
     public static final String SCHEME = "tern";
 
-    /** How the address of a registry begins, before the registry's own address. */
+    /** The prefix before a service registry's own address. */
     private static final String REGISTRY = SCHEME + "+";
 
     private static final int PORT = 9_876;
 
     private ServerAddress() {}
 
-    /** @return how addresses begin, before the colon */
     static Set<String> schemes() {
         return Set.of(SCHEME, REGISTRY + "consul", REGISTRY + "etcd");
     }
 
-    /**
-     * Whether a registry knows where the servers are.
-     *
-     * @param address with its scheme
-     * @return false for {@code tern://…}
-     */
+    /** Returns whether the address, including its scheme, names a service registry. */
     public static boolean isRegistry(String address) {
         return address.regionMatches(true, 0, REGISTRY, 0, REGISTRY.length());
     }
 
     /**
-     * Reads an address of either kind.
+     * Parses either kind of address without connecting.
      *
-     * @param address  with its scheme
-     * @param registry settings for the registry, by their names; none where there is no registry
-     * @return has asked nobody yet
-     * @throws IllegalArgumentException when address or settings cannot be meant
+     * @param registry the registry settings; must be empty for a plain address
+     * @throws IllegalArgumentException if the address or the settings are invalid
      */
     public static ServerList servers(String address, Map<String, String> registry) {
         if (isRegistry(address)) {
@@ -58,20 +49,14 @@ public final class ServerAddress {
     }
 
     /**
-     * Reads an address as text.
+     * Parses an address, including its scheme, into one or more name servers.
      *
-     * @param address with its scheme
-     * @return the name servers, at least one
-     * @throws IllegalArgumentException when the address cannot be meant
+     * @throws IllegalArgumentException if the address is invalid
      */
     public static List<HostPort> nameServers(String address) {
         return nameServers(Address.parse(address));
     }
 
-    /**
-     * @return the name servers, at least one
-     * @throws IllegalArgumentException when the address cannot be meant
-     */
     static List<HostPort> nameServers(Address address) {
         String rest = address.rest();
         if (!rest.startsWith("//")
@@ -86,7 +71,7 @@ public final class ServerAddress {
         return servers;
     }
 
-    /** Such as in a path, a query or a password, which do not belong here, or between the addresses of RocketMQ's clients. */
+    /** Detects a path, query or credentials, and the semicolon that RocketMQ clients use as a separator. */
     private static boolean isForeign(int character) {
         return Character.isWhitespace(character) || "/?#@;".indexOf(character) >= 0;
     }

@@ -60,10 +60,10 @@ import org.agrona.concurrent.EpochClock;
 import org.agrona.concurrent.NanoClock;
 import org.jspecify.annotations.Nullable;
 
-/** Moves messages to and from servers. Everything it does is done by the packages beside it; here it is put together. */
+/** The engine for remote servers. It only wires together the subpackages, which do the work. */
 final class ServerEngine implements Engine {
 
-    /** Members look for a topic that does not exist every half second. */
+    /** Members poll for a missing topic every half second. */
     private static final Duration OTHERS_BEGIN = Duration.ofSeconds(1);
 
     private final EpochClock clock;
@@ -123,11 +123,11 @@ final class ServerEngine implements Engine {
         this.servers = new KnownServers(timeoutMs);
     }
 
-    /** Lets brokers ask what became of the group's transactions. Before anything else is done. */
+    /** Enables transaction checks for the producer group. Must be called before any other operation. */
     void answerQuestions(
             String producerGroup, Predicate<StoredMessage> isOpen, Function<StoredMessage, Decision> checker) {
         questions = new Questions(producerGroup, isOpen, checker, decisions, connections);
-        CompletableFuture<Void> unused = presence.joinProducers(producerGroup); // the heartbeat goes on trying
+        CompletableFuture<Void> unused = presence.joinProducers(producerGroup); // the heartbeat retries on failure
     }
 
     @Override
@@ -145,7 +145,7 @@ final class ServerEngine implements Engine {
         return connections.schedule(delay, task)::run;
     }
 
-    /** An event loop serves all connections: what an application attaches may wait, even for this queue. */
+    /** Application callbacks may block, even on this instance, so they must not run on a shared event loop. */
     @Override
     public Executor callbacks() {
         return callbacks;
@@ -158,7 +158,7 @@ final class ServerEngine implements Engine {
 
     private static <T> CompletableFuture<T> tooManyCallbacks() {
         return CompletableFuture.failedFuture(
-                new BusyException("cannot send: too many callbacks of earlier sends wait for their turn"));
+                new BusyException("cannot send: too many callbacks of earlier sends are pending"));
     }
 
     @Override
@@ -286,7 +286,7 @@ final class ServerEngine implements Engine {
         callbacks.close();
     }
 
-    /** What goes wrong at once is a failure of the future, too. */
+    /** Turns a synchronous exception into a failed future. */
     private static <T> CompletableFuture<T> guarded(Supplier<CompletableFuture<T>> action) {
         try {
             return action.get();

@@ -17,7 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
 
-/** A member of a group on a server: its place, and what it takes. */
+/** A group member on a remote server: its membership and its leases. */
 final class ServerGroupMember implements GroupMember {
 
     private final String name;
@@ -50,7 +50,7 @@ final class ServerGroupMember implements GroupMember {
         return terms.mode() == MemberTerms.Mode.LEASED
                 ? leasing.take(request)
                 : CompletableFuture.failedFuture(new UnsupportedException(
-                        "take: by a member that is " + terms.mode() + " (expected: one that is LEASED)"));
+                        "receive: by a member that is " + terms.mode() + " (expected: one that is LEASED)"));
     }
 
     @Override
@@ -93,7 +93,10 @@ final class ServerGroupMember implements GroupMember {
         return leasing.sendBack(message, delay, attemptsMax, reason);
     }
 
-    /** Broadcast members keep their own offsets, and those that lease are given what the broker wants. */
+    /**
+     * Only partitioned members need resets: broadcast members store their own offsets, and the broker tracks those of
+     * leasing members.
+     */
     @Override
     public void onReset(Consumer<Map<Partition, Long>> listener) {
         if (terms.mode() == MemberTerms.Mode.PARTITIONED) {

@@ -11,10 +11,9 @@ import java.util.Set;
 import org.agrona.concurrent.SystemEpochClock;
 import org.agrona.concurrent.SystemNanoClock;
 
-/** Opens queues on servers. Nothing is connected until something is asked, so an application may start before its server. */
+/** Provides the network engine. Connections are opened lazily, so an application may start before its server. */
 public final class TernProvider implements EngineProvider {
 
-    /** For {@link java.util.ServiceLoader}. */
     public TernProvider() {}
 
     @Override

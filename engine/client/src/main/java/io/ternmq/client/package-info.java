@@ -1,13 +1,12 @@
 /**
- * The engine over the network: {@code tern://host:port[,host:port…]}, where name servers of TernMQ or RocketMQ listen.
- *
+ * The network engine for {@code tern://host:port[,host:port…]}, the addresses of TernMQ or RocketMQ name servers.
  * <pre>
- *   TernProvider ──► ServerEngine ─┬─ send         messages out, batched where they wait together
- *                                  ├─ lease        messages taken, acknowledged, renewed
- *                                  ├─ offset       reading from positions, groups' offsets
- *                                  ├─ member       heartbeats, who is in a group
+ *   TernProvider ──► ServerEngine ─┬─ send         producing, with opportunistic batching
+ *                                  ├─ lease        receive, acknowledge, renew
+ *                                  ├─ offset       reads by offset, committed offsets
+ *                                  ├─ member       heartbeats, group membership
  *                                  ├─ transaction, reply, admin
- *                                  └─ route        where topics are
+ *                                  └─ route        topic routes
  *                                        └─ wire   connections
  * </pre>
  */

@@ -13,9 +13,12 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 
-/** The application that the queue is embedded in, as the one who asks. It has no event loop: answers are given on the shard's thread. Thread-safe. */
+/**
+ * The embedding application in its role as the broker's client. It has no event loop: responses are delivered on the
+ * shard thread. Thread-safe.
+ */
 final class Application implements Client {
-    /** What records of its messages name as their place. */
+    /** The host address stored in message records. */
     static final HostAddress HOST = HostAddress.of(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
 
     private final String name;
@@ -24,7 +27,7 @@ final class Application implements Client {
     private final LoopReplies replies;
     private final MemoryLimit.Share memory = new MemoryLimit(Long.MAX_VALUE, Long.MAX_VALUE).newShare();
 
-    /** @param committed gathers what the shard finishes */
+    /** @param committed collects the replies that the shard completes */
     Application(String name, ShardAccess access, EmbeddedTime time, CommittedReplies committed) {
         this.name = name;
         this.access = access;
@@ -58,9 +61,9 @@ final class Application implements Client {
     }
 
     /**
-     * Waits a little while the shard has too much to do, unless the caller is one of the queue's own threads.
+     * Blocks briefly while the shard is overloaded, unless called on an engine thread.
      *
-     * @throws ClosedException when the queue is closed
+     * @throws ClosedException if the engine is closed
      */
     @Override
     public boolean submit(Command command) {
@@ -71,7 +74,7 @@ final class Application implements Client {
         return taken;
     }
 
-    /** Its loop is the shard's thread, or the one that has read. */
+    /** Always false, because this client's callbacks run on the shard thread or a reader thread. */
     @Override
     public boolean hasTimeToRead() {
         return false;

@@ -8,9 +8,10 @@ import io.ternmq.broker.request.Answer;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * What a command yields, as a future. It completes on the shard's thread, which belongs to this module's own steps only.
+ * The result of a command as a future. It completes on the shard thread, so only this module's own stages may be
+ * attached directly.
  *
- * @param <T> what the command yields
+ * @param <T> the result type
  */
 final class Asked<T> extends CompletableFuture<T> implements Outcome<T>, Answer<T> {
 

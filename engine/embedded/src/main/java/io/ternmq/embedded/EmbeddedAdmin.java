@@ -27,7 +27,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** What operators do with an embedded queue. Thread-safe. */
+/** The admin operations of the embedded engine. Thread-safe. */
 final class EmbeddedAdmin implements EngineAdmin, AutoCloseable {
     private final ShardAccess access;
     private final BooleanSupplier isDiskFull;
@@ -53,7 +53,7 @@ final class EmbeddedAdmin implements EngineAdmin, AutoCloseable {
         this.topics = topics;
     }
 
-    /** Made by the first request, since most applications have none. */
+    /** Created lazily, since most applications make no admin requests. */
     private synchronized Management management() {
         if (management == null) {
             management = new Management(broker, Sends.TERMS, Topics.BROKER);
@@ -116,7 +116,7 @@ final class EmbeddedAdmin implements EngineAdmin, AutoCloseable {
         return ask(desk -> desk.groups().remove(name, true));
     }
 
-    /** In the words of the server's health page. */
+    /** Uses the same wording as the server's health endpoint. */
     @Override
     public CompletableFuture<Health> health() {
         ShardFigures figures = access.shard().figures();
@@ -124,19 +124,19 @@ final class EmbeddedAdmin implements EngineAdmin, AutoCloseable {
             return CompletableFuture.completedFuture(Health.down(
                     access.isClosed()
                             ? "closed"
-                            : "stopped: " + figures.stoppedReason() + "; open the queue anew to recover"));
+                            : "stopped: " + figures.stoppedReason() + "; reopen the queue to recover"));
         }
         List<String> reasons = new ArrayList<>();
         String readOnly = access.shard().readOnlyReason();
         if (readOnly != null) {
-            reasons.add("read-only: " + readOnly + "; opened with accept-damage=true it is written again");
+            reasons.add("read-only: " + readOnly + "; open it with accept-damage=true to allow writes again");
         }
         if (isDiskFull.getAsBoolean()) {
-            reasons.add("disk full: sends are refused until there is room");
+            reasons.add("disk full: sends are rejected until space is freed");
         }
         if (figures.damageCount() > 0) {
-            reasons.add("damage: " + figures.damageCount()
-                    + " places of the log cannot be read; the application's log names them");
+            reasons.add("corruption: " + figures.damageCount()
+                    + " ranges of the log are unreadable; see the application log for their positions");
         }
         return CompletableFuture.completedFuture(Health.degradedBy(reasons));
     }
@@ -149,7 +149,7 @@ final class EmbeddedAdmin implements EngineAdmin, AutoCloseable {
                 .thenAccept(done -> {});
     }
 
-    /** @return how far a group is behind in a topic; not at all where there is no such group or topic */
+    /** Returns a group's lag in a topic; zero if either does not exist. */
     CompletableFuture<Lag> lag(String group, String topic) {
         return ask(desk -> {
             Lag sum = Lag.NONE;

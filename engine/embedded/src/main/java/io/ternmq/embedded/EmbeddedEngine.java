@@ -50,7 +50,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 
-/** A shard in this process. Thread-safe. */
+/** The engine that runs a shard in this process. Thread-safe. */
 final class EmbeddedEngine implements Engine {
 
     private static final String FIRST_INSTANCE = "member";
@@ -61,7 +61,10 @@ final class EmbeddedEngine implements Engine {
     private final ReaderThreads readers = new ReaderThreads();
     private final Executor callbacks;
 
-    /** Goes on where a topic was made. A thread of its own: a callback may wait for it. */
+    /**
+     * Runs continuations after a topic or group is created. Separate from the callback thread, because a callback may
+     * wait for a creation.
+     */
     private final CallbackThread made = new CallbackThread("ternmq-made");
 
     private final PresentMembers present = new PresentMembers();
@@ -102,15 +105,15 @@ final class EmbeddedEngine implements Engine {
         this.requests = new Requests(time);
         this.transactions = new EmbeddedTransactions(access, sends, readers, stored, options);
         access.shard().start();
-        access.tell(access.shard().leases().releaseHeld(new Asked<>())); // consumers live and end with this process
+        access.tell(access.shard().leases().releaseHeld(new Asked<>())); // leases do not outlive the process, since neither do its consumers
         time.attach(this::lookAtTheClock);
         schedules.start();
     }
 
-    /** Returns when the shard has done what is due, and what that handed out has been read. */
+    /** Blocks until the shard has processed everything that is due and the resulting deliveries have been read. */
     private void lookAtTheClock() {
         schedules.settle();
-        awaitRound(); // perhaps one that began before
+        awaitRound(); // the first round may have started before the clock advanced
         awaitRound();
         readers.settle();
     }
@@ -244,8 +247,7 @@ final class EmbeddedEngine implements Engine {
         }
         if (terms.mode() == MemberTerms.Mode.PARTITIONED) {
             throw new UnsupportedException(
-                    "group '" + terms.group() + "': partitions shared out among members (expected:"
-                            + " leased messages, so no allocate(); ordered() where messages depend on one another)");
+                    "group '" + terms.group() + "': partition assignment is not supported (expected: leased messages, so no allocate(); " + "use ordered() if messages depend on one another)");
         }
         String instance = options.instance().isEmpty() ? FIRST_INSTANCE : options.instance();
         EmbeddedMember member = new EmbeddedMember(
@@ -319,7 +321,7 @@ final class EmbeddedEngine implements Engine {
         return admin;
     }
 
-    /** Waits for all that runs; but called by one of the queue's own threads it returns before. */
+    /** Waits for running work to finish. When called on an engine thread, it closes asynchronously instead. */
     @Override
     public void close() {
         if (!closed.compareAndSet(false, true)) {
@@ -332,7 +334,7 @@ final class EmbeddedEngine implements Engine {
         }
     }
 
-    /** The last first, and each whatever becomes of the others. */
+    /** Closes in reverse order, continuing after failures. */
     private void closeAll() {
         try (made;
                 access;

@@ -9,7 +9,7 @@ import java.time.Duration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Tells the application's log what happens in its queue, and the callbacks' thread when there are some. */
+/** Logs shard events, and wakes the callback thread after each batch. */
 final class EmbeddedEvents implements ShardListener {
 
     private static final Logger LOG = LoggerFactory.getLogger(EmbeddedEvents.class);
@@ -25,7 +25,7 @@ final class EmbeddedEvents implements ShardListener {
         this.callbacks = callbacks;
     }
 
-    /** Whether sends are refused for want of room. Any thread. */
+    /** Returns whether sends are rejected for lack of space. Callable from any thread. */
     boolean isDiskFull() {
         return isDiskFull;
     }
@@ -38,12 +38,12 @@ final class EmbeddedEvents implements ShardListener {
 
     @Override
     public void shardStopped(Throwable cause) {
-        LOG.error("The queue '{}' stopped: nothing is written any more. Open it anew to recover.", address, cause);
+        LOG.error("The queue '{}' has stopped and accepts no more writes. Reopen it to recover.", address, cause);
     }
 
     @Override
     public void failed(Throwable cause) {
-        LOG.error("The log of '{}' failed: nothing is written any more.", address, cause);
+        LOG.error("The log of '{}' failed and accepts no more writes.", address, cause);
     }
 
     @Override
@@ -53,20 +53,19 @@ final class EmbeddedEvents implements ShardListener {
 
     @Override
     public void damaged(long position, long bytes, String reason) {
-        LOG.error("Damage in the log of '{}' at position {}, {} bytes: {}", address, position, bytes, reason);
+        LOG.error("Corrupt data in the log of '{}' at position {}, {} bytes: {}", address, position, bytes, reason);
     }
 
     @Override
     public void tornTailCut(long position, long bytes) {
-        LOG.warn("Cut {} bytes at position {} of '{}': the last stop was not clean", bytes, position, address);
+        LOG.warn("Truncated {} bytes at position {} of '{}' after an unclean shutdown", bytes, position, address);
     }
 
     @Override
     public void timeAhead(long aheadMs) {
         if (aheadMs > 0) {
             LOG.warn(
-                    "The clock is {} behind the time of the log of '{}': until it has caught up, what waits takes an"
-                            + " eighth longer",
+                    "The system clock is {} behind the log time of '{}'; until it catches up, delays and " + "timeouts take an eighth longer",
                     Duration.ofMillis(aheadMs),
                     address);
         }
@@ -75,20 +74,20 @@ final class EmbeddedEvents implements ShardListener {
     @Override
     public void timeUnseen(long unseenMs) {
         LOG.info(
-                "The clock is {} further than when '{}' last saw it: what was written before is kept as much longer",
+                "The system clock has jumped {} ahead since '{}' last observed it; retention of existing " + "data is extended by the same amount",
                 Duration.ofMillis(unseenMs),
                 address);
     }
 
     @Override
     public void commandFailed(Throwable cause) {
-        LOG.error("A request to '{}' failed and was refused; nothing was changed. Please report it.", address, cause);
+        LOG.error("A request to '{}' failed unexpectedly and was rejected; nothing was changed. Please " + "report this bug.", address, cause);
     }
 
     @Override
     public void checkpointFailed(Throwable cause) {
         LOG.warn(
-                "A checkpoint of '{}' could not be written; the next one is tried later: {}",
+                "Failed to write a checkpoint of '{}', retrying later: {}",
                 address,
                 cause.toString());
     }
@@ -96,7 +95,7 @@ final class EmbeddedEvents implements ShardListener {
     @Override
     public void segmentNotDeleted(String name, Throwable cause) {
         LOG.warn(
-                "Segment {} of '{}' could not be deleted or shortened; tried again later: {}",
+                "Failed to delete or truncate segment {} of '{}', retrying later: {}",
                 name,
                 address,
                 cause.toString());
@@ -104,31 +103,31 @@ final class EmbeddedEvents implements ShardListener {
 
     @Override
     public void delayedMessageDropped(String topic, int queueId) {
-        LOG.warn("Dropped a delayed message: queue {} of topic {} is no more", queueId, topic);
+        LOG.warn("Dropped a delayed message: queue {} of topic {} no longer exists", queueId, topic);
     }
 
     @Override
     public void delayedMessageUndelivered(String topic, boolean isKept) {
         LOG.error(
-                "A delayed message for the topic {} could not be delivered. {}",
+                "Failed to deliver a delayed message to topic {}. {}",
                 topic,
                 isKept
                         ? "It is kept in the topic " + Names.UNDELIVERED_TOPIC
-                        : "It could not be copied either, and stays where it waited until retention deletes it");
+                        : "Copying it failed too, so it stays in the delay queue until retention deletes it");
     }
 
     @Override
     public void halfMessageLost(long position, String producerGroup) {
-        LOG.error("Lost an undecided message of '{}' that could not be read at position {}", producerGroup, position);
+        LOG.error("Lost a pending transactional message of producer group '{}': unreadable at position {}", producerGroup, position);
     }
 
     @Override
     public void diskFull(boolean full) {
         isDiskFull = full;
         if (full) {
-            LOG.error("There is no room for '{}': sends are refused until there is", address);
+            LOG.error("No space left for '{}': sends are rejected until space is freed", address);
         } else {
-            LOG.info("There is room for '{}' again: sends are accepted", address);
+            LOG.info("Space is available for '{}' again: sends are accepted", address);
         }
     }
 }

@@ -32,7 +32,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
-/** A member of a group in this process. Thread-safe. */
+/** A consumer group member in this process. Thread-safe. */
 final class EmbeddedMember implements GroupMember {
 
     private static final int BYTES_MAX = 4 << 20;
@@ -44,15 +44,7 @@ final class EmbeddedMember implements GroupMember {
     private final Map<String, Subscription> subscriptions = new HashMap<>();
     private volatile boolean closed;
 
-    /**
-     * What members share.
-     *
-     * @param access  the shard
-     * @param receiving gives messages
-     * @param application who asks for them
-     * @param present who is there
-     * @param stored  makes messages of records
-     */
+    /** The dependencies that all members share. */
     record Parts(
             ShardAccess access,
             Receiving receiving,
@@ -60,7 +52,7 @@ final class EmbeddedMember implements GroupMember {
             PresentMembers present,
             StoredMessages stored) {}
 
-    /** @throws InvalidRequestException when a filter cannot be understood */
+    /** @throws InvalidRequestException if a filter is invalid */
     EmbeddedMember(String name, MemberTerms terms, Parts parts) {
         this.name = name;
         this.terms = terms;
@@ -70,10 +62,10 @@ final class EmbeddedMember implements GroupMember {
     }
 
     /**
-     * What one member does not want counts as consumed for the whole group, so members with different filters would take messages from one
-     * another. Those of different lanes get different messages anyway.
+     * A message that one member filters out counts as consumed for the whole group, so members with different filters
+     * would lose each other's messages. Members of different lanes receive different messages anyway.
      *
-     * @throws InvalidRequestException when the other one says otherwise
+     * @throws InvalidRequestException if the other member has a different filter
      */
     void requireSameFilters(EmbeddedMember other) {
         if (!terms.lane().equals(other.terms.lane())) {
@@ -84,7 +76,7 @@ final class EmbeddedMember implements GroupMember {
             if (others != null && !isSame(filter, others)) {
                 throw new InvalidRequestException("filter of topic '" + topic + "' in group '" + terms.group() + "': "
                         + filter.expression() + " (expected: " + others.expression()
-                        + ", as its other consumers; use a group for each filter, or one consumer that takes both)");
+                        + ", like the group's other consumers; use one group per filter, or one consumer whose " + "filter covers both)");
             }
         });
     }
@@ -137,7 +129,7 @@ final class EmbeddedMember implements GroupMember {
                 null);
     }
 
-    /** One request to take messages until it is answered. */
+    /** A receive request in progress. */
     private final class Taking extends PromisedAnswer<TakenSink, TakeEnd, LeasedMessage, List<LeasedMessage>>
             implements TakeGathering {
 
@@ -183,7 +175,7 @@ final class EmbeddedMember implements GroupMember {
         public void done(TakeEnd end) {
             if (end.kind() == TakeEnd.Kind.TOO_MANY_WAIT) {
                 result().completeExceptionally(new BusyException(
-                        "too many consumers or lanes wait for messages (expected: fewer, or later)"));
+                        "too many consumers or lanes are waiting for messages (expected: fewer, or retry later)"));
             } else if (!result().complete(messages())) {
                 messages().forEach(EmbeddedMember.this::putBackQuietly);
             }
@@ -191,7 +183,7 @@ final class EmbeddedMember implements GroupMember {
     }
 
     private void putBackQuietly(LeasedMessage message) {
-        CompletableFuture<Void> unused = putBack(message); // else it comes back when its lease is over
+        CompletableFuture<Void> unused = putBack(message); // if this fails, the message is redelivered when its lease expires
     }
 
     @Override
@@ -233,7 +225,7 @@ final class EmbeddedMember implements GroupMember {
     @Override
     public CompletableFuture<Void> sendBack(StoredMessage message, Duration delay, int attemptsMax) {
         return CompletableFuture.failedFuture(new UnsupportedException(
-                "partitions shared out within a process (expected: leased messages, which need no allocation)"));
+                "partition assignment in an embedded queue (expected: leased messages, which need no " + "allocation)"));
     }
 
     @Override
@@ -260,8 +252,8 @@ final class EmbeddedMember implements GroupMember {
                 throw new CompletionException(
                         new LeaseLostException("message " + lease.message().id()
                                 + (changed.answer() == LeaseAnswer.TOO_LATE
-                                        ? ": its lease is over, and it was handed out again"
-                                        : ": it is done already, or was never handed out")));
+                                        ? ": its lease has expired, and it was redelivered"
+                                        : ": it is already acknowledged, or was never delivered")));
             }
             return changed;
         });

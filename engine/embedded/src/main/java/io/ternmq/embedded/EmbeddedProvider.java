@@ -22,8 +22,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Opens {@code file:FOLDER}, a queue in a folder, and {@code mem:}, one in memory. A folder has the layout of a server's data folder,
- * so a server can go on with it later.
+ * Opens {@code file:DIRECTORY}, a queue on disk, and {@code mem:}, a queue in memory. The directory has the layout of
+ * a server's data directory, so a server can take it over later.
  */
 public final class EmbeddedProvider implements EngineProvider {
 
@@ -31,10 +31,10 @@ public final class EmbeddedProvider implements EngineProvider {
     private static final String FILE = "file";
     private static final String MEMORY = "mem";
 
-    /** The index of a small queue lies in files of a fixed size, which are provided for besides the memory that was set. */
+    /** Added to the configured memory, because even a small queue's index has files of a fixed size. */
     private static final long INDEX_BYTES = 32L << 20;
 
-    /** As in a server's data folder. */
+    /** The same name as in a server's data directory. */
     private static final String SHARD = "shard-0";
 
     @Override
@@ -49,12 +49,12 @@ public final class EmbeddedProvider implements EngineProvider {
     }
 
     /**
-     * Opens a queue that goes by a clock of the caller's.
+     * Opens a queue with a caller-supplied clock.
      *
-     * @param address {@code file:FOLDER} or {@code mem:}
-     * @param options what the application said
-     * @param time    the clock
-     * @return an open queue, which closes the clock
+     * @param address {@code file:DIRECTORY} or {@code mem:}
+     * @param options the application's options
+     * @param time the clock
+     * @return the open queue, which closes the clock when it is closed
      */
     public static TernMQ open(Address address, OpenOptions options, EmbeddedTime time) {
         BufferAccess.open();
@@ -70,7 +70,7 @@ public final class EmbeddedProvider implements EngineProvider {
                     + "' (expected: a clock, or nothing; a DataSource is for the address jdbc:)");
         }
         if (inMemory != address.rest().isEmpty()) {
-            throw new IllegalArgumentException("address: '" + address + "' (expected: file:FOLDER, or mem: alone)");
+            throw new IllegalArgumentException("address: '" + address + "' (expected: file:DIRECTORY, or mem: alone)");
         }
         CallbackThread callbacks = new CallbackThread("ternmq-callbacks");
         CommittedReplies replies = new CommittedReplies();
@@ -92,7 +92,7 @@ public final class EmbeddedProvider implements EngineProvider {
         try {
             return Shard.open(settings.shard(), directory(address, settings), time.clock(), time, events);
         } catch (DirectoryLockedException e) {
-            throw new UnavailableException("the folder of '" + address + "' is in use: " + e.getMessage(), e);
+            throw new UnavailableException("the directory of '" + address + "' is in use: " + e.getMessage(), e);
         } catch (LogRefusedException e) {
             throw new UnavailableException("'" + address + "' cannot be opened: " + e.getMessage(), e);
         } catch (IOException e) {
@@ -106,12 +106,11 @@ public final class EmbeddedProvider implements EngineProvider {
             return;
         }
         if (settings.acceptDamage()) {
-            LOG.warn("The damage in the log of '{}' is accepted, and it is written again: {}", address, reason);
+            LOG.warn("Accepted the corruption in the log of '{}'; writes are enabled again: {}", address, reason);
             shard.acceptDamage();
         } else {
             LOG.warn(
-                    "The log of '{}' is read-only, sends are refused: {}. Open it once with the setting"
-                            + " accept-damage=true to write it again; changes of state may be lost with the damage",
+                    "The log of '{}' is read-only and sends are rejected: {}. Open it once with the setting " + "accept-damage=true to allow writes again; state changes in the corrupt ranges may be " + "lost",
                     address,
                     reason);
         }

@@ -14,7 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
-/** Sends by the clock where there is something to send; else nothing of that is loaded. Thread-safe. */
+/** Runs schedules; the scheduler is loaded only when it is needed. Thread-safe. */
 final class EmbeddedSchedules implements AutoCloseable {
 
     private final Broker broker;
@@ -27,7 +27,7 @@ final class EmbeddedSchedules implements AutoCloseable {
         this.time = time;
     }
 
-    /** Goes on with what was scheduled before. */
+    /** Resumes the stored schedules, if there are any. */
     void start() {
         if (broker.shard().catalog().settings().keySet().stream()
                 .anyMatch(key -> key.namespace().equals(SettingKey.SCHEDULES))) {
@@ -58,7 +58,7 @@ final class EmbeddedSchedules implements AutoCloseable {
         });
     }
 
-    /** Returns when what is due has been sent. */
+    /** Blocks until all due messages have been sent. */
     void settle() {
         Schedules open;
         synchronized (this) {

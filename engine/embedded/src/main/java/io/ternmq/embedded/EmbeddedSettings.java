@@ -11,20 +11,21 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * What {@link io.ternmq.TernMQBuilder#set} may set of an embedded queue.
+ * The settings of an embedded queue, as given to {@link io.ternmq.TernMQBuilder#set}.
  *
- * @param flush         {@code flush}: {@code sync} (the default of {@code file:}) forces before a send is answered, {@code async}
- *                      (the default of {@code mem:}) at an interval
- * @param partitions    {@code partitions}: of topics that come into being by being used, 1 to 1,024; 4 by default
- * @param segmentBytes  {@code segment.size}: how large a file of the log is, in bytes
- * @param retention     {@code retention.time}: how long messages are kept, as in {@code 72h}
- * @param retentionBytes {@code retention.size}: how much is kept at most, in bytes; 0 for no limit; half the memory of {@code mem:}
- * @param reserveBytes  room that is left for what the queue itself notes, in bytes
- * @param checkpointBytes so much is written between checkpoints, in bytes; what is before the last two may be deleted
- * @param memoryBytes   {@code memory}: how much a {@code mem:} queue holds at most, in bytes, 16 MiB to 1 TiB
- * @param transactionTimeout {@code transaction.timeout}: how long after it was prepared the checker is asked about a message first, unless its
- *                      transaction is still open, as in {@code 6s}
- * @param acceptDamage  {@code accept-damage}: whether a log that found damage may be written again
+ * @param flush {@code flush}: {@code sync} (the default for {@code file:}) fsyncs before a send completes,
+ *     {@code async} (the default for {@code mem:}) periodically
+ * @param partitions {@code partitions}: for auto-created topics, 1 to 1,024; 4 by default
+ * @param segmentBytes {@code segment.size}: the size of a log segment
+ * @param retention {@code retention.time}: how long messages are retained, such as {@code 72h}
+ * @param retentionBytes {@code retention.size}: the maximum retained size; 0 for no limit; by default half the memory
+ *     for {@code mem:}
+ * @param reserveBytes space reserved for the queue's internal records
+ * @param checkpointBytes the bytes written between checkpoints; data before the last two checkpoints may be deleted
+ * @param memoryBytes {@code memory}: the capacity of a {@code mem:} queue, 16 MiB to 1 TiB
+ * @param transactionTimeout {@code transaction.timeout}: the delay before a prepared message's first transaction
+ *     check, unless its transaction is still open, such as {@code 6s}
+ * @param acceptDamage {@code accept-damage}: whether a log with corruption may be written again
  */
 record EmbeddedSettings(
         Flush flush,
@@ -56,14 +57,17 @@ record EmbeddedSettings(
     private static final Duration DURATION_MIN = Duration.ofMillis(1);
     private static final Duration DURATION_MAX = Duration.ofMillis(Long.MAX_VALUE);
 
-    /** Into so many parts memory is divided: one of them is a segment at most, another one the reserve. */
+    /** A segment and the reserve are each limited to one of this many parts of the memory. */
     private static final int MEMORY_PARTS = 8;
 
     private static final int CHECKPOINTS_PER_PART = 4;
 
     private static final int FORCE_INTERVAL_MS = 500;
 
-    /** @throws IllegalArgumentException when a setting is unknown or wrong; names it, its value and what was expected */
+    /**
+     * @throws IllegalArgumentException if a setting is unknown or invalid; the message names the setting, its value
+     *     and the expected value
+     */
     static EmbeddedSettings of(Map<String, String> settings, boolean inMemory) {
         for (String name : settings.keySet()) {
             if (!NAMES.contains(name)) {

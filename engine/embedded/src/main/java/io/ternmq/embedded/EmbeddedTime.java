@@ -6,69 +6,62 @@ import java.util.concurrent.CompletableFuture;
 import org.agrona.concurrent.EpochClock;
 import org.agrona.concurrent.NanoClock;
 
-/** The clock of an embedded queue, and what happens by it. A test may turn it. Thread-safe. */
+/** The clock and timer of an embedded queue. Tests can supply a manual clock. Thread-safe. */
 public interface EmbeddedTime extends NanoClock {
 
-    /**
-     * Tells the time.
-     *
-     * @return the clock that the shard goes by
-     */
+    /** Returns the wall clock that the shard uses. */
     EpochClock clock();
 
-    /**
-     * Measures how long something takes.
-     *
-     * @return nanoseconds since some moment; only differences mean something
-     */
+    /** Returns monotonic nanoseconds; only differences are meaningful. */
     @Override
     long nanoTime();
 
     /**
-     * Does something later.
+     * Schedules a task.
      *
-     * @param delay 0 or more
-     * @param task  must not block
-     * @return may be cancelled
+     * @param delay zero or more
+     * @param task must not block
+     * @return a handle to cancel the task
      */
     Scheduled schedule(Duration delay, Runnable task);
 
     /**
-     * Sees to it that who waits for messages does not wait for ever, where this clock stands still.
+     * Bounds a long poll in real time, so that it ends even if this clock stands still.
      *
-     * @param waiting for messages; ends by this clock otherwise
-     * @param none    what it is completed with when there are none
-     * @param wait    how long its caller wants to wait
-     * @param <T>     what it waits for
+     * @param waiting the long poll's future
+     * @param none the result to complete it with if no messages arrive
+     * @param wait how long the caller wants to wait
+     * @param <T> the result type
      */
     default <T> void limit(CompletableFuture<T> waiting, T none, Duration wait) {}
 
     /**
-     * For how long a member asks for what it asks for again in time: see {@link io.ternmq.engine.Engine#renewable}.
+     * Returns the duration to request for something that a member renews periodically; see
+     * {@link io.ternmq.engine.Engine#renewable}.
      *
-     * @param usual by a clock that only goes on
-     * @return as long at least
+     * @param usual the duration for a real clock
+     * @return at least that duration
      */
     default Duration renewable(Duration usual) {
         return usual;
     }
 
     /**
-     * Is told on its thread that a handler begins.
+     * Called on a handler's thread when the handler starts.
      *
-     * @return to be run when what became of the messages is on its way to the shard
+     * @return an action to run once the outcome of the messages has been submitted to the shard
      */
     default Runnable handling() {
         return () -> {};
     }
 
     /**
-     * Is told how to have the shard look at the clock.
+     * Registers the action to run after this clock is advanced.
      *
-     * @param wake has the shard do what is due, and returns when it is done
+     * @param wake makes the shard process everything that is due, and blocks until it has
      */
     void attach(Runnable wake);
 
-    /** Does nothing more. */
+    /** Stops running scheduled tasks. */
     void close();
 }

@@ -23,7 +23,9 @@ import java.util.concurrent.RejectedExecutionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Prepares messages, decides them, and asks the application's checker about those that a crash left. Thread-safe. */
+/**
+ * Prepares and ends transactions, and calls the application's checker for those left pending by a crash. Thread-safe.
+ */
 final class EmbeddedTransactions implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(EmbeddedTransactions.class);
@@ -96,12 +98,12 @@ final class EmbeddedTransactions implements AutoCloseable {
                 .thenAccept(ended -> {});
     }
 
-    /** On the shard's thread: hands the question on. */
+    /** Called on the shard thread; hands the transaction check to a reader thread. */
     private void ask(io.ternmq.broker.record.HalfMessage half) {
         CompletableFuture<StoredMessage> question = new CompletableFuture<>();
         CompletableFuture<Void> unused = question.thenAccept(message -> checkSoon(half, message))
                 .exceptionally(failure -> {
-                    LOG.warn("Undecided message at position {} could not be checked", half.position(), failure);
+                    LOG.warn("Failed to check the pending transactional message at position {}", half.position(), failure);
                     return null;
                 });
         readers.read(question, scratch -> read(half, scratch));
@@ -111,7 +113,7 @@ final class EmbeddedTransactions implements AutoCloseable {
         HalfMessageCopier.Question question =
                 new HalfMessageCopier(access.shard().reader(), scratch).question(half);
         if (question == null) {
-            throw new IllegalStateException("it cannot be read");
+            throw new IllegalStateException("the half message is unreadable");
         }
         return stored.of(question.message(), 1);
     }
@@ -120,14 +122,14 @@ final class EmbeddedTransactions implements AutoCloseable {
         try {
             checks.execute(() -> check(half, message));
         } catch (RejectedExecutionException closed) {
-            LOG.debug("Closing: message {} is checked after the next start", message.id());
+            LOG.debug("Closing: message {} will be checked after the next start", message.id());
         }
     }
 
     private void check(io.ternmq.broker.record.HalfMessage half, StoredMessage message) {
         String group = options.transactions().orElseThrow().producerGroup();
         if (!group.equals(half.producerGroup())) {
-            return; // another application's, who opened the folder before
+            return; // belongs to another application that used this directory earlier
         }
         if (EngineMQ.isOpen(message)) {
             CompletableFuture<Void> unused = end(half.id(), half.offset(), half.producerGroup(), Verdict.WORKING);

@@ -1,6 +1,6 @@
 package io.ternmq.embedded;
 
-/** A thread on which steps of the queue's own run. It must not wait for the shard, since others wait for it. */
+/** An internal thread of the engine. It must not wait for the shard, because other work depends on it. */
 final class EngineThread extends Thread {
 
     EngineThread(Runnable task, String name) {
@@ -8,7 +8,7 @@ final class EngineThread extends Thread {
         setDaemon(true);
     }
 
-    /** Whether the caller runs on such a thread. */
+    /** Returns whether the current thread is an engine thread. */
     static boolean isCurrent() {
         return Thread.currentThread() instanceof EngineThread;
     }

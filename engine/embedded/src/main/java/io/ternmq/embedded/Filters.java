@@ -4,12 +4,12 @@ import io.ternmq.Filter;
 import io.ternmq.InvalidRequestException;
 import io.ternmq.broker.member.Subscription;
 
-/** Which messages of a topic an application wants, in the broker's words. */
+/** Converts API filters to broker subscriptions. */
 final class Filters {
 
     private Filters() {}
 
-    /** @throws InvalidRequestException when the filter cannot be understood; it says why */
+    /** @throws InvalidRequestException if the filter is invalid */
     static Subscription subscription(String topic, Filter filter) {
         String type = filter.kind() == Filter.Kind.SQL ? Subscription.TYPE_SQL : Subscription.TYPE_TAG;
         Subscription subscription = Subscription.parse(topic, type, filter.expression(), 0);

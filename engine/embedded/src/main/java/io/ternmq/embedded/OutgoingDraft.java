@@ -13,9 +13,9 @@ import java.util.List;
 import java.util.Map;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** Messages of the application, as a draft. For the thread that sends. */
+/** Adapts the application's messages to the broker's produce request. Confined to the sending thread. */
 final class OutgoingDraft implements Draft {
-    // once for each thread that sends
+    // one per sending thread
     private static final ThreadLocal<PropertiesWriter> WRITERS = ThreadLocal.withInitial(PropertiesWriter::new);
 
     private final Partition partition;
@@ -27,9 +27,9 @@ final class OutgoingDraft implements Draft {
     private int next;
 
     /**
-     * @param added properties that say what the messages are for
-     * @param producerGroup whom to ask about a transactional message
-     * @param nowMs when they were made
+     * @param added extra system properties
+     * @param producerGroup the group that receives transaction checks
+     * @param nowMs the creation time of the messages
      */
     OutgoingDraft(
             Partition partition,

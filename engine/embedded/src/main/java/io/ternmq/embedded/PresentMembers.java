@@ -7,12 +7,15 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Who is in which group, in this process. Thread-safe. */
+/** The members of each group in this process. Thread-safe. */
 final class PresentMembers {
 
     private final Map<String, Map<EmbeddedMember, Runnable>> groups = new LinkedHashMap<>();
 
-    /** @throws InvalidRequestException when it wants other messages of a topic than the group's other members */
+    /**
+     * @throws InvalidRequestException if the member's filter for a topic differs from that of the group's other
+     *     members
+     */
     void joined(String group, EmbeddedMember member, Runnable news) {
         List<Runnable> others;
         synchronized (this) {

@@ -6,12 +6,12 @@ import io.ternmq.protocol.message.MalformedMessageException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** Calls whose futures tell of every failure, of those that come at once, too. */
+/** Reports synchronous failures of asynchronous calls through their futures. */
 final class Promised {
 
     private Promised() {}
 
-    /** @return what the call returns; a failed future when it throws */
+    /** Returns the call's future, or a failed future if the call throws. */
     static <T> CompletableFuture<T> of(Supplier<CompletableFuture<T>> call) {
         try {
             return call.get();

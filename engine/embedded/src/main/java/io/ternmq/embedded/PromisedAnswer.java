@@ -8,12 +8,12 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Messages for an application that waits for a future. Where that is completed from outside, nobody waits any more.
+ * Collects messages for a future that the application waits on. Completing the future externally abandons the request.
  *
- * @param <S> takes messages
+ * @param <S> the sink that receives records
  * @param <T> how the request ended
- * @param <M> what a message is made
- * @param <F> what the application is given
+ * @param <M> the converted message type
+ * @param <F> the future's result type
  */
 abstract class PromisedAnswer<S, T, M, F> implements Gathering<S, T> {
 
@@ -28,7 +28,6 @@ abstract class PromisedAnswer<S, T, M, F> implements Gathering<S, T> {
         return result;
     }
 
-    /** What was gathered, in its order. */
     final List<M> messages() {
         return messages;
     }

@@ -17,7 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Threads that read the log, so that no application's thread does. What waits for them is bounded by what may wait in the shard. Thread-safe.
+ * Threads that read the log, so that application threads never do. Their queue is bounded by the number of requests
+ * that may wait in the shard. Thread-safe.
  */
 final class ReaderThreads implements Readers {
 
@@ -28,7 +29,7 @@ final class ReaderThreads implements Readers {
 
     private final ExecutorService threads;
 
-    // each thread's own buffers
+    // each thread has its own buffers
     @SuppressWarnings("ThreadLocalUsage")
     private final ThreadLocal<ReadScratch> scratches = ThreadLocal.withInitial(ReadScratch::new);
 
@@ -46,18 +47,18 @@ final class ReaderThreads implements Readers {
         return !unheard.isCompletedExceptionally();
     }
 
-    /** Reads and completes the future, in any case. */
+    /** Runs a read and always completes the future. */
     <T> void read(CompletableFuture<T> result, Function<ReadScratch, T> reading) {
         run(result, scratch -> result.complete(reading.apply(scratch)));
     }
 
-    /** Reads; the task completes the future itself, unless it fails. */
+    /** Runs a read that completes the future itself; the future fails if the read throws. */
     void run(CompletableFuture<?> failing, Consumer<ReadScratch> reading) {
         try {
             threads.execute(() -> {
                 try {
                     reading.accept(scratches.get());
-                } catch (Throwable e) { // the top of the thread: whatever it was, somebody waits for the future
+                } catch (Throwable e) { // catch everything, because a caller is waiting for the future
                     if (e instanceof Error) {
                         LOG.error("A read failed", e);
                     }
@@ -69,7 +70,7 @@ final class ReaderThreads implements Readers {
         }
     }
 
-    /** Returns when what was to be read before has been read. Does not wait for ever. */
+    /** Waits, with a timeout, until previously submitted reads have finished. */
     synchronized void settle() {
         CountDownLatch met = new CountDownLatch(THREADS);
         for (int i = 0; i < THREADS; i++) {
@@ -89,7 +90,10 @@ final class ReaderThreads implements Readers {
         }
     }
 
-    /** Returns when what runs has ended, however long that takes: behind it the memory that is read goes. Not on one of these threads. */
+    /**
+     * Waits without a timeout for running reads, because the memory that they read is released next. Must not be
+     * called on a reader thread.
+     */
     @Override
     public void close() {
         threads.shutdown();
@@ -99,7 +103,7 @@ final class ReaderThreads implements Readers {
             try {
                 ended = threads.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS);
                 if (!ended) {
-                    LOG.warn("Closing waits for reads that did not end within {} s", CLOSE_SECONDS);
+                    LOG.warn("Close is still waiting for reads that have not finished after {} s", CLOSE_SECONDS);
                 }
             } catch (InterruptedException e) {
                 interrupted = true;

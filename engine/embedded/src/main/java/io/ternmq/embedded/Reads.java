@@ -14,7 +14,7 @@ import io.ternmq.protocol.message.MessageRecord;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** Reads by offset, and waits for what is not there yet. Thread-safe. */
+/** Reads by offset, with long polling. Thread-safe. */
 final class Reads {
 
     private static final int BYTES_MAX = 4 << 20;
@@ -40,7 +40,7 @@ final class Reads {
         return answer;
     }
 
-    /** One read until it is answered. */
+    /** A read request in progress. */
     private final class Reading extends PromisedAnswer<RecordSink, ReadEnd, StoredMessage, ReadAnswer> {
 
         private final ReadRequest request;
@@ -81,7 +81,7 @@ final class Reads {
             };
         }
 
-        /** Where there were only messages that are not wanted, or the first ones have expired, it goes on from there. */
+        /** Continues from the next offset if all messages were filtered out or the requested ones have expired. */
         @Override
         public void done(ReadEnd end) {
             boolean isToGoOn = end.kind() == ReadEnd.Kind.PASSED_OVER

@@ -10,7 +10,7 @@ import org.agrona.concurrent.EpochClock;
 import org.agrona.concurrent.SystemEpochClock;
 import org.agrona.concurrent.SystemNanoClock;
 
-/** The system's clock, and one thread that waits for it. */
+/** The system clock, with one timer thread. */
 final class RealTime implements EmbeddedTime {
 
     private final ScheduledThreadPoolExecutor timer =
@@ -43,7 +43,7 @@ final class RealTime implements EmbeddedTime {
 
     @Override
     public void attach(Runnable wake) {
-        // the shard looks at this clock by itself
+        // the shard polls the system clock itself
     }
 
     @Override

@@ -3,7 +3,7 @@ package io.ternmq.embedded;
 import io.ternmq.InvalidRequestException;
 import io.ternmq.broker.timer.TimerKey;
 
-/** What a delayed message is taken back by: when it is due, a space, its id. */
+/** Encodes the handle for recalling a delayed message: its due time, a space, and its id. */
 final class RecallHandles {
 
     private RecallHandles() {}
@@ -18,7 +18,7 @@ final class RecallHandles {
             return new TimerKey(
                     topic, handle.substring(space + 1), Long.parseLong(handle.substring(0, Math.max(0, space))));
         } catch (NumberFormatException e) {
-            throw new InvalidRequestException("handle: '" + handle + "' (expected: one of a receipt)", e);
+            throw new InvalidRequestException("handle: '" + handle + "' (expected: a handle from a send receipt)", e);
         }
     }
 }

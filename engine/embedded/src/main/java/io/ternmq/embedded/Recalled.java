@@ -6,7 +6,7 @@ import io.ternmq.broker.command.RefusedException;
 import io.ternmq.broker.request.Answer;
 import java.util.concurrent.CompletableFuture;
 
-/** What became of a timed message that was to be taken back, as a future. */
+/** The result of recalling a scheduled message, as a future. */
 final class Recalled extends CompletableFuture<RecallResult> implements Answer<String> {
     @Override
     public void done(String uniqueKey) {

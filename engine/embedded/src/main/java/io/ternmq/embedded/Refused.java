@@ -8,7 +8,7 @@ import io.ternmq.TernMQException;
 import io.ternmq.UnavailableException;
 import io.ternmq.broker.command.Refusal;
 
-/** Why a shard said no, in the API's words. */
+/** Maps the shard's error codes to API exceptions. */
 final class Refused {
 
     private Refused() {}
@@ -29,7 +29,7 @@ final class Refused {
                     NOT_PERMITTED,
                     UNAUTHENTICATED -> new InvalidRequestException(detail);
             case UNKNOWN_TRANSACTION, OUTCOME_UNKNOWN ->
-                new OutcomeUnknownException(detail); // decided before, by whomever
+                new OutcomeUnknownException(detail); // the transaction was already ended, outcome unknown
             case BUSY -> new BusyException(detail);
             case DISK_FULL, READ_ONLY, FAILED -> new UnavailableException(detail);
             case STOPPED -> new ClosedException(detail);

@@ -14,7 +14,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Requests that wait for their answers. Both sides are in this process. Thread-safe. */
+/** Request-reply calls that are waiting for a response. Both sides are in this process. Thread-safe. */
 final class Requests implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(Requests.class);
@@ -31,13 +31,13 @@ final class Requests implements AutoCloseable {
         CompletableFuture<StoredMessage> answer = new CompletableFuture<>();
         if (waiting.size() >= WAITING_MAX) {
             answer.completeExceptionally(
-                    new BusyException("requests: " + WAITING_MAX + " wait for answers (expected: fewer)"));
+                    new BusyException("requests: " + WAITING_MAX + " are waiting for a response (expected: fewer)"));
             return answer;
         }
         waiting.put(correlationId, answer);
         Scheduled end = time.schedule(
                 timeout,
-                () -> answer.completeExceptionally(new OutcomeUnknownException("no answer within " + timeout)));
+                () -> answer.completeExceptionally(new OutcomeUnknownException("no response within " + timeout)));
         return answer.whenComplete((message, failure) -> {
             end.cancel();
             waiting.remove(correlationId);

@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/** Sends the application's messages. What is wrong with one is thrown at who sends it. Thread-safe. */
+/** Sends the application's messages. An invalid message throws on the sender's thread. Thread-safe. */
 final class Sends {
     static final SendTerms TERMS = new SendTerms(Application.HOST, "", false);
 
@@ -44,10 +44,10 @@ final class Sends {
     }
 
     /**
-     * Sends a message that is more than a message.
+     * Sends a special message, such as a request or a half message.
      *
-     * @param added properties that say so
-     * @param producerGroup whom to ask about it when it is transactional
+     * @param added the system properties that mark it
+     * @param producerGroup the group that receives transaction checks
      */
     <T> CompletableFuture<T> send(
             Partition partition,

@@ -13,17 +13,17 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 
 /**
- * Asks the shard. An application that brings more than the shard and the thread for callbacks can take waits a little, and is refused
- * in the end; the queue's own threads are refused at once. Thread-safe.
+ * Submits commands to the shard with back-pressure. When the shard or the callback thread is overloaded, application
+ * threads block briefly and are then rejected; engine threads are rejected immediately. Thread-safe.
  */
 final class ShardAccess implements AutoCloseable {
 
     private static final long LOOK_NANOS = TimeUnit.MICROSECONDS.toNanos(50);
 
-    /** So often a caller looks for room in the shard's mailbox: two seconds, if it sleeps no longer than it asks to. */
+    /** Maximum number of polls for mailbox capacity: two seconds, unless the sleeps overrun. */
     private static final int LOOKS_MAX = 40_000;
 
-    /** So long after there was no room for what must not get lost it is brought again. */
+    /** The retry delay for commands that must not be lost. */
     private static final Duration AGAIN = Duration.ofMillis(50);
 
     private final Shard shard;
@@ -47,49 +47,47 @@ final class ShardAccess implements AutoCloseable {
         return asked;
     }
 
-    /** @param none what {@code waiting} ends with where no clock ends it */
+    /** @param none the result of {@code waiting} if a manual clock never ends the wait */
     <T> void limit(CompletableFuture<T> waiting, T none, Duration wait) {
         time.limit(waiting, none, wait);
     }
 
-    /** Hands a command over as soon as there is room; what becomes of it is none of the caller's business. */
+    /** Submits a fire-and-forget command, retrying until the mailbox has capacity. */
     void tell(Command command) {
         if (!shard.submit(command) && !closed) {
             time.schedule(AGAIN, () -> tell(command));
         }
     }
 
-    /** @param failing is told when the command cannot be handed over */
+    /** @param failing fails if the command cannot be submitted */
     void submit(Command command, CompletableFuture<?> failing) {
         if (!submit(command)) {
             failing.completeExceptionally(
                     closed
                             ? new ClosedException("the queue is closed")
-                            : new BusyException("the shard has too much to do (expected: room in its mailbox, and"
-                                    + " futures whose callbacks keep up)"));
+                            : new BusyException("the shard is overloaded (expected: capacity in its mailbox, and future callbacks that " + "keep up)"));
         }
     }
 
-    /** @return whether it was handed over; where not, the queue is closed, or there was no room for two seconds */
+    /** Returns whether the command was submitted; false if the engine is closed or had no capacity for two seconds. */
     boolean submit(Command command) {
         return (!callbacks.isFull() && shard.submit(command)) || submitSoon(command);
     }
 
-    /** Whether nothing is taken any more. */
     boolean isClosed() {
         return closed;
     }
 
-    /** Runs what an application attached to a future, soon. */
+    /** Runs an application's future callback on the callback thread. */
     void callBack(Runnable callback) {
         if (shard.isWorkedHere()) {
-            callbacks.bring(callback); // woken once when all of a batch are answered
+            callbacks.bring(callback); // the thread is woken once, at the end of the batch
         } else {
             callbacks.execute(callback);
         }
     }
 
-    /** Whether nothing would happen while the calling thread waits for the shard. */
+    /** Returns whether waiting for the shard on this thread could deadlock. */
     boolean mustNotWait() {
         return EngineThread.isCurrent() || shard.isWorkedHere();
     }

@@ -8,14 +8,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * What a send yields, as a future. It completes on the shard's thread, which belongs to this module's own steps only.
+ * The result of a send as a future. It completes on the shard thread, so only this module's own stages may be attached
+ * directly.
  *
- * @param <T> one receipt, several, a half message
+ * @param <T> a receipt, a list of receipts, or a half message
  */
 final class Stored<T> extends CompletableFuture<T> implements SendAnswer {
     private final Function<StoredMessages, T> result;
 
-    /** @param result makes what the sender gets */
+    /** @param result converts the stored messages to the sender's result */
     Stored(Function<StoredMessages, T> result) {
         this.result = result;
     }

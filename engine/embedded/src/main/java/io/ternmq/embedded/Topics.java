@@ -15,10 +15,10 @@ import java.util.concurrent.Executor;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Topics and groups by name; those that are used for the first time are made. Thread-safe. */
+/** Looks up topics and groups, creating them on first use. Thread-safe. */
 final class Topics {
 
-    /** The only broker there is. */
+    /** The name of the only broker. */
     static final String BROKER = "embedded";
 
     private static final int REMEMBERED_MAX = 10_000;
@@ -29,8 +29,8 @@ final class Topics {
     private final ConcurrentHashMap<Topic, CompletableFuture<List<Partition>>> writable = new ConcurrentHashMap<>();
 
     /**
-     * @param partitions of topics that are made
-     * @param made       goes on where something was made: what waits for that may be the application's
+     * @param partitions the partition count of auto-created topics
+     * @param made runs continuations after a creation, since they may be application code
      */
     Topics(ShardAccess access, int partitions, Executor made) {
         this.access = access;
@@ -43,7 +43,7 @@ final class Topics {
         return access.shard().catalog().topic(name);
     }
 
-    /** @throws InvalidRequestException when it does not exist */
+    /** @throws InvalidRequestException if the partition does not exist */
     Topic get(Partition partition) {
         Topic topic = find(partition.topic());
         if (topic == null || !topic.hasQueue(partition.id())) {
@@ -65,7 +65,7 @@ final class Topics {
         if (Names.isWrittenByBroker(topic.name())
                 || !Permission.isWritable(topic.config().permission())) {
             return CompletableFuture.failedFuture(
-                    new InvalidRequestException("topic: '" + topic.name() + "' (expected: one that may be written)"));
+                    new InvalidRequestException("topic: '" + topic.name() + "' (expected: a writable topic)"));
         }
         if (writable.size() >= REMEMBERED_MAX) {
             writable.clear();
@@ -89,7 +89,7 @@ final class Topics {
                 .toList();
     }
 
-    /** @return the topic, which is made when it is missing */
+    /** Returns the topic, creating it if necessary. */
     CompletableFuture<Topic> made(String name) {
         Topic known = find(name);
         if (known != null) {
@@ -97,7 +97,7 @@ final class Topics {
         }
         try {
             if (Names.isWrittenByBroker(name)) {
-                throw new IllegalArgumentException("topic: '" + name + "' (expected: one that is not the queue's own)");
+                throw new IllegalArgumentException("topic: '" + name + "' (expected: a topic that is not internal)");
             }
             TopicConfig config = TopicConfig.of(name, partitions);
             return access.<Topic>ask(outcome -> StateCommands.putTopicIfAbsent(config, outcome))
@@ -107,7 +107,7 @@ final class Topics {
         }
     }
 
-    /** @return the group, which is made when it is missing */
+    /** Returns the group, creating it if necessary. */
     CompletableFuture<GroupConfig> madeGroup(String name) {
         GroupConfig known = access.shard().catalog().group(name);
         if (known != null) {

@@ -1,15 +1,15 @@
 /**
- * The queue in the application's own process: one shard, no sockets. Start at {@link io.ternmq.embedded.EmbeddedProvider}.
- *
+ * The embedded engine: one shard in the application's process, without sockets. Start at
+ * {@link io.ternmq.embedded.EmbeddedProvider}.
  * <pre>
  *   application thread        shard thread              reader threads
  *   record encoded ──────►    appended, committed
  *   waits              ◄──    receipt
- *   take               ──►    leased             ──►    read from the log, future completed
+ *   receive            ──►    leased             ──►    read from the log, future completed
  * </pre>
  *
- * <p>Application threads never touch a file: an interrupt would close it for all. What applications attach to futures runs on a thread
- * of its own, so that it cannot hold up the shard.
+ * <p>Application threads never touch a file, because an interrupt would close the channel for all threads. Callbacks
+ * that applications attach to futures run on a dedicated thread, so they cannot block the shard.
  */
 @NullMarked
 package io.ternmq.embedded;

@@ -163,7 +163,7 @@ class EmbeddedQueueTest {
                         }
                     })
                     .isInstanceOf(UnavailableException.class)
-                    .hasMessageContaining("memory: full but for its reserve (expected: room for ");
+                    .hasMessageContaining("memory: full except for the reserve (expected: free space for ");
         }
     }
 

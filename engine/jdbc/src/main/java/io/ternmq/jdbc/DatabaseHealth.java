@@ -13,13 +13,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** Tells how a queue is, by asking its database. Thread-safe. */
+/** Checks the queue's health by querying the database. Thread-safe. */
 final class DatabaseHealth {
 
-    /** Messages are moved to the log within milliseconds. */
+    /** Due messages normally reach the log within milliseconds. */
     private static final Duration LATE = Duration.ofMinutes(1);
 
-    /** Emptying a table may wait for a backup that reads it. */
+    /** Truncating a table may have to wait for a backup that reads it. */
     private static final Duration KEPT_LONGER = Duration.ofHours(1);
 
     private final Session writing;
@@ -28,9 +28,8 @@ final class DatabaseHealth {
     private final BackgroundFailures failures;
 
     /**
-     * @param writing stores messages
-     * @param asking  notes how groups stand
-     * @param dialect of the database
+     * @param writing the session that stores messages
+     * @param asking the session that checkpoints group progress
      */
     DatabaseHealth(Session writing, Session asking, Dialect dialect, BackgroundFailures failures) {
         this.failures = failures;
@@ -39,13 +38,13 @@ final class DatabaseHealth {
         this.dialect = dialect;
     }
 
-    /** @return fails where the database does not answer, or takes nothing: the queue is down then */
+    /** The future fails if the database is unreachable or read-only; the queue is then down. */
     CompletableFuture<Health> ask() {
         return writing.ask("storing messages", this::write)
-                .thenCompose(written -> asking.ask("looking how the queue is", this::look));
+                .thenCompose(written -> asking.ask("checking the queue's health", this::look));
     }
 
-    /** Changes nothing; a read-only database refuses it all the same. */
+    /** A no-op update, which a read-only database still rejects. */
     private boolean write(Connection connection) throws SQLException {
         String update = dialect.sql("UPDATE tern_chore SET until = until WHERE name = 'health'");
         try (PreparedStatement statement = connection.prepareStatement(update)) {
@@ -61,20 +60,19 @@ final class DatabaseHealth {
                 "SELECT $now - min(w.due) FROM tern_waiting w JOIN tern_part p ON p.id = w.part"
                         + " WHERE w.half IS NULL AND w.due < $now - " + LATE.toMillis());
         if (lateMs > 0) {
-            reasons.add("late: delayed messages, and those of transactions, have been due for " + lateMs / 1_000
-                    + " s; a process that has the queue open moves them, and its log says why it does not");
+            reasons.add("late: delayed and transactional messages have been due for " + lateMs / 1_000
+                    + " s; they are moved by any process that has the queue open, so see its log for the cause");
         }
         long fullMs =
                 number(connection, "SELECT $now - max(began) FROM tern_logs HAVING count(*) >= " + Dialect.LOG_TABLES);
         if (fullMs > KEPT_LONGER.toMillis()) {
             reasons.add(
-                    "old messages: not deleted, though all log tables are in use; the log of the processes that have"
-                            + " the queue open says why");
+                    "old messages: not deleted although all log tables are in use; see the logs of the " + "processes that have the queue open");
         }
         return Health.degradedBy(reasons);
     }
 
-    /** @return 0 for none */
+    /** Returns the first column of the result, or 0 if there is no row. */
     private long number(Connection connection, String select) throws SQLException {
         try (PreparedStatement statement = connection.prepareStatement(dialect.sql(select));
                 ResultSet row = statement.executeQuery()) {

@@ -32,12 +32,12 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A queue in a database for its operators: what the command line needs, and the API has no word for. It never deletes old messages, since it does
- * not know how long the applications want to keep them. Thread-safe.
+ * Operator access to a database queue: what the command line needs beyond the API. It never applies retention, because
+ * it does not know the applications' retention time. Thread-safe.
  */
 public final class DatabaseTools implements AutoCloseable {
 
-    /** Marks of dead letters that were sent again lie among those of effects, for no group. */
+    /** Redrive markers are stored in {@code tern_once} under this pseudo group. */
     private static final int NO_GROUP = 0;
 
     private final JdbcEngine engine;
@@ -45,7 +45,7 @@ public final class DatabaseTools implements AutoCloseable {
     private final Parts parts;
     private final QueueSelector selector = QueueSelectors.byKeyOrInTurn();
 
-    /** What it works with, which is the engine's. */
+    /** The engine's components that the tools use. */
     record Parts(
             Session session,
             Dialect dialect,
@@ -61,95 +61,60 @@ public final class DatabaseTools implements AutoCloseable {
     }
 
     /**
-     * Opens a queue.
+     * Opens a queue, which the caller must close.
      *
-     * @param url      a JDBC URL
-     * @param settings as of {@link io.ternmq.TernMQBuilder#set}
-     * @return to be closed
-     * @throws io.ternmq.TernMQException when it cannot be opened
+     * @param url a JDBC URL
+     * @param settings as for {@link io.ternmq.TernMQBuilder#set}
+     * @throws io.ternmq.TernMQException if the queue cannot be opened
      */
     public static DatabaseTools open(String url, Map<String, String> settings) {
         return new DatabaseTools(JdbcProvider.engine(
                 Address.parse(url), OpenOptions.NONE, JdbcSettings.of(settings).withoutRetention()));
     }
 
-    /**
-     * What moves the messages.
-     *
-     * @return closed with this
-     */
+    /** Returns the engine, which is closed with this object. */
     public Engine engine() {
         return engine;
     }
 
-    /**
-     * The queue as applications have it.
-     *
-     * @return closed with this
-     */
+    /** Returns the application API, which is closed with this object. */
     public TernMQ queue() {
         return queue;
     }
 
-    /**
-     * Lists all topics.
-     *
-     * @return names in order, those of retries, dead letters and answers included
-     */
+    /** Lists all topic names in order, including retry, dead-letter and reply topics. */
     public CompletableFuture<List<String>> allTopics() {
         return parts.topics().allNames();
     }
 
-    /**
-     * How far a group has come.
-     *
-     * @param group which
-     * @return the first offset that is not done, by partition; nothing where it has consumed nothing
-     */
+    /** Returns a group's committed offset for each partition that it has consumed. */
     public CompletableFuture<Map<Partition, Long>> progress(String group) {
         return parts.consuming().committed(group);
     }
 
-    /**
-     * As {@link #progress}, with what is needed to count the lag.
-     *
-     * @param group its name
-     * @return by partition, where it has consumed something
-     */
+    /** Like {@link #progress}, but with the unacknowledged offsets needed to compute the lag. */
     public CompletableFuture<Map<Partition, GroupPosition>> positions(String group) {
         return parts.consuming().positions(group);
     }
 
-    /**
-     * The delayed messages that wait.
-     *
-     * @return they can be listed and moved
-     */
     public DelayedMessages delayed() {
         return parts.delayed();
     }
 
-    /**
-     * Who is in a group.
-     *
-     * @param group which
-     * @return names in order
-     */
+    /** Returns the sorted names of a group's members. */
     public CompletableFuture<List<String>> members(String group) {
         return parts.consuming().members(group);
     }
 
     /**
-     * Which dead letters were sent again.
+     * Returns the offsets of the redriven messages in a dead-letter partition.
      *
-     * @param partition of a topic of dead letters
-     * @param from      the first offset that is looked at
-     * @param to        the one behind the last
-     * @return their offsets
+     * @param from the first offset, inclusive
+     * @param to the last offset, exclusive
      */
     public CompletableFuture<Set<Long>> redriven(Partition partition, long from, long to) {
         int part = parts.topics().part(partition).id();
-        return parts.session().ask("looking what was redriven", connection -> {
+        return parts.session().ask("listing redriven messages", connection -> {
             Set<Long> offsets = new HashSet<>();
             try (PreparedStatement statement = connection.prepareStatement(parts.dialect()
                     .sql("SELECT pos FROM tern_once WHERE grp = ? AND part = ? AND pos >= ? AND pos < ?"))) {
@@ -168,12 +133,11 @@ public final class DatabaseTools implements AutoCloseable {
     }
 
     /**
-     * Sends a dead letter again: the new message and the mark that it was sent are there together.
+     * Redrives a dead letter, storing the new message and the redrive marker in one transaction.
      *
-     * @param dead     as it was read
-     * @param message  what is sent; it keeps the id
-     * @param onlyOnce whether not to send it where it was sent again before
-     * @return false when it was not sent
+     * @param message the message to send; it keeps the dead letter's id
+     * @param onlyOnce whether to skip a dead letter that was already redriven
+     * @return false if it was skipped
      */
     public CompletableFuture<Boolean> redrive(StoredMessage dead, Message message, boolean onlyOnce) {
         OutgoingMessage outgoing = new OutgoingMessage(dead.id(), message, (byte[]) message.body());
@@ -181,7 +145,7 @@ public final class DatabaseTools implements AutoCloseable {
         Origin origin = (Origin) dead.origin();
         return engine.writable(message.topic()).thenCompose(writable -> {
             int part = parts.topics().part(selector.select(message, writable)).id();
-            return parts.session().ask("sending a dead letter again", connection -> {
+            return parts.session().ask("redriving a dead letter", connection -> {
                 connection.setAutoCommit(false);
                 try {
                     boolean isSent = mark(connection, origin) || !onlyOnce;

@@ -12,10 +12,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Delayed messages that wait, for operators. Thread-safe. */
+/** Lists and reschedules pending delayed messages for operators. Thread-safe. */
 public final class DelayedMessages {
 
-    /** Marks of messages that come sooner than their handles say lie among those of effects, for no group either. */
+    /** Markers of messages rescheduled to an earlier time are stored in {@code tern_once} under this pseudo group. */
     private static final int SOONER = -1;
 
     private final Session session;
@@ -23,12 +23,12 @@ public final class DelayedMessages {
     private final DatabaseClock clock;
 
     /**
-     * A message that waits.
+     * A pending delayed message.
      *
-     * @param topic  where it will be delivered
-     * @param id     its name
-     * @param dueMs  when, in milliseconds since 1970 by the database's clock
-     * @param handle takes it back, as that of its receipt does
+     * @param topic the destination topic
+     * @param id the message id
+     * @param dueMs the due time in epoch milliseconds, by the database clock
+     * @param handle its recall handle
      */
     public record Delayed(String topic, String id, long dueMs, String handle) {}
 
@@ -39,19 +39,17 @@ public final class DelayedMessages {
     }
 
     /**
-     * Lists those that are due next.
+     * Lists the next messages in order of due time.
      *
-     * @param topic    only of this topic
-     * @param id       only the one with this name, for which all that wait are looked through
-     * @param countMax how many at most
-     * @return in the order in which they are due
+     * @param topic restricts the result to one topic
+     * @param id restricts the result to one message id; this scans all pending messages
      */
     public CompletableFuture<List<Delayed>> next(Optional<String> topic, Optional<String> id, int countMax) {
         String select = dialect.sql("SELECT w.seq, p.no, w.due, w.id, t.name FROM tern_waiting w"
                 + " JOIN tern_part p ON p.id = w.part JOIN tern_topic t ON t.id = p.topic"
                 + " WHERE w.half IS NULL AND w.due > $now" + (topic.isPresent() ? " AND t.name = ?" : "")
                 + (id.isPresent() ? " AND w.id = ?" : "") + " ORDER BY w.due, w.seq LIMIT " + countMax);
-        return session.ask("looking for delayed messages", connection -> {
+        return session.ask("listing delayed messages", connection -> {
             try (PreparedStatement statement = connection.prepareStatement(select)) {
                 int index = 1;
                 for (Optional<String> each : List.of(topic, id)) {
@@ -74,11 +72,10 @@ public final class DelayedMessages {
     }
 
     /**
-     * Has a message delivered at another time. The handles that it has remain good.
+     * Reschedules a message. Its recall handles stay valid.
      *
-     * @param message as it was listed
-     * @param dueMs   when, in milliseconds since 1970 by the database's clock
-     * @return false when it waits no longer: it was delivered or taken back
+     * @param dueMs the new due time in epoch milliseconds, by the database clock
+     * @return false if it was already delivered or recalled
      */
     public CompletableFuture<Boolean> move(Delayed message, long dueMs) {
         RecallHandle handle = RecallHandle.parse(message.handle());
@@ -96,7 +93,7 @@ public final class DelayedMessages {
         });
     }
 
-    /** Before it is moved, so that nobody finds it gone and takes it for cancelled. */
+    /** Written before the update, so that a recall does not mistake an early delivery for a cancellation. */
     private void markSooner(Connection connection, long seq) throws SQLException {
         String insert =
                 dialect.insertNew("INSERT INTO tern_once (grp, part, pos, since) VALUES (" + SOONER + ", 0, ?, $now)");
@@ -107,9 +104,8 @@ public final class DelayedMessages {
     }
 
     /**
-     * From when on a message may have been delivered that waits no longer.
-     *
-     * @return by the database's clock; nothing when it was taken back before it was due
+     * Returns the earliest database time at which a message that is no longer pending may have been delivered; empty
+     * if it was recalled before it was due.
      */
     Optional<Long> deliveredSince(Connection connection, RecallHandle handle) throws SQLException {
         String select = dialect.sql("SELECT since FROM tern_once WHERE grp = " + SOONER + " AND part = 0 AND pos = ?");

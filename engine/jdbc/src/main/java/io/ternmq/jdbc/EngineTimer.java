@@ -8,7 +8,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
-/** One thread that does things later. Thread-safe. */
+/** A single-threaded scheduler. Thread-safe. */
 final class EngineTimer implements AutoCloseable {
 
     private final BackgroundFailures failures;
@@ -24,7 +24,7 @@ final class EngineTimer implements AutoCloseable {
         timer.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
     }
 
-    /** @return may be cancelled; nothing happens once it is closed */
+    /** Returns a handle for cancellation. After close, the task is ignored. */
     Scheduled schedule(Duration delay, Runnable task) {
         try {
             Future<?> scheduled = timer.schedule(() -> failures.guard(task), delay.toNanos(), TimeUnit.NANOSECONDS);

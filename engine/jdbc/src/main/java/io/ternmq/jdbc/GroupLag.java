@@ -16,7 +16,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-/** How far groups are behind. Thread-safe. */
+/** Computes consumer group lag. Thread-safe. */
 final class GroupLag {
 
     private final Session session;
@@ -41,11 +41,11 @@ final class GroupLag {
                         : consuming
                                 .positions(group)
                                 .thenCompose(done -> session.ask(
-                                        "looking how far '" + group + "' is behind",
+                                        "computing the lag of '" + group + "'",
                                         connection -> behind(connection, topic.get(), done))));
     }
 
-    /** @param done by partition, where the group has consumed something */
+    /** @param done the group's position in each partition that it has consumed */
     private Lag behind(Connection connection, Topic topic, Map<Partition, GroupPosition> done) throws SQLException {
         Lag lag = Lag.NONE;
         for (Part part : topic.parts()) {

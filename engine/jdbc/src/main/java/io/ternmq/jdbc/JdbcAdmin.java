@@ -26,7 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** What operators do with a queue in a database. Thread-safe. */
+/** The admin operations of a database queue. Thread-safe. */
 final class JdbcAdmin implements EngineAdmin {
 
     private final Session session;
@@ -62,7 +62,7 @@ final class JdbcAdmin implements EngineAdmin {
                 .thenCompose(found -> found.isEmpty()
                         ? CompletableFuture.completedFuture(Optional.empty())
                         : session.ask(
-                                "looking at topic '" + name + "'", connection -> describe(connection, found.get())));
+                                "describing topic '" + name + "'", connection -> describe(connection, found.get())));
     }
 
     private Optional<TopicDescription> describe(Connection connection, Topic topic) throws SQLException {
@@ -116,7 +116,7 @@ final class JdbcAdmin implements EngineAdmin {
         return topics.find(topicName).thenCompose(found -> {
             Topic topic = found.orElseThrow(
                     () -> new InvalidRequestException("topic: '" + topicName + "' (expected: one that exists)"));
-            return session.ask("looking for a time in topic '" + topicName + "'", connection -> {
+            return session.ask("finding offsets by time in topic '" + topicName + "'", connection -> {
                         Map<Partition, Long> offsets = new LinkedHashMap<>();
                         for (Part part : topic.parts()) {
                             offsets.put(part.partition(), log.positionAt(connection, part, Moments.ms(time)));

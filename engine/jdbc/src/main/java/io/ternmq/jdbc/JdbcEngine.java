@@ -61,7 +61,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** A queue in a database. Thread-safe. */
+/** The engine that keeps a queue in a relational database. Thread-safe. */
 final class JdbcEngine implements Engine {
 
     private static final Duration CHECKS_EVERY = Duration.ofSeconds(1);
@@ -79,7 +79,7 @@ final class JdbcEngine implements Engine {
     private final Session reading;
     private final Session noting;
 
-    /** Does what may take long, or runs code of the application. */
+    /** For slow work and for application callbacks. */
     private final Session aside;
 
     private final Session recalling;
@@ -100,7 +100,7 @@ final class JdbcEngine implements Engine {
     private final DatabaseTools.Parts tools;
     private final AtomicBoolean closed = new AtomicBoolean();
 
-    /** @param process identifies this process; never used again */
+    /** @param process a unique id of this process; never reused */
     JdbcEngine(
             Database database,
             String process,
@@ -177,7 +177,6 @@ final class JdbcEngine implements Engine {
         }
     }
 
-    /** What operators need besides. */
     DatabaseTools.Parts parts() {
         return tools;
     }
@@ -255,7 +254,7 @@ final class JdbcEngine implements Engine {
         return new SendReceipt(row.id(), partition, placed.first() + index, Optional.empty());
     }
 
-    /** @return 0 or less for at once */
+    /** Returns 0 or less for immediate delivery. */
     private long delayMs(Message message) {
         long delayMs = message.delay()
                 .map(Duration::toMillis)
@@ -283,7 +282,7 @@ final class JdbcEngine implements Engine {
         });
     }
 
-    /** On the caller's thread and connection. */
+    /** Runs on the caller's thread and connection. */
     @Override
     public CompletableFuture<SendReceipt> send(Partition partition, OutgoingMessage message, Object resource) {
         return promised(() -> {
@@ -406,7 +405,7 @@ final class JdbcEngine implements Engine {
 
     @Override
     public CompletableFuture<OffsetRange> range(Partition partition) {
-        return reading.ask("looking where " + partition + " ends", connection -> {
+        return reading.ask("reading the offset range of " + partition, connection -> {
             topics.refresh(connection, partition.topic());
             return log.range(connection, topics.part(partition));
         });
@@ -414,7 +413,7 @@ final class JdbcEngine implements Engine {
 
     @Override
     public CompletableFuture<Long> offsetAt(Partition partition, Instant time) {
-        return reading.ask("looking for a time in " + partition, connection -> {
+        return reading.ask("finding an offset by time in " + partition, connection -> {
             topics.refresh(connection, partition.topic());
             return log.positionAt(connection, topics.part(partition), Moments.ms(time));
         });
@@ -440,7 +439,7 @@ final class JdbcEngine implements Engine {
         return admin;
     }
 
-    /** What is wrong with a call comes by its future. */
+    /** Converts a synchronous exception into a failed future. */
     private static <T> CompletableFuture<T> promised(Supplier<CompletableFuture<T>> call) {
         try {
             return call.get();
@@ -449,7 +448,7 @@ final class JdbcEngine implements Engine {
         }
     }
 
-    /** What was sent has come to its end before; what waits for messages ends with none. */
+    /** Completes pending sends first; pending receives complete with no messages. */
     @Override
     public void close() {
         if (closed.getAndSet(true)) {

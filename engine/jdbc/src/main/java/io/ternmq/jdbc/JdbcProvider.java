@@ -13,8 +13,8 @@ import java.util.UUID;
 import javax.sql.DataSource;
 
 /**
- * Opens queues in databases: {@code jdbc:postgresql:…}, {@code jdbc:mariadb:…}, {@code jdbc:mysql:…}, or {@code jdbc:} with a
- * {@link DataSource} of the application's. The driver is the application's.
+ * Opens database queues: {@code jdbc:postgresql:…}, {@code jdbc:mariadb:…}, {@code jdbc:mysql:…}, or {@code jdbc:}
+ * with the application's {@link DataSource}. The application supplies the driver.
  */
 public final class JdbcProvider implements EngineProvider {
 
@@ -22,7 +22,6 @@ public final class JdbcProvider implements EngineProvider {
     private static final int RANDOM_CHARS = 12;
     private static final int INSTANCE_CHARS_MAX = 40;
 
-    /** For {@link java.util.ServiceLoader}. */
     public JdbcProvider() {}
 
     @Override
@@ -38,7 +37,7 @@ public final class JdbcProvider implements EngineProvider {
     static JdbcEngine engine(Address address, OpenOptions options, JdbcSettings settings) {
         if (options.tls().isPresent()) {
             throw new IllegalArgumentException(
-                    "tls: with a JDBC URL (expected: what the driver wants in the URL, such as sslmode=verify-full)");
+                    "tls: with a JDBC URL (expected: the driver's TLS options in the URL, such as " + "sslmode=verify-full)");
         }
         try {
             Database database = Database.open(DatabaseAddress.of(address, options), settings);
@@ -49,7 +48,7 @@ public final class JdbcProvider implements EngineProvider {
         }
     }
 
-    /** Never the same again, so that nobody takes a process that was started anew for the one before. */
+    /** Returns a unique id, so that a restarted process is not mistaken for its predecessor. */
     private static String process(String instance) {
         String random = UUID.randomUUID().toString().replace("-", "").substring(0, RANDOM_CHARS);
         String name = instance.replaceAll("[^A-Za-z0-9_.-]", "_");

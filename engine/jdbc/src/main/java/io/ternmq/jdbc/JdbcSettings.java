@@ -11,16 +11,18 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What {@link io.ternmq.TernMQBuilder#set} may set of a queue in a database.
+ * The settings of a database queue, from {@link io.ternmq.TernMQBuilder#set}.
  *
- * @param prefix      {@code prefix}: what the names of its tables begin with; {@code tern_} by default
- * @param makesSchema {@code schema}: {@code auto} (the default) makes missing tables, {@code check} says what is missing
- * @param partitions  {@code partitions}: of topics that come into being by being used, 1 to 1,024; 8 by default
- * @param retention   {@code retention.time}: how long messages are kept at least, as in {@code 168h}
- * @param truncate    {@code retention.method}: whether old messages are removed by TRUNCATE; empty for the database's default
- * @param poll        {@code poll}: how long to wait at most before looking again for new messages, as in {@code 200ms}
- * @param beat        {@code beat}: how often a process says that it is there, 1 s to 5 s
- * @param deletes     whether this process deletes old messages when it is its turn; always, but for tools
+ * @param prefix {@code prefix}: the table name prefix; {@code tern_} by default
+ * @param makesSchema {@code schema}: {@code auto} (the default) creates missing tables, {@code check} only reports
+ *     them
+ * @param partitions {@code partitions}: for auto-created topics, 1 to 1,024; 8 by default
+ * @param retention {@code retention.time}: the minimum retention, such as {@code 168h}
+ * @param truncate {@code retention.method}: whether old messages are removed by TRUNCATE; empty for the database's
+ *     default
+ * @param poll {@code poll}: the maximum interval between polls for new messages, such as {@code 200ms}
+ * @param beat {@code beat}: the heartbeat interval, 1 s to 5 s
+ * @param deletes whether this process takes part in retention; false only for tools
  */
 record JdbcSettings(
         String prefix,
@@ -36,7 +38,7 @@ record JdbcSettings(
             Set.of("prefix", "schema", "partitions", "retention.time", "retention.method", "poll", "beat"));
     private static final int PARTITIONS_MAX = 1_024;
 
-    /** @throws IllegalArgumentException when a setting is unknown or wrong; names it, its value and what was expected */
+    /** @throws IllegalArgumentException if a setting is unknown or invalid */
     static JdbcSettings of(Map<String, String> settings) {
         for (String name : settings.keySet()) {
             if (!NAMES.contains(name)) {
@@ -54,7 +56,7 @@ record JdbcSettings(
                 true);
     }
 
-    /** For who looks after a queue of others, and does not know how long they want to keep their messages. */
+    /** For tools, which do not know the applications' retention time. */
     JdbcSettings withoutRetention() {
         return new JdbcSettings(prefix, makesSchema, partitions, retention, truncate, poll, beat, false);
     }

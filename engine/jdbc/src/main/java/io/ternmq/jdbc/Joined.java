@@ -7,7 +7,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import javax.sql.DataSource;
 
-/** Finds the connection whose transaction a caller means. */
+/** Resolves the connection of the transaction that a caller wants to join. */
 final class Joined {
 
     private static final String SPRING = "org.springframework.jdbc.datasource.DataSourceUtils";
@@ -15,9 +15,9 @@ final class Joined {
     private Joined() {}
 
     /**
-     * What is done with it.
+     * An action on the joined connection.
      *
-     * @param <T> what it yields
+     * @param <T> the result type
      */
     @FunctionalInterface
     interface Use<T> {
@@ -31,8 +31,7 @@ final class Joined {
         if (resource instanceof DataSource source) {
             if (!hasSpring()) {
                 throw new UnsupportedException(
-                        "joining a DataSource without Spring, which knows the transaction that runs"
-                                + " (expected: spring-jdbc on the class path, or the Connection itself)");
+                        "joining a DataSource without Spring, which tracks the current transaction (expected: " + "spring-jdbc on the class path, or the Connection itself)");
             }
             return SpringTransaction.with(source, connection -> use.of(checked(connection)));
         }
@@ -43,8 +42,7 @@ final class Joined {
     private static Connection checked(Connection connection) {
         try {
             if (connection.getAutoCommit()) {
-                throw new InvalidRequestException("connection: commits each statement by itself (expected:"
-                        + " setAutoCommit(false), so that there is a transaction to join)");
+                throw new InvalidRequestException("connection: in auto-commit mode (expected: setAutoCommit(false), so that there is a " + "transaction to join)");
             }
             return connection;
         } catch (SQLException e) {

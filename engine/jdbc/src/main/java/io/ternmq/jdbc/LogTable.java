@@ -42,7 +42,7 @@ final class LogTable {
         this.nanoTime = nanoTime;
     }
 
-    /** @return false when rows are left for another call */
+    /** Returns false if rows remain for another call. */
     boolean empty(Connection connection, long number) throws SQLException {
         String table = "tern_log_" + number % Dialect.LOG_TABLES;
         if (number != deletingLog) {
@@ -55,7 +55,7 @@ final class LogTable {
         return delete(connection, table);
     }
 
-    /** @return false when the user lacks the privilege */
+    /** Returns false if the user lacks the privilege. */
     private boolean truncate(Connection connection, String table) throws SQLException {
         try {
             dialect.truncate(connection, table);
@@ -68,8 +68,7 @@ final class LogTable {
             if (!isTold) {
                 isTold = true;
                 LOG.warn(
-                        "Old messages are deleted row by row, which costs as much as storing them did: the user may not"
-                                + " empty the table {} (expected: the right to {}): {}",
+                        "Old messages are deleted row by row, which costs as much as storing them: the user may " + "not empty the table {} (expected: the right to {}): {}",
                         dialect.sql(table),
                         dialect.family().equals("mysql") ? "DROP" : "TRUNCATE",
                         e.getMessage());
@@ -78,7 +77,7 @@ final class LogTable {
         return false;
     }
 
-    /** Goes along the primary key, so that rows which are deleted and still there are passed only once. */
+    /** Deletes in primary key order, so that dead rows are scanned only once. */
     private boolean delete(Connection connection, String table) throws SQLException {
         long beganNanos = nanoTime.getAsLong();
         Place next = find(connection, table, resumeAt);

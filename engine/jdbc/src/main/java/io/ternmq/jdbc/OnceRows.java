@@ -9,7 +9,10 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 
-/** Which messages have had their effect in this database. Immutable; on the thread of whoever has the connection. */
+/**
+ * The deduplication table {@code tern_once}: records which messages were processed in this database. Immutable; runs
+ * on the thread that holds the connection.
+ */
 final class OnceRows {
 
     private final Dialect dialect;
@@ -18,7 +21,7 @@ final class OnceRows {
         this.dialect = dialect;
     }
 
-    /** @return false when it was there before; a transaction that adds it at this moment is waited for */
+    /** Returns false if the message is already recorded. Blocks while another transaction is inserting it. */
     boolean add(Connection connection, Origin message) {
         if (message.group() == 0) {
             throw new InvalidRequestException(
@@ -32,7 +35,7 @@ final class OnceRows {
             return !isLongDone(connection, message.group(), part, pos)
                     && insert(connection, message.group(), part, pos);
         } catch (SQLException e) {
-            throw SqlFailures.of("noting that a message has its effect", e);
+            throw SqlFailures.of("recording a message as processed", e);
         }
     }
 
@@ -46,7 +49,7 @@ final class OnceRows {
         }
     }
 
-    /** A process that stood still for hours may come with a message whose row is forgotten by now. */
+    /** A process that was paused for hours may present a message whose row has already been purged. */
     private boolean isLongDone(Connection connection, int group, int part, long pos) throws SQLException {
         String select = dialect.sql("SELECT done FROM tern_claim WHERE grp = ? AND part = ?");
         try (PreparedStatement statement = connection.prepareStatement(select)) {

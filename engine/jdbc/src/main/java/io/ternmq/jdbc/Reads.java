@@ -25,12 +25,12 @@ import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Reads by offset, and waits for what is not there yet. Thread-safe. */
+/** Reads by offset, with long polling. Thread-safe. */
 final class Reads implements AutoCloseable {
 
     private static final int READ_COUNT_MAX = 1_024;
 
-    /** With a filter so many are looked at together. */
+    /** The minimum number of rows per query, since a filter may discard most of them. */
     private static final int SCAN_COUNT = 256;
 
     private final Session session;
@@ -53,7 +53,7 @@ final class Reads implements AutoCloseable {
         this.schedule = schedule;
     }
 
-    /** @param group the number of the group in whose name it is read; 0 for none */
+    /** @param group the id of the reading group; 0 for none */
     CompletableFuture<ReadAnswer> read(ReadRequest request, int group) {
         Waiting read = new Waiting(request, WantedMessages.by(request.filter()), group);
         return session.ask("reading " + request.partition(), read::now).thenCompose(found -> {
@@ -64,7 +64,6 @@ final class Reads implements AutoCloseable {
         });
     }
 
-    /** One read, while it waits. */
     private final class Waiting implements LogTail.Reading {
         private final ReadRequest request;
         private final Predicate<MessageRow> wanted;
@@ -89,7 +88,7 @@ final class Reads implements AutoCloseable {
             return new Want(part(), next, count);
         }
 
-        /** @return whether there was something */
+        /** Returns whether any message was found. */
         boolean now(Connection connection) throws SQLException {
             topics.refresh(connection, request.partition().topic());
             while (messages.isEmpty()) {
@@ -134,7 +133,7 @@ final class Reads implements AutoCloseable {
         public @Nullable Want want() {
             try {
                 return result.isDone() ? null : next();
-            } catch (TernMQException e) { // the topic is deleted
+            } catch (TernMQException e) { // the topic was deleted
                 result.completeExceptionally(e);
                 return null;
             }
@@ -154,7 +153,7 @@ final class Reads implements AutoCloseable {
         }
     }
 
-    /** Ends all that wait, with nothing. */
+    /** Completes all pending reads with no messages. */
     @Override
     public void close() {
         waiting.forEach(each -> each.result.complete(each.answer()));

@@ -34,8 +34,8 @@ import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Requests that wait for their answers. An answer is a message in a topic of its own, of which a process reads one partition while it waits for
- * something. Thread-safe.
+ * Request-reply: tracks the requests that await a response. Responses are messages in a dedicated topic; each process
+ * reads one partition of it while it has pending requests. Thread-safe.
  */
 final class Requests implements LogTail.Reading, AutoCloseable {
 
@@ -56,7 +56,7 @@ final class Requests implements LogTail.Reading, AutoCloseable {
     private volatile long next = -1;
     private volatile @Nullable Part answers;
 
-    /** @param seed spreads processes over the partitions of answers */
+    /** @param seed spreads processes over the reply partitions */
     Requests(
             Topics topics,
             Session reading,
@@ -74,11 +74,11 @@ final class Requests implements LogTail.Reading, AutoCloseable {
         this.seed = seed;
     }
 
-    /** @return completes with the partition where the answer is to go, once it is read */
+    /** Completes with this process's reply partition once its read position is set. */
     CompletableFuture<Integer> ready() {
         return topics.made(Names.REPLIES).thenCompose(topic -> {
             Part mine = mine(topic);
-            return reading.ask("looking where answers end", connection -> {
+            return reading.ask("finding the end of the reply partition", connection -> {
                 if (waiting.isEmpty() || next < 0) {
                     next = log.range(connection, mine).end();
                 }
@@ -92,19 +92,18 @@ final class Requests implements LogTail.Reading, AutoCloseable {
         return topic.parts().get(Math.floorMod(seed, topic.parts().size()));
     }
 
-    /** @param id of the request */
     CompletableFuture<StoredMessage> waitFor(String id, Duration timeout) {
         CompletableFuture<StoredMessage> answer = new CompletableFuture<>();
         if (waiting.size() >= WAITING_MAX) {
             answer.completeExceptionally(
-                    new BusyException("requests: " + WAITING_MAX + " wait for answers (expected: fewer)"));
+                    new BusyException("requests: " + WAITING_MAX + " are awaiting responses (expected: fewer)"));
             return answer;
         }
         waiting.put(id, answer);
         tail.add(this);
         Scheduled end = schedule.apply(
                 timeout,
-                () -> answer.completeExceptionally(new OutcomeUnknownException("no answer within " + timeout)));
+                () -> answer.completeExceptionally(new OutcomeUnknownException("no response within " + timeout)));
         return answer.whenComplete((message, failure) -> {
             end.cancel();
             waiting.remove(id);
@@ -118,7 +117,6 @@ final class Requests implements LogTail.Reading, AutoCloseable {
         }
     }
 
-    /** @param nowMs when the answer is made */
     CompletableFuture<Void> reply(StoredMessage request, byte[] body, long nowMs) {
         return send(request, "{}", body, nowMs);
     }
@@ -127,7 +125,7 @@ final class Requests implements LogTail.Reading, AutoCloseable {
         return send(request, "{\"" + FAILED + "\":\"true\"}", reason.getBytes(UTF_8), nowMs);
     }
 
-    /** Versions that send no timeout do not understand failures either. */
+    /** Versions that send no timeout also do not understand failure responses. */
     static RequestState state(StoredMessage message, Instant now) {
         Map<String, String> properties = ((Origin) message.origin()).all();
         String timeoutMs = properties.get(PropertyNames.TTL);
@@ -142,7 +140,7 @@ final class Requests implements LogTail.Reading, AutoCloseable {
         String place = asked.getOrDefault(PropertyNames.REPLY_TO_CLIENT, "");
         if (id.isEmpty() || place.isEmpty()) {
             throw new InvalidRequestException(
-                    "message " + request.id() + ": no request (expected: one that was sent as one)");
+                    "message " + request.id() + ": not a request (expected: a message that was sent as a request)");
         }
         NewMessage answer = new NewMessage(id, nowMs, properties, body);
         return topics.made(Names.REPLIES)

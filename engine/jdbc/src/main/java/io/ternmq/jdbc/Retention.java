@@ -25,18 +25,18 @@ final class Retention {
 
     private static final int PARTS = 6;
 
-    /** Whoever does it has it to himself for so long. */
+    /** The duration of the exclusive lease on this task. */
     private static final long CHORE_MS = 60_000;
 
     /** Deleting stops well before another process can take over. */
     private static final long TURN_NANOS = Duration.ofSeconds(40).toNanos();
 
-    /** What the effects of messages are known by is kept for so long after they are done, for processes that stood still. */
+    /** Deduplication rows are kept this long for acknowledged messages, in case a process was paused. */
     private static final long ONCE_MS = Duration.ofHours(1).toMillis();
 
     /**
-     * While somebody holds a transaction open, rows that are deleted still cost time to pass. So what is left over is looked for again after so many
-     * times as long as it took.
+     * During a long-running transaction, deleted rows still slow down scans. So the pause between cleanups is this
+     * multiple of the last cleanup's duration.
      */
     private static final long TIDY_COST_FACTOR = 50;
 
@@ -48,7 +48,7 @@ final class Retention {
     private final LogTable table;
     private final LongSupplier nanoTime;
 
-    /** Not before then; on the thread of whoever has the connection. */
+    /** The earliest next cleanup; confined to the thread that holds the connection. */
     private long tidyNanos;
 
     /** Whether the last pass left rows to delete. */
@@ -57,9 +57,8 @@ final class Retention {
     private record LogRow(long number, long beganMs) {}
 
     /**
-     * @param process  does it
+     * @param process the id of this process
      * @param truncates whether to empty tables by TRUNCATE instead of DELETE
-     * @param nanoTime measures time
      */
     Retention(Dialect dialect, String process, Duration kept, boolean truncates, LongSupplier nanoTime) {
         this.dialect = dialect;
@@ -71,21 +70,21 @@ final class Retention {
     }
 
     /**
-     * Does what is due, unless another process does.
+     * Applies retention unless another process holds the lease.
      *
-     * @param asking is always connected: most often there is nothing to do here
-     * @param aside  on whose thread this is called
+     * @param asking an always-connected session for the lease check, since there is usually nothing to do
+     * @param aside the session on whose thread this method is called
      */
     void keep(Session asking, Session aside) {
         try {
-            if (asking.ask("looking who forgets old messages", this::isOurs).join()) {
+            if (asking.ask("acquiring the retention lease", this::isOurs).join()) {
                 long beganNanos = nanoTime.getAsLong();
                 do {
                     boolean unused = aside.now("deleting old messages", this::keep);
                 } while (isUnfinished && !aside.isClosed() && nanoTime.getAsLong() - beganNanos < TURN_NANOS);
             }
         } catch (TernMQException | CompletionException e) {
-            LOG.info("Old messages could not be forgotten; tried again later: {}", e.getMessage());
+            LOG.info("Failed to delete old messages, retrying later: {}", e.getMessage());
         }
     }
 
@@ -120,7 +119,7 @@ final class Retention {
                     newest.beganMs());
             logs.add(newest);
         }
-        for (LogRow each : logs.subList(0, logs.size() - 1)) { // also partitions that were made in an old one just then
+        for (LogRow each : logs.subList(0, logs.size() - 1)) { // includes partitions that were concurrently created in an old log
             int unused = dialect.turn(connection, each.number(), newest.number());
         }
         if (logs.size() > 1 && nowMs - logs.get(1).beganMs() > keptMs) {
@@ -147,7 +146,7 @@ final class Retention {
             return;
         }
         update(connection, "DELETE FROM tern_logs WHERE number = ?", number);
-        LOG.info("Forgot the messages of log {}, which are older than {}", number, Duration.ofMillis(keptMs));
+        LOG.info("Deleted the messages of log {}, which are older than {}", number, Duration.ofMillis(keptMs));
     }
 
     private void tidy(Connection connection) throws SQLException {

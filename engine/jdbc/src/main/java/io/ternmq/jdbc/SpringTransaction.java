@@ -10,7 +10,7 @@ import java.util.function.BooleanSupplier;
 import javax.sql.DataSource;
 import org.springframework.jdbc.datasource.DataSourceUtils;
 
-/** Finds the connection of the transaction that Spring runs on this thread. Loaded only where Spring is. */
+/** Finds the connection of the current thread's Spring transaction. Loaded only if Spring is on the class path. */
 final class SpringTransaction {
 
     /** Bound by {@code ternmq-spring}; yields whether the transaction can still commit a write. */
@@ -19,8 +19,8 @@ final class SpringTransaction {
     private SpringTransaction() {}
 
     /**
-     * Spring also hands out connections that it will never commit: in the callbacks of a finished transaction, and under
-     * {@code SUPPORTS} and {@code NOT_SUPPORTED}.
+     * Spring also returns connections that it will never commit: in the callbacks of a completed transaction, and
+     * under {@code SUPPORTS} and {@code NOT_SUPPORTED}.
      *
      * @throws InvalidRequestException unless a transaction is open on the data source
      */
@@ -55,7 +55,7 @@ final class SpringTransaction {
         return isActualTransactionActive() && (!isSynchronizationActive() || isCalledFromAfterCommit());
     }
 
-    /** Spring has no API for this. The innermost frame of its transaction support tells. */
+    /** Spring has no API for this, so the innermost stack frame of its transaction support is inspected. */
     private static boolean isCalledFromAfterCommit() {
         return StackWalker.getInstance()
                 .walk(frames -> frames.filter(

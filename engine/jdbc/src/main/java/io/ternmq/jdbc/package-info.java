@@ -1,16 +1,15 @@
 /**
- * The queue in the database that a team has: many processes share its tables, and nothing else runs. Start at
- * {@link io.ternmq.jdbc.JdbcProvider}.
- *
+ * A message queue in an existing relational database: many processes share its tables, and no broker is needed. Start
+ * at {@link io.ternmq.jdbc.JdbcProvider}.
  * <pre>
- *   application threads      one thread each                         the database
- *   send               ──►   append: what waits, in one batch   ──►  log tables, which only grow
- *   take, ack          ◄─►   in memory: who has what
- *                      ◄──   read: new messages for all         ◄──
- *                            note: how groups stand, each second ──► one row a group and partition
+ *   application threads      one thread each                            the database
+ *   send               ──►   append: pending sends, in one batch   ──►  append-only log tables
+ *   receive, ack       ◄─►   in memory: in-flight messages
+ *                      ◄──   read: new messages for all groups     ◄──
+ *                            checkpoint: group state, every second ──►  one row per group and partition
  * </pre>
  *
- * <p>A message that is handled causes no UPDATE and no DELETE: these make tables of jobs slow under a long transaction.
+ * <p>Consuming a message causes no UPDATE or DELETE; those make job tables slow during a long-running transaction.
  */
 @NullMarked
 package io.ternmq.jdbc;

@@ -16,120 +16,85 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
 /**
- * Moves messages. Thread-safe; no method blocks but {@link #close}. Futures fail with a {@link io.ternmq.TernMQException}, and complete on the
- * engine's own threads: what depends on them must not block.
+ * A messaging backend. Thread-safe; only {@link #close} blocks. Futures fail with a {@link io.ternmq.TernMQException}
+ * and complete on engine threads, so dependent stages must not block.
  */
 public interface Engine extends AutoCloseable {
 
-    /**
-     * Tells the time.
-     *
-     * @return the engine's clock
-     */
     InstantSource clock();
 
-    /**
-     * Measures how long something takes, by the engine's clock.
-     *
-     * @return nanoseconds since some moment; only differences mean something
-     */
+    /** Returns the engine's monotonic time in nanoseconds. Only differences are meaningful. */
     long nanoTime();
 
-    /**
-     * Does something later, by the engine's clock.
-     *
-     * @param delay 0 or more
-     * @param task  must not block
-     * @return may be cancelled
-     */
+    /** Runs a task after a non-negative delay on the engine's clock. The task must not block. */
     Scheduled schedule(Duration delay, Runnable task);
 
-    /** What was to be done later. */
     @FunctionalInterface
     interface Scheduled {
 
-        /** It is not done, unless it has begun. */
+        /** Cancels the task unless it has already started. */
         void cancel();
     }
 
     /**
-     * Runs what applications attach to futures, where the engine's own threads must not.
-     *
-     * @return runs at once, on the calling thread, unless the engine says otherwise
+     * Returns the executor for application callbacks that must not run on engine threads. The default runs them on the
+     * calling thread.
      */
     default Executor callbacks() {
         return Runnable::run;
     }
 
     /**
-     * Wakes callers that wait for what they sent. It is asked for once, when the queue is opened.
-     *
-     * @return the one by which the engine gives many answers together, if it does
+     * Returns the {@link Wakeups} that the engine uses to wake blocked senders in batches. Called once, when the
+     * instance is opened.
      */
     default Wakeups wakeups() {
         return new Wakeups();
     }
 
     /**
-     * For how long a member asks for what it asks for again in time as long as it lives: a lease, or to wait for messages.
-     *
-     * @param usual by a clock that only goes on
-     * @return the same as a rule; longer where a test turns the clock, further perhaps than anybody could renew in between
+     * Returns the duration to request for something a consumer renews periodically, such as a lease or a long poll.
+     * Normally this is {@code usual}; it is longer under a manual test clock, which may jump past any renewal.
      */
     default Duration renewable(Duration usual) {
         return usual;
     }
 
     /**
-     * Is told on its thread that a handler begins: a clock that a test turns waits a little for what handlers have begun.
+     * Called on the handler thread before a handler starts, so that a manual test clock can wait briefly for running
+     * handlers.
      *
-     * @return to be run when what became of the messages is on its way to the engine
+     * @return a callback to run once the outcome has been submitted to the engine
      */
     default Runnable handling() {
         return () -> {};
     }
 
     /**
-     * Which partitions can be written. A topic that does not exist comes into being where that is allowed.
-     *
-     * @param topic which topic
-     * @return at least one, in order
+     * Returns the writable partitions of a topic, sorted and never empty. Creates a missing topic if auto-creation is
+     * allowed.
      */
     CompletableFuture<List<Partition>> writable(String topic);
 
-    /**
-     * Which partitions can be read.
-     *
-     * @param topic which topic
-     * @return in order; none when it does not exist
-     */
+    /** Returns the readable partitions of a topic, sorted; empty if the topic does not exist. */
     CompletableFuture<List<Partition>> readable(String topic);
 
-    /**
-     * Stores a message.
-     *
-     * @param partition one of {@link #writable}
-     * @param message   the message
-     * @return completes when it is stored
-     */
+    /** Stores a message in one of the {@link #writable} partitions. */
     CompletableFuture<SendReceipt> send(Partition partition, OutgoingMessage message);
 
     /**
-     * Stores messages, all or none.
+     * Stores a batch atomically in one of the {@link #writable} partitions.
      *
-     * @param partition one of {@link #writable}
-     * @param messages  at least one, none delayed
-     * @return completes when they are stored
+     * @param messages at least one, none delayed
      */
     CompletableFuture<List<SendReceipt>> send(Partition partition, List<OutgoingMessage> messages);
 
     /**
-     * Stores a message as part of the caller's own transaction. It alone may block: the resource is the calling thread's.
+     * Stores a message as part of the caller's transaction. Unlike other sends it may block, because the resource
+     * belongs to the calling thread.
      *
-     * @param partition one of {@link #writable}
-     * @param message   the message
-     * @param resource  what to join
-     * @return complete: it is part of the transaction, or not
+     * @param resource the transaction to join
+     * @return an already completed future
      */
     default CompletableFuture<SendReceipt> send(Partition partition, OutgoingMessage message, Object resource) {
         return CompletableFuture.failedFuture(new UnsupportedException(
@@ -137,51 +102,29 @@ public interface Engine extends AutoCloseable {
     }
 
     /**
-     * Notes within the caller's own transaction that a message has its effect there. It waits for others that do so at the same time.
+     * Records in the caller's transaction that a message has been processed, for idempotent consumption. Blocks while
+     * a concurrent transaction records the same message.
      *
-     * @param message  as a member of a group got it
-     * @param resource what to join
-     * @return false when that was committed before
+     * @param resource the transaction to join
+     * @return false if a committed transaction has already recorded it
      */
     default boolean once(StoredMessage message, Object resource) {
         throw new UnsupportedException(
                 "once with a " + resource.getClass().getName() + " (expected: an engine over the same database)");
     }
 
-    /**
-     * Sends without an answer.
-     *
-     * @param partition one of {@link #writable}
-     * @param message   the message
-     */
+    /** Sends a message without waiting for a response. */
     void sendOneWay(Partition partition, OutgoingMessage message);
 
     /**
-     * Stores a message that nobody sees yet.
-     *
-     * @param partition one of {@link #writable}
-     * @param message   not delayed
-     * @return completes when it is stored
+     * Stores a half message, which is invisible to consumers until it is committed. The message must not be delayed.
      */
     CompletableFuture<HalfMessage> prepare(Partition partition, OutgoingMessage message);
 
-    /**
-     * Sends a request and waits for the answer.
-     *
-     * @param partition one of {@link #writable}
-     * @param message   the request
-     * @param timeout   how long to wait
-     * @return completes with the answer
-     */
+    /** Sends a request message. The future completes with the reply. */
     CompletableFuture<StoredMessage> request(Partition partition, OutgoingMessage message, Duration timeout);
 
-    /**
-     * Answers a request.
-     *
-     * @param request what was received
-     * @param body    the answer
-     * @return completes when the answer is on its way
-     */
+    /** Replies to a request. The future completes when the reply has been sent. */
     CompletableFuture<Void> reply(StoredMessage request, byte[] body);
 
     /** Returns whether a caller is waiting for the response to a received message. */
@@ -192,7 +135,7 @@ public interface Engine extends AutoCloseable {
     /** Fails a {@link RequestState#PENDING} request with a {@link io.ternmq.RequestFailedException}. */
     default CompletableFuture<Void> replyFailure(StoredMessage request, String reason) {
         return CompletableFuture.failedFuture(
-                new UnsupportedException("failure responses (expected: an engine with them)"));
+                new UnsupportedException("failure responses are not supported by this engine"));
     }
 
     /** Returns a handle for {@link #recall} of a message that is yet to be sent with this id and delivery time. */
@@ -201,11 +144,9 @@ public interface Engine extends AutoCloseable {
     }
 
     /**
-     * Takes a delayed message back.
+     * Cancels a delayed message.
      *
-     * @param topic  where it was sent to
-     * @param handle from its receipt
-     * @return completes with what became of it
+     * @param handle the recall handle from its receipt
      */
     CompletableFuture<RecallResult> recall(String topic, String handle);
 
@@ -223,74 +164,39 @@ public interface Engine extends AutoCloseable {
     }
 
     /**
-     * Joins a group.
+     * Joins a consumer group.
      *
-     * @param terms  which, and how
-     * @param events told when members come and go
-     * @return completes when this is a member
+     * @param events called when the group's membership changes
      */
     CompletableFuture<GroupMember> join(MemberTerms terms, Runnable events);
 
-    /**
-     * Reads from a position.
-     *
-     * @param request what
-     * @return completes with what was there, after waiting for it
-     */
+    /** Reads from an offset, long-polling if no message is available. */
     CompletableFuture<ReadAnswer> read(ReadRequest request);
 
-    /**
-     * What a partition has.
-     *
-     * @param partition which
-     * @return the first offset it has, and the one behind its last
-     */
+    /** Returns the start offset and the exclusive end offset of a partition. */
     CompletableFuture<OffsetRange> range(Partition partition);
 
     /**
-     * Where a time is.
-     *
-     * @param partition which
-     * @param time      when
-     * @return the offset of the first message that was stored then or later; the end when there is none
+     * Returns the offset of the first message stored at or after the given time, or the end offset if there is none.
      */
     CompletableFuture<Long> offsetAt(Partition partition, Instant time);
 
-    /**
-     * How far a group has come.
-     *
-     * @param group     which group
-     * @param partition in which partition
-     * @return empty when it never consumed it
-     */
+    /** Returns a group's committed offset, or empty if the group has never consumed the partition. */
     CompletableFuture<OptionalLong> committed(String group, Partition partition);
 
     /**
-     * Keeps how far a group has come.
+     * Commits a group's offsets.
      *
-     * @param group   which group
-     * @param offsets what it consumes next
-     * @return completes when it is kept
+     * @param offsets the next offset to consume in each partition
      */
     CompletableFuture<Void> commit(String group, Map<Partition, Long> offsets);
 
-    /**
-     * How far a group is behind.
-     *
-     * @param group which group
-     * @param topic in which topic
-     * @return completes with nothing when one of them does not exist
-     */
+    /** Returns a group's lag on a topic; zero if the group or the topic does not exist. */
     CompletableFuture<Lag> lag(String group, String topic);
 
-    /**
-     * What operators do.
-     *
-     * @return looks and changes
-     */
     EngineAdmin admin();
 
-    /** Lets go of everything; what waits fails. */
+    /** Releases all resources and fails pending operations. */
     @Override
     void close();
 }

@@ -9,71 +9,39 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** What operators do, without waiting. The methods are those of {@link io.ternmq.Admin}. */
+/** The asynchronous counterpart of {@link io.ternmq.Admin}. Lists of names are sorted. */
 public interface EngineAdmin {
 
-    /**
-     * Which topics there are.
-     *
-     * @return names in order
-     */
     CompletableFuture<List<String>> topics();
 
-    /**
-     * What is known of a topic.
-     *
-     * @param name which
-     * @return empty when it does not exist
-     */
+    /** Describes a topic; empty if it does not exist. */
     CompletableFuture<Optional<TopicDescription>> topic(String name);
 
     /**
-     * Makes or changes a topic.
+     * Creates or updates a topic.
      *
-     * @param name       which
-     * @param partitions how many
-     * @param attributes changes by name; an empty value takes one away
-     * @return completes when it is there
+     * @param attributes the attributes to change; an empty value removes one
      */
     CompletableFuture<Void> putTopic(String name, int partitions, Map<String, String> attributes);
 
-    /**
-     * Deletes a topic.
-     *
-     * @param name which
-     * @return false when it did not exist
-     */
+    /** Deletes a topic. Completes with false if it did not exist. */
     CompletableFuture<Boolean> deleteTopic(String name);
 
-    /**
-     * Which groups there are.
-     *
-     * @return names in order
-     */
     CompletableFuture<List<String>> groups();
 
-    /**
-     * Deletes a group.
-     *
-     * @param name which
-     * @return false when it did not exist
-     */
+    /** Deletes a group. Completes with false if it did not exist. */
     CompletableFuture<Boolean> deleteGroup(String name);
 
-    /**
-     * How the queue is.
-     *
-     * @return completes with the status and its reasons; a failure means that it is down
-     */
+    /** Returns the health status and its reasons. A failed future means that the instance is down. */
     CompletableFuture<Health> health();
 
     /**
-     * Looks at schedules or changes them, in named texts.
+     * Reads or changes schedules, each encoded as a string map.
      *
      * @param action list, get, put, delete, pause, resume or run
-     * @param name   which; empty for all
-     * @param fields what one that is put shall do
-     * @return them as they then are
+     * @param name the schedule; empty for all
+     * @param fields the definition, for put
+     * @return the schedules after the action
      */
     default CompletableFuture<List<Map<String, String>>> schedules(
             String action, String name, Map<String, String> fields) {
@@ -81,13 +49,6 @@ public interface EngineAdmin {
                 new UnsupportedException("schedules (expected: an embedded queue, or one on a TernMQ server)"));
     }
 
-    /**
-     * Has a group go to a time.
-     *
-     * @param group which
-     * @param topic in which topic
-     * @param time  to the first message that was stored then or later
-     * @return completes when it is there
-     */
+    /** Resets a group's offsets to the first message stored at or after the given time. */
     CompletableFuture<Void> reset(String group, String topic, Instant time);
 }

@@ -7,130 +7,88 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/** A member of a group. What it holds when it is closed stays held until its time is over. Thread-safe. */
+/** A member of a consumer group. Leases held at close remain in force until they expire. Thread-safe. */
 public interface GroupMember extends AutoCloseable {
 
-    /**
-     * Names it in its group.
-     *
-     * @return one of {@link #members}
-     */
+    /** Returns this member's name, which is one of {@link #members}. */
     String name();
 
-    /**
-     * Who is in the group, as far as is known here.
-     *
-     * @return in order
-     */
+    /** Returns the last known members of the group, sorted. */
     List<String> members();
 
     /**
-     * Takes messages. A future that is completed from outside takes nothing more; what comes for it goes back at once.
-     *
-     * @param request what
-     * @return completes with none when none came in time
+     * Receives messages; the list is empty if none arrives in time. If the caller completes the future, the receive is
+     * cancelled and messages that still arrive are released immediately.
      */
     CompletableFuture<List<LeasedMessage>> take(TakeRequest request);
 
     /**
-     * What is wanted.
+     * The parameters of a receive.
      *
-     * @param topic     one of the member's topics
-     * @param countMax  1 to {@link #TAKE_MAX}; an engine that cannot give so many at once gives fewer
-     * @param invisible how long it is out of others' sight
-     * @param waitAtMost    how long to wait for the first
+     * @param topic one of the member's topics
+     * @param countMax 1 to {@link #TAKE_MAX}; an engine may return fewer
+     * @param invisible the lease duration
+     * @param waitAtMost how long to wait for the first message
      */
     record TakeRequest(String topic, int countMax, Duration invisible, Duration waitAtMost) {}
 
-    /** So many messages at most are asked for at once. */
+    /** The maximum number of messages per receive. */
     int TAKE_MAX = 256;
 
-    /**
-     * It is done.
-     *
-     * @param lease what was taken
-     * @return fails with {@link io.ternmq.LeaseLostException} when it is too late
-     */
+    /** Acknowledges a message. Fails with {@link io.ternmq.LeaseLostException} if the lease has expired. */
     CompletableFuture<Void> ack(LeasedMessage lease);
 
     /**
-     * Keeps it longer.
+     * Extends a lease.
      *
-     * @param lease     what was taken
-     * @param invisible from now
-     * @return what it is known by from now on
+     * @param invisible the new duration, counted from now
+     * @return the lease that replaces the given one
      */
     CompletableFuture<LeasedMessage> extend(LeasedMessage lease, Duration invisible);
 
     /**
-     * Has it tried again, unless it was tried too often.
+     * Schedules a redelivery, unless the message has no attempts left.
      *
-     * @param lease       what was taken
-     * @param delay       after how long
-     * @param attemptsMax how often it is tried in all, where that is more than its group says; 0: as often as that says
-     * @return completes when it is so
+     * @param attemptsMax the total number of attempts, used if it exceeds the group's limit; 0 for the group's limit
      */
     CompletableFuture<Void> retry(LeasedMessage lease, Duration delay, int attemptsMax);
 
     /**
-     * Gives back what was never begun: that was no attempt, where the server can tell.
-     *
-     * @param lease what was taken
-     * @return completes when it is so
+     * Releases a message whose handler never started. Where the server supports it, this does not count as an attempt.
      */
     CompletableFuture<Void> putBack(LeasedMessage lease);
 
-    /**
-     * Moves it to the dead letters. Who asks for it extends the lease before, so that it is still there to be moved.
-     *
-     * @param lease  what was taken
-     * @return completes when it is so
-     */
+    /** Dead-letters a message. The caller must extend the lease first so that it cannot expire during the move. */
     CompletableFuture<Void> deadLetter(LeasedMessage lease);
 
-    /**
-     * Moves it to the dead letters, and notes why, where the engine can.
-     *
-     * @param lease  as of {@link #deadLetter(LeasedMessage)}
-     * @param reason one line
-     * @return completes when it is so
-     */
+    /** Like {@link #deadLetter(LeasedMessage)}, and records a one-line reason if the engine supports it. */
     default CompletableFuture<Void> deadLetter(LeasedMessage lease, String reason) {
         return deadLetter(lease);
     }
 
     /**
-     * Has a message tried again that was read and not leased.
+     * Schedules a redelivery of a message that was read by offset rather than leased.
      *
-     * @param message     what was read
-     * @param delay       after how long, about; negative: never, it becomes a dead letter
-     * @param attemptsMax as of {@link #retry}
-     * @return completes when it is so
+     * @param delay the approximate delay; negative to dead-letter the message
+     * @param attemptsMax see {@link #retry}
      */
     CompletableFuture<Void> sendBack(StoredMessage message, Duration delay, int attemptsMax);
 
     /**
-     * Has a message tried again that was read and not leased, and notes why, where the engine can.
-     *
-     * @param message     what was read
-     * @param delay       as of {@link #sendBack(StoredMessage, Duration, int)}
-     * @param attemptsMax as of {@link #retry}
-     * @param reason      one line
-     * @return completes when it is so
+     * Like {@link #sendBack(StoredMessage, Duration, int)}, and records a one-line reason if the engine supports it.
      */
     default CompletableFuture<Void> sendBack(StoredMessage message, Duration delay, int attemptsMax, String reason) {
         return sendBack(message, delay, attemptsMax);
     }
 
     /**
-     * Has somebody told when an operator sets the group to other offsets, so that a member that reads partitions can follow. Engines whose
-     * members all take by lease, or are asked for offsets anew each time, tell nothing.
+     * Registers a listener for offset resets by an operator, so that a member that reads partitions can seek. Engines
+     * that only lease messages, or that look up offsets for each read, never call it.
      *
-     * @param listener takes what is to be read next of some partitions; on the engine's own thread, so it must not block
+     * @param listener receives the new offsets on an engine thread; must not block
      */
     default void onReset(Consumer<Map<Partition, Long>> listener) {}
 
-    /** Leaves the group. */
     @Override
     void close();
 }

@@ -4,21 +4,15 @@ import io.ternmq.SendReceipt;
 import io.ternmq.TransactionChecker.Decision;
 import java.util.concurrent.CompletableFuture;
 
-/** A message that nobody sees yet. */
+/** A half message: stored, but invisible to consumers until its transaction commits. */
 public interface HalfMessage {
 
-    /**
-     * Where it waits.
-     *
-     * @return its receipt
-     */
     SendReceipt receipt();
 
     /**
-     * Decides what becomes of it.
+     * Commits or rolls back the message.
      *
      * @param decision not {@link Decision#UNKNOWN}
-     * @return completes when it is decided
      */
     CompletableFuture<Void> decide(Decision decision);
 }

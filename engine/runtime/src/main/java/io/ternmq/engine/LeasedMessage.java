@@ -3,10 +3,9 @@ package io.ternmq.engine;
 import java.time.Instant;
 
 /**
- * A message that a member has for a time.
+ * A message leased to a member.
  *
- * @param message  the message
- * @param deadline when others get it
- * @param handle   what the engine knows it by
+ * @param deadline when the message becomes visible to other members again
+ * @param handle the engine's receipt handle
  */
 public record LeasedMessage(StoredMessage message, Instant deadline, Object handle) {}

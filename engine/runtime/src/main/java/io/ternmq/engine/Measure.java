@@ -8,7 +8,9 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Sizes and durations as people write them in settings: {@code 64MiB}, {@code 64 mb}, {@code 90s}, {@code 3 days}, {@code PT72H}. */
+/**
+ * Parses sizes and durations in settings: {@code 64MiB}, {@code 64 mb}, {@code 90s}, {@code 3 days}, {@code PT72H}.
+ */
 public final class Measure {
 
     private static final Pattern NUMBER_AND_UNIT = Pattern.compile("\\s*(\\d{1,18})\\s*([a-zA-Z]*)\\s*");
@@ -36,20 +38,16 @@ public final class Measure {
     private Measure() {}
 
     /**
-     * Reads a size.
-     *
-     * @param text a number, and perhaps a unit: KiB, KB and K are all 1,024 bytes
-     * @return in bytes; empty when it is no size, or beyond what a long holds
+     * Parses a size in bytes. The unit is optional; KiB, KB and K all mean 1,024 bytes. Returns empty if the text is
+     * invalid or overflows a long.
      */
     public static Optional<Long> bytes(String text) {
         return inSmallest(text, BYTES, "(?<=[kmgt])i?b$");
     }
 
     /**
-     * Reads a duration.
-     *
-     * @param text a number, of milliseconds where there is no unit; or as ISO 8601 has it
-     * @return 0 or more; empty when it is no duration
+     * Parses a non-negative duration: a number with a unit (default: milliseconds), or ISO 8601. Returns empty if the
+     * text is invalid.
      */
     public static Optional<Duration> time(String text) {
         if (text.startsWith("P")) {

@@ -6,30 +6,27 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * How one member consumes.
+ * The subscription options of one group member.
  *
- * @param group   which group
- * @param mode    what is shared
- * @param topics  what it consumes, and which messages of it
- * @param ordered whether messages of one ordering group come one after the other
- * @param lane    whose messages it gets
- * @param start   where a new group begins
+ * @param topics the filter for each subscribed topic
+ * @param ordered whether messages of one ordering group are delivered one at a time
+ * @param lane the canary lane to consume
+ * @param start the start position of a new group
  */
 public record MemberTerms(
         String group, Mode mode, Map<String, Filter> topics, boolean ordered, Optional<String> lane, StartAt start) {
 
-    /** Keeps a copy of the topics. */
     public MemberTerms {
         topics = Map.copyOf(topics);
     }
 
-    /** What the members of a group share. */
+    /** How messages are distributed among the members of a group. */
     public enum Mode {
-        /** Messages: each is leased to one. */
+        /** Each message is leased to one member. */
         LEASED,
-        /** Partitions: each has one member. */
+        /** Each partition is assigned to one member. */
         PARTITIONED,
-        /** Nothing: each gets every message. */
+        /** Every member receives every message. */
         BROADCAST
     }
 }

@@ -3,11 +3,10 @@ package io.ternmq.engine;
 import io.ternmq.Message;
 
 /**
- * A message on its way out, with its body made bytes.
+ * A message to send, with its serialised body.
  *
- * @param id      names it for ever; the same in each attempt to send it
- * @param message everything but the body
- * @param body    what it says
+ * @param id the permanent message id, the same for every send attempt
+ * @param message everything except the body
  */
-@SuppressWarnings("ArrayRecordComponent") // made for one send, never compared
+@SuppressWarnings("ArrayRecordComponent") // instances are never compared
 public record OutgoingMessage(String id, Message message, byte[] body) {}

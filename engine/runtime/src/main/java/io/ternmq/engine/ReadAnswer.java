@@ -3,9 +3,9 @@ package io.ternmq.engine;
 import java.util.List;
 
 /**
- * What was read.
+ * The result of a read.
  *
- * @param messages   in order; none when none came in time
- * @param nextOffset where to read next
+ * @param messages in offset order; empty if none arrived in time
+ * @param nextOffset the offset for the next read
  */
 public record ReadAnswer(List<StoredMessage> messages, long nextOffset) {}

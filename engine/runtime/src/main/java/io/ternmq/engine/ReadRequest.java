@@ -5,21 +5,19 @@ import io.ternmq.Partition;
 import java.time.Duration;
 
 /**
- * What is to be read.
+ * The parameters of a read by offset.
  *
- * @param group     in whose name; the engine may slow it down
- * @param partition where
- * @param offset    from where on
- * @param filter    which messages
- * @param countMax  1 or more; the answer may hold fewer
- * @param waitAtMost    how long to wait for the first
+ * @param group the consumer group, which the engine may throttle
+ * @param countMax 1 or more; the response may contain fewer
+ * @param waitAtMost how long to wait for the first message
  */
 public record ReadRequest(
         String group, Partition partition, long offset, Filter filter, int countMax, Duration waitAtMost) {
 
     /**
-     * In whose name to look at messages without consuming them: RocketMQ's own name for its tools, which every broker knows. In a group's name
-     * it would be told what is for the group's members, such as a reset, which RocketMQ says only once.
+     * The group for browsing messages without consuming them: RocketMQ's tools group, which exists on every broker.
+     * Using a real group would swallow notifications meant for its members, such as an offset reset, which RocketMQ
+     * sends only once.
      */
     public static final String TOOLS_GROUP = "TOOLS_CONSUMER";
 }

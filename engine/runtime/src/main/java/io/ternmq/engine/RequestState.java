@@ -5,7 +5,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Whether a caller is waiting for the response to a received message. */
 public enum RequestState {
-    /** An ordinary message. */
     NOT_A_REQUEST,
     /** The caller is waiting for a response or a failure. */
     PENDING,

@@ -8,20 +8,17 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * A message as an engine reads it.
+ * A message as read from an engine.
  *
- * @param partition  where it lies; of a retry: where it lay first
- * @param offset     where in the partition
- * @param id         names it for ever
- * @param body       what it says, not compressed
- * @param marks      what the sender said about it
- * @param properties what the sender added, without what the queue added
- * @param attempt    which attempt of its group this is, 1 for the first
- * @param sentAt     when it was made, by the sender's clock
- * @param storedAt   when it was stored
- * @param origin     what the engine needs to answer or give it back
+ * @param partition for a retry, the original partition
+ * @param body uncompressed
+ * @param marks the standard headers set by the sender
+ * @param properties the user properties, without system properties
+ * @param attempt the group's delivery attempt, starting at 1
+ * @param sentAt the creation time, by the sender's clock
+ * @param origin engine-specific data needed to reply or send the message back
  */
-@SuppressWarnings("ArrayRecordComponent") // handed over once, never compared
+@SuppressWarnings("ArrayRecordComponent") // instances are never compared
 public record StoredMessage(
         Partition partition,
         long offset,
@@ -37,15 +34,7 @@ public record StoredMessage(
     private static final int KEYS_SHOWN = 100;
     private static final Pattern CONTROL = Pattern.compile("\\p{Cntrl}");
 
-    /**
-     * What the sender said about a message.
-     *
-     * @param keys          what it is found by
-     * @param tag           what consumers filter by
-     * @param orderingGroup what it is in order with
-     * @param lane          who sees it first
-     * @param priority      how urgent it is
-     */
+    /** The standard headers set by the sender. */
     public record Marks(
             List<String> keys,
             Optional<String> tag,
@@ -53,7 +42,7 @@ public record StoredMessage(
             Optional<String> lane,
             int priority) {}
 
-    /** @return what it is found by in a log: its id, topic and keys, on one line whatever the sender wrote */
+    /** Returns the id, topic and keys for logging, always on one line. */
     @Override
     public String toString() {
         String keys = marks.keys().isEmpty() ? "" : ", keys " + marks.keys();

@@ -6,22 +6,23 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Wakes callers that wait for their answers. Where an engine has answers for many at once, they are woken when all are given, and whoever of
- * them soon waits again wakes some of the others first: the engine's thread, which does so much more than any caller, is set aside by
- * Linux for nearly each one that it wakes, and every time costs two changes of thread. Thread-safe.
+ * Wakes blocked callers in batches. When an engine completes many requests at once, callers are woken only after the
+ * last completion, and a caller that is about to block again first wakes a few others. Otherwise Linux preempts the
+ * busy engine thread for almost every wake-up, at two context switches each. Thread-safe.
  */
 public final class Wakeups {
 
-    /** So many others a caller wakes before it waits. */
+    /** The number of other callers that a caller wakes before it blocks. */
     private static final int SHARE = 4;
 
     private final Queue<Semaphore> due = new ConcurrentLinkedQueue<>();
     private final AtomicInteger rounds = new AtomicInteger();
 
     /**
-     * Gives many answers, and then wakes who waited for them.
+     * Runs a batch of completions, then wakes their callers.
      *
-     * @param answers calls {@link #wake} for each of them; must not block, since others that are to be woken wait for its end as well
+     * @param answers calls {@link #wake} for each caller; must not block, because all other wake-ups are deferred
+     *     until it returns
      */
     public void together(Runnable answers) {
         rounds.incrementAndGet();
@@ -33,19 +34,15 @@ public final class Wakeups {
         }
     }
 
-    /**
-     * Wakes a caller, at once unless many are about to be woken.
-     *
-     * @param answered gets a permit, for which the caller waits
-     */
+    /** Wakes a caller by releasing a permit: immediately, or at the end of the running batch. */
     public void wake(Semaphore answered) {
         due.add(answered);
-        if (rounds.get() == 0) { // else the end of a round is yet to come, and sees it
+        if (rounds.get() == 0) { // otherwise the end of the running batch wakes it
             wakeUpTo(Integer.MAX_VALUE);
         }
     }
 
-    /** Is called by a thread that is about to wait. */
+    /** Wakes a few pending callers. Called by a thread that is about to block. */
     public void share() {
         wakeUpTo(SHARE);
     }

@@ -1,6 +1,6 @@
 /**
- * What moves messages under the API: a shard in this process, a server over the network. An {@link io.ternmq.engine.Engine} knows
- * partitions, leases and offsets, and nothing of handlers; the package {@code io.ternmq.runtime} makes the API of it.
+ * The backends under the API: an in-process shard or a remote server. An {@link io.ternmq.engine.Engine} deals with
+ * partitions, leases and offsets, not with handlers; {@code io.ternmq.runtime} implements the API on top of it.
  */
 @NullMarked
 package io.ternmq.engine;

@@ -12,18 +12,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A thread for what applications attach to futures, so that it can hold up none of an engine's own. What waits for it is bounded by who
- * brings new work: an engine takes nothing more of an application while {@link #isFull}. Thread-safe.
+ * Runs application callbacks so that they cannot block an engine thread. The queue is bounded by back-pressure: an
+ * engine accepts no new application work while {@link #isFull}. Thread-safe.
  */
 public final class CallbackThread implements Executor, AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(CallbackThread.class);
     private static final long CLOSE_SECONDS = 5;
 
-    /** So many callbacks may wait before no more work is taken that would bring others. */
+    /** The number of queued callbacks above which new work is rejected. */
     private static final int WAITING_MAX = 16_384;
 
-    /** After so many the thread says how far it is. */
+    /** The completed count is published after this many callbacks. */
     private static final int REPORT_EVERY = 256;
 
     private final Queue<Runnable> waiting = new ConcurrentLinkedQueue<>();
@@ -35,11 +35,6 @@ public final class CallbackThread implements Executor, AutoCloseable {
     private volatile boolean ended;
     private volatile @Nullable Thread sleeper;
 
-    /**
-     * Starts it.
-     *
-     * @param name of the thread
-     */
     public CallbackThread(String name) {
         thread = new Thread(this::run, name);
         thread.setDaemon(true);
@@ -52,7 +47,10 @@ public final class CallbackThread implements Executor, AutoCloseable {
         wake();
     }
 
-    /** As {@link #execute}, but the thread may sleep on: {@link #wake} must follow soon. For those who bring several. */
+    /**
+     * Like {@link #execute}, but does not wake the thread. The caller must call {@link #wake} after enqueuing its
+     * batch.
+     */
     public void bring(Runnable callback) {
         if (brought.incrementAndGet() - done > WAITING_MAX) {
             full = true;
@@ -60,10 +58,11 @@ public final class CallbackThread implements Executor, AutoCloseable {
         waiting.add(callback);
     }
 
-    /** Ends the thread's sleep when something waits for it; costs no system call when nothing does, or when it does not sleep. */
+    /**
+     * Wakes the thread if callbacks are queued. Makes no system call if the queue is empty or the thread is running.
+     */
     public void wake() {
-        VarHandle.fullFence(); // what was brought must be visible before we look for a sleeper, who looks again once it
-        // says so
+        VarHandle.fullFence(); // publish the enqueue before reading sleeper; the thread rechecks the queue after setting sleeper
         if (waiting.isEmpty() && !closing) {
             return;
         }
@@ -71,11 +70,14 @@ public final class CallbackThread implements Executor, AutoCloseable {
         if (asleep != null) {
             LockSupport.unpark(asleep);
         } else if (ended) {
-            runWaiting(); // the engine has gone: there is nothing left to hold up
+            runWaiting(); // the engine is closed, so no engine thread can be blocked
         }
     }
 
-    /** Whether so much waits that no more should be taken of applications; never so for the thread itself, which has to catch up. */
+    /**
+     * Returns whether new application work should be rejected. Always false on the callback thread itself, which must
+     * drain the queue.
+     */
     public boolean isFull() {
         return full && Thread.currentThread() != thread;
     }
@@ -95,12 +97,11 @@ public final class CallbackThread implements Executor, AutoCloseable {
         for (Runnable callback = waiting.poll(); callback != null; callback = waiting.poll()) {
             try {
                 callback.run();
-            } catch (Throwable e) { // the top of the thread; futures keep what their callbacks throw: this one was no
-                // future's
+            } catch (Throwable e) { // futures catch their own callbacks' exceptions, so this came from a plain task
                 LOG.warn("A callback failed", e);
             }
             if (Thread.currentThread() == thread) {
-                boolean unused = Thread.interrupted(); // meant for that one, not for the next, nor for our sleep
+                boolean unused = Thread.interrupted(); // keep an interrupt from affecting the next callback or the park
             }
             if (++count % REPORT_EVERY == 0) {
                 report(REPORT_EVERY);
@@ -109,7 +110,7 @@ public final class CallbackThread implements Executor, AutoCloseable {
         report(count % REPORT_EVERY);
     }
 
-    @SuppressWarnings("NonAtomicVolatileUpdate") // one thread, or that of who closed after it
+    @SuppressWarnings("NonAtomicVolatileUpdate") // single writer: the callback thread or, after it exits, the caller
     private void report(int count) {
         done += count;
         if (full && brought.get() - done <= WAITING_MAX / 2) {
@@ -126,7 +127,7 @@ public final class CallbackThread implements Executor, AutoCloseable {
         sleeper = null;
     }
 
-    /** Runs what is left, but does not wait for ever for an application's code. */
+    /** Runs the remaining callbacks, waiting a bounded time for them. */
     @Override
     public void close() {
         closing = true;
@@ -137,7 +138,7 @@ public final class CallbackThread implements Executor, AutoCloseable {
         try {
             thread.join(TimeUnit.SECONDS.toMillis(CLOSE_SECONDS));
             if (thread.isAlive()) {
-                LOG.warn("What is attached to futures still runs, {} s after its queue was closed", CLOSE_SECONDS);
+                LOG.warn("Callbacks are still running {} s after the instance was closed", CLOSE_SECONDS);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

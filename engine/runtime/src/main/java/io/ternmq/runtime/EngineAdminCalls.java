@@ -16,10 +16,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Waits for what an {@link EngineAdmin} does. */
+/** The blocking {@link Admin} API on top of an {@link EngineAdmin}. */
 final class EngineAdminCalls implements Admin {
 
-    /** Probes give up soon. */
+    /** Short, because health probes time out quickly. */
     private static final Duration HEALTH_MAX = Duration.ofSeconds(5);
 
     private final Engine engine;

@@ -41,7 +41,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The API over an engine. Thread-safe. */
+/** Implements the API on top of an engine. Thread-safe. */
 public final class EngineMQ implements TernMQ {
 
     private static final Logger LOG = LoggerFactory.getLogger(EngineMQ.class);
@@ -69,33 +69,23 @@ public final class EngineMQ implements TernMQ {
         this.members = new Members(engine, inheritance, converters);
     }
 
-    /**
-     * Makes the API of an engine.
-     *
-     * @param engine  moves messages; closed with the result
-     * @param options what the application said
-     * @return an open queue
-     */
+    /** Wraps an engine. Closing the result closes the engine. */
     public static TernMQ of(Engine engine, OpenOptions options) {
         return new EngineMQ(engine, options);
     }
 
     /**
-     * Whether this process is still working on a transaction: who asks about it should be told so, and that question not count.
-     *
-     * @param prepared what an engine read
-     * @return true until it is decided or closed
+     * Returns whether a transaction is still open in this process. A transaction check for it should report that and
+     * not count as an attempt.
      */
     public static boolean isOpen(StoredMessage prepared) {
         return OpenTransactions.contains(prepared.id());
     }
 
     /**
-     * Asks the application's checker about a message that was prepared and not decided, unless this process is still working on it.
+     * Runs the application's checker for a pending half message, unless its transaction is still open in this process.
      *
-     * @param prepared what an engine read
-     * @param options  know the checker, and the converters
-     * @return {@link Decision#UNKNOWN} also where the checker throws or says nothing: it is asked again then
+     * @return {@link Decision#UNKNOWN} also if the checker throws or returns null, so that the check is repeated
      */
     public static Decision check(StoredMessage prepared, OpenOptions options) {
         if (isOpen(prepared)) {
@@ -105,8 +95,8 @@ public final class EngineMQ implements TernMQ {
         try {
             Decision decision = checker.check(new Received(prepared, new Converters(options.converters())));
             return Objects.requireNonNull(decision, "decision: null (expected: COMMIT, ROLLBACK or UNKNOWN)");
-        } catch (Exception e) { // the application's
-            LOG.warn("The checker failed for message {}; it is asked again", prepared.id(), e);
+        } catch (Exception e) {
+            LOG.warn("Transaction check failed for message {}, will be retried", prepared.id(), e);
             return Decision.UNKNOWN;
         }
     }
@@ -154,7 +144,7 @@ public final class EngineMQ implements TernMQ {
     @Override
     public boolean once(ReceivedMessage message, Object resource) {
         if (!(message instanceof Received received)) {
-            throw new IllegalArgumentException("message: " + message + " (expected: one that was received here)");
+            throw new IllegalArgumentException("message: " + message + " (expected: a message received from TernMQ)");
         }
         return engine.once(received.stored(), resource);
     }
@@ -162,8 +152,7 @@ public final class EngineMQ implements TernMQ {
     @Override
     public Transaction prepare(Message message) {
         if (options.transactions().isEmpty()) {
-            throw new IllegalStateException("transactions: no checker (expected: one given to"
-                    + " TernMQ.at(…).transactions(group, checker), who decides what a crash leaves undecided)");
+            throw new IllegalStateException("transactions: no checker (expected: one set with TernMQ.at(…).transactions(group, " + "checker), to resolve transactions left pending by a crash)");
         }
         if (message.isDelayed()) {
             throw new IllegalArgumentException("message: delayed (expected: none in a transaction)");

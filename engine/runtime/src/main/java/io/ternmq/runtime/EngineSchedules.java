@@ -18,7 +18,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
-/** Schedules in the words of the API; an engine has them as named texts. */
+/** Maps the schedule API to the string maps that engines use. */
 final class EngineSchedules implements Schedules {
 
     private final EngineAdmin engine;
@@ -34,7 +34,7 @@ final class EngineSchedules implements Schedules {
         Message message = schedule.message();
         if (message.isDelayed()) {
             throw new InvalidRequestException(
-                    "message: delayed (expected: none, as the schedule says when it is sent)");
+                    "message: delayed (expected: no delay, because the schedule sets the send time)");
         }
         Map<String, String> fields = new LinkedHashMap<>();
         if (schedule.form().isPresent()) {

@@ -1,12 +1,11 @@
 /**
- * Makes the API of an {@link io.ternmq.engine.Engine}, the same for all of them. Start at {@link io.ternmq.runtime.EngineMQ}.
- *
+ * Implements the API on top of any {@link io.ternmq.engine.Engine}. Start at {@link io.ternmq.runtime.EngineMQ}.
  * <pre>
- *   TernMQ (api)  ◄── EngineMQ ── send      partitions, attempts, interceptors
- *                              ├─ consume   one member: a TopicLeasing or a PartitionLoop each topic
+ *   TernMQ (api)  ◄── EngineMQ ── send      partitions, retries, interceptors
+ *                              ├─ consume   one member: a receive loop or partition loops per topic
  *                              └─ read      readers
  *                                    │
- *                                 Engine    embedded: a shard in this process · client: a server
+ *                                 Engine    embedded: in-process shard · client: remote server
  * </pre>
  */
 @NullMarked

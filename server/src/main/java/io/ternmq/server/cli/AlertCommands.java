@@ -22,15 +22,15 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "alert",
         synopsisSubcommandLabel = "COMMAND",
-        description = "Shows what is wrong, and sets by which rules it is found and who is told.")
+        description = "Lists active alerts, and manages alert rules, notification channels and silences.")
 final class AlertCommands {
     private final CommandContext context;
 
-    @SuppressWarnings("unused") // asked for by the command line itself
+    @SuppressWarnings("unused") // read by picocli
     @Option(
             names = {"-h", "--help"},
             usageHelp = true,
-            description = "show this")
+            description = "show this help")
     private boolean help;
 
     AlertCommands(CommandContext context) {
@@ -40,7 +40,7 @@ final class AlertCommands {
     @Command(
             name = "list",
             description = {
-                "Lists what is wrong, the oldest first.",
+                "Lists the active alerts, oldest first.",
                 "With --json it prints an array of objects: rule, subject, since, silenced, text."
             },
             footer = {"", "Example:", "  tern alert list"})
@@ -51,7 +51,7 @@ final class AlertCommands {
     @Command(
             name = "rules",
             description = {
-                "Lists the rules, the usual ones included.",
+                "Lists the alert rules, including the built-in ones.",
                 "With --json it prints an array of objects: name, watch, above, lasting, repeat, enabled."
             },
             footer = {"", "Example:", "  tern alert rules"})
@@ -62,7 +62,7 @@ final class AlertCommands {
     @Command(
             name = "channels",
             description = {
-                "Lists who is told. Secrets are not shown.",
+                "Lists the notification channels. Secrets are not shown.",
                 "With --json it prints an array of objects: name, kind, url, host, enabled, toldAt, problem."
             },
             footer = {"", "Example:", "  tern alert channels"})
@@ -73,7 +73,7 @@ final class AlertCommands {
     @Command(
             name = "silences",
             description = {
-                "Lists the alerts that nobody is told of for a time.",
+                "Lists the silences, which suppress notifications temporarily.",
                 "With --json it prints an array of objects: id, rule, subject, until, reason."
             },
             footer = {"", "Example:", "  tern alert silences"})
@@ -81,7 +81,7 @@ final class AlertCommands {
         return print(server, common, "alerts/silences", "id", "rule", "subject", "until", "reason");
     }
 
-    /** @return such as {@code TOLD AT} for {@code toldAt} */
+    /** Returns the column heading for a field, such as {@code TOLD AT} for {@code toldAt}. */
     private static String title(String field) {
         return field.replaceAll("(?=[A-Z])", " ").toUpperCase(Locale.ROOT);
     }
@@ -107,9 +107,8 @@ final class AlertCommands {
     @Command(
             name = "rule",
             description = {
-                "Makes or replaces a rule.",
-                "It looks at lag-messages, lag-seconds, no-consumer, dead-letters, disk (percent), damage, rate-drop"
-                        + " (percent) or failed-schedule.",
+                "Creates or replaces an alert rule.",
+                "Metrics: lag-messages, lag-seconds, no-consumer, dead-letters, disk (percent), damage, " + "rate-drop (percent), failed-schedule.",
                 "With --json it prints the rule as an object."
             },
             footer = {
@@ -121,21 +120,21 @@ final class AlertCommands {
     int rule(
             @Mixin HttpOptions server,
             @Mixin CommonOptions common,
-            @Parameters(paramLabel = "RULE", description = "its name") String name,
-            @Option(names = "--watch", paramLabel = "WHAT", required = true, description = "what it looks at")
+            @Parameters(paramLabel = "RULE", description = "rule name") String name,
+            @Option(names = "--watch", paramLabel = "WHAT", required = true, description = "the metric to monitor")
                     String watch,
-            @Option(names = "--above", paramLabel = "N", description = "what is higher is wrong") @Nullable Long above,
-            @Option(names = "--of", paramLabel = "NAME", description = "only such groups, topics or schedules")
+            @Option(names = "--above", paramLabel = "N", description = "threshold: higher values trigger the alert") @Nullable Long above,
+            @Option(names = "--of", paramLabel = "NAME", description = "only matching groups, topics or schedules")
                     @Nullable
                     List<String> of,
-            @Option(names = "--except", paramLabel = "NAME", description = "not these") @Nullable List<String> except,
-            @Option(names = "--lasting", paramLabel = "DURATION", description = "how long it must be wrong") @Nullable
+            @Option(names = "--except", paramLabel = "NAME", description = "exclude matching names") @Nullable List<String> except,
+            @Option(names = "--lasting", paramLabel = "DURATION", description = "how long the condition must hold") @Nullable
                     String lasting,
-            @Option(names = "--repeat", paramLabel = "DURATION", description = "when people are told again") @Nullable
+            @Option(names = "--repeat", paramLabel = "DURATION", description = "interval between repeated notifications") @Nullable
                     String repeat,
-            @Option(names = "--channel", paramLabel = "CHANNEL", description = "who is told (default: all)") @Nullable
+            @Option(names = "--channel", paramLabel = "CHANNEL", description = "channel to notify (default: all)") @Nullable
                     List<String> channels,
-            @Option(names = "--off", description = "do not look") boolean off) {
+            @Option(names = "--off", description = "disable the rule") boolean off) {
         Map<String, Object> body = new LinkedHashMap<>();
         put(body, "watch", watch);
         put(body, "above", above);
@@ -151,9 +150,8 @@ final class AlertCommands {
     @Command(
             name = "channel",
             description = {
-                "Makes or replaces a channel: webhook, email, dingtalk, feishu, wecom or slack.",
-                "The secret is read from a file, as other users of a machine see command lines. What is not given stays"
-                        + " as it is.",
+                "Creates or replaces a notification channel: webhook, email, dingtalk, feishu, wecom or slack.",
+                "The secret is read from a file, because command lines are visible to other users of the " + "machine. Omitted options keep their values.",
                 "With --json it prints the channel as an object, without its secrets."
             },
             footer = {
@@ -167,24 +165,24 @@ final class AlertCommands {
     int channel(
             @Mixin HttpOptions server,
             @Mixin CommonOptions common,
-            @Parameters(paramLabel = "CHANNEL", description = "its name") String name,
-            @Option(names = "--kind", paramLabel = "SERVICE", required = true, description = "the service") String kind,
-            @Option(names = "--url", paramLabel = "URL", description = "the address that the service gave you")
+            @Parameters(paramLabel = "CHANNEL", description = "channel name") String name,
+            @Option(names = "--kind", paramLabel = "SERVICE", required = true, description = "channel type") String kind,
+            @Option(names = "--url", paramLabel = "URL", description = "webhook URL of the service")
                     @Nullable
                     String url,
-            @Option(names = "--secret-file", paramLabel = "FILE", description = "has the secret or password") @Nullable
+            @Option(names = "--secret-file", paramLabel = "FILE", description = "file with the secret or password") @Nullable
                     Path secretFile,
-            @Option(names = "--keyword", paramLabel = "TEXT", description = "begins each message") @Nullable
+            @Option(names = "--keyword", paramLabel = "TEXT", description = "prefix for each notification") @Nullable
                     String keyword,
-            @Option(names = "--host", paramLabel = "HOST", description = "the mail server") @Nullable String host,
-            @Option(names = "--port", paramLabel = "PORT", description = "its port (default: 587)") @Nullable
+            @Option(names = "--host", paramLabel = "HOST", description = "SMTP host") @Nullable String host,
+            @Option(names = "--port", paramLabel = "PORT", description = "SMTP port (default: 587)") @Nullable
                     Integer port,
-            @Option(names = "--security", paramLabel = "starttls|tls|none", description = "of the way there") @Nullable
+            @Option(names = "--security", paramLabel = "starttls|tls|none", description = "SMTP encryption") @Nullable
                     String security,
-            @Option(names = "--user", paramLabel = "USER", description = "who logs in there") @Nullable String user,
-            @Option(names = "--from", paramLabel = "ADDRESS", description = "the sender") @Nullable String from,
-            @Option(names = "--to", paramLabel = "ADDRESS", description = "a receiver") @Nullable List<String> to,
-            @Option(names = "--off", description = "do not use it") boolean off) {
+            @Option(names = "--user", paramLabel = "USER", description = "SMTP user") @Nullable String user,
+            @Option(names = "--from", paramLabel = "ADDRESS", description = "sender address") @Nullable String from,
+            @Option(names = "--to", paramLabel = "ADDRESS", description = "recipient address; may be repeated") @Nullable List<String> to,
+            @Option(names = "--off", description = "disable the channel") boolean off) {
         Map<String, Object> body = new LinkedHashMap<>();
         put(body, "kind", kind);
         put(body, "url", url);
@@ -209,41 +207,41 @@ final class AlertCommands {
     @Command(
             name = "test",
             description = {
-                "Sends a test message. Ends with 1 when the service does not take it.",
+                "Sends a test notification. Exits with 1 if it is not delivered.",
                 "With --json it prints an object: delivered, problem."
             },
             footer = {"", "Example:", "  tern alert test ops"})
     int test(
             @Mixin HttpOptions server,
             @Mixin CommonOptions common,
-            @Parameters(paramLabel = "CHANNEL", description = "its name") String name) {
+            @Parameters(paramLabel = "CHANNEL", description = "channel name") String name) {
         JsonObject result = server.ask("POST", "alerts/channels/" + part(name) + "/test", null);
         boolean delivered = Boolean.TRUE.equals(result.toMap().get("delivered"));
         int unused = done(
                 common,
                 result,
-                delivered ? "delivered" : "not delivered: " + result.text("problem", "the service did not say why"));
+                delivered ? "delivered" : "not delivered: " + result.text("problem", "the service gave no reason"));
         return delivered ? ExitStatus.OK : ExitStatus.FAILED;
     }
 
     @Command(
             name = "silence",
             description = {
-                "Has nobody told of some alerts for a time.",
+                "Suppresses notifications for matching alerts temporarily.",
                 "With --json it prints an object: id, rule, subject, until, reason."
             },
             footer = {"", "Example:", "  tern alert silence --lasting 2h --subject 'billing*' --reason 'new database'"})
     int silence(
             @Mixin HttpOptions server,
             @Mixin CommonOptions common,
-            @Option(names = "--lasting", paramLabel = "DURATION", required = true, description = "for how long")
+            @Option(names = "--lasting", paramLabel = "DURATION", required = true, description = "duration of the silence")
                     String lasting,
-            @Option(names = "--rule", paramLabel = "RULE", description = "of this rule (default: all)") @Nullable
+            @Option(names = "--rule", paramLabel = "RULE", description = "only alerts of this rule (default: all)") @Nullable
                     String rule,
-            @Option(names = "--subject", paramLabel = "NAME", description = "about this group, topic or schedule")
+            @Option(names = "--subject", paramLabel = "NAME", description = "only alerts about this group, topic or schedule")
                     @Nullable
                     String subject,
-            @Option(names = "--reason", paramLabel = "TEXT", description = "why, for others") @Nullable String reason) {
+            @Option(names = "--reason", paramLabel = "TEXT", description = "reason, shown to other operators") @Nullable String reason) {
         Map<String, Object> body = new LinkedHashMap<>();
         put(body, "lasting", lasting);
         put(body, "rule", rule);
@@ -256,14 +254,14 @@ final class AlertCommands {
     @Command(
             name = "delete",
             description = {
-                "Deletes a rule, a channel or a silence. One of the usual rules becomes as it was at first.",
+                "Deletes a rule, a channel or a silence. A built-in rule is reset to its defaults instead.",
                 "With --json it prints what was deleted as an object."
             },
             footer = {"", "Example:", "  tern alert delete channel ops"})
     int delete(
             @Mixin HttpOptions server,
             @Mixin CommonOptions common,
-            @Parameters(index = "0", paramLabel = "rule|channel|silence", description = "what it is") String what,
+            @Parameters(index = "0", paramLabel = "rule|channel|silence", description = "the kind of object to delete") String what,
             @Parameters(index = "1", paramLabel = "NAME", description = "its name or id") String name) {
         if (!List.of("rule", "channel", "silence").contains(what)) {
             throw new UsageException("'" + what + "' (expected: rule, channel or silence)");

@@ -4,24 +4,24 @@ import io.ternmq.server.Quantity;
 import java.time.Duration;
 import java.util.Locale;
 
-/** Sizes and durations on the command line, with their units. */
+/** Parses sizes, durations and switches on the command line. */
 final class Amounts {
 
     private Amounts() {}
 
     /**
-     * Reads a size; a bare number counts bytes.
+     * Parses a size; a number without a unit is in bytes.
      *
-     * @throws UsageException naming option, value, range and units
+     * @throws UsageException if the value is invalid
      */
     static long bytes(String option, String text, long min, long max) {
         return parse(option, text, Quantity.bytes(min, max));
     }
 
     /**
-     * Reads a duration; a bare number counts seconds.
+     * Parses a duration; a number without a unit is in seconds.
      *
-     * @throws UsageException naming option, value, range and units
+     * @throws UsageException if the value is invalid
      */
     static Duration duration(String option, String text, Duration min, Duration max) {
         boolean isBare = !text.isEmpty() && text.chars().allMatch(c -> c >= '0' && c <= '9');
@@ -29,15 +29,15 @@ final class Amounts {
         return Duration.ofMillis(parse(option, isBare ? text + "s" : text, type));
     }
 
-    /** @return milliseconds as a duration that could be written for them, such as {@code 90s} */
+    /** Formats milliseconds as a duration argument, such as {@code 90s}. */
     static String text(long ms) {
         return Quantity.time(0, Long.MAX_VALUE).format(ms);
     }
 
     /**
-     * Reads a switch.
+     * Parses an on/off value.
      *
-     * @throws UsageException naming option, value and what was expected
+     * @throws UsageException if the value is invalid
      */
     static boolean isOn(String option, String text) {
         return switch (text.toLowerCase(Locale.ROOT)) {

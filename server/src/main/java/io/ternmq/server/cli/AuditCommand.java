@@ -21,9 +21,8 @@ import picocli.CommandLine.Option;
 @Command(
         name = "audit",
         description = {
-            "Shows who did what when: resets, deletions, and what was done with dead letters and timed messages from"
-                    + " command lines. It is kept in the topic " + AuditTrail.TOPIC + " as long as other messages.",
-            "With --json it prints a line for each: when, who, action, subject, and what else there is to say."
+            "Shows the audit log: resets, deletions, and command-line operations on dead letters and " + "scheduled messages. It is stored in the topic " + AuditTrail.TOPIC + " with the same retention as other messages.",
+            "With --json it prints a line for each entry: when, who, action, subject, and any details."
         },
         footer = {"", "Examples:", "  tern audit", "  tern audit --max 100 --json"})
 final class AuditCommand implements Callable<Integer> {
@@ -40,7 +39,7 @@ final class AuditCommand implements Callable<Integer> {
             names = "--max",
             paramLabel = "N",
             defaultValue = "20",
-            description = "how many lines at most, the newest (default: ${DEFAULT-VALUE})")
+            description = "show the newest N entries (default: ${DEFAULT-VALUE})")
     private int countMax;
 
     AuditCommand(CommandContext context) {
@@ -66,7 +65,7 @@ final class AuditCommand implements Callable<Integer> {
                 }
             }));
             lines.stream()
-                    .sorted() // each begins with its time
+                    .sorted() // each line starts with its timestamp
                     .skip(Math.max(0, lines.size() - countMax))
                     .forEach(line -> context.console().out().println(common.json() ? line : text(line)));
         }

@@ -18,7 +18,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "bench",
         description = {
-            "Loads a server and measures: messages a second and how long a send takes.",
+            "Benchmarks a server: measures throughput and send latency.",
             "With --json it prints an object: mode, threads, sizeBytes, sent, seconds, perSecond, errors, sendUs and,"
                     + " with --consume, consumed and endToEndUs (objects: p50, p90, p99, p999, max; microseconds)."
         },
@@ -45,14 +45,14 @@ final class BenchCommand implements Callable<Integer> {
     @Mixin
     private final CommonOptions common = new CommonOptions();
 
-    @Option(names = "--topic", paramLabel = "TOPIC", defaultValue = "bench", description = "where to (default: bench)")
+    @Option(names = "--topic", paramLabel = "TOPIC", defaultValue = "bench", description = "topic to send to (default: bench)")
     private String topic = "";
 
     @Option(
             names = "--threads",
             paramLabel = "N",
             defaultValue = "1",
-            description = "senders, each with a connection (default: ${DEFAULT-VALUE})")
+            description = "sender threads, each with its own connection (default: ${DEFAULT-VALUE})")
     private int threadCount;
 
     @Option(
@@ -66,30 +66,30 @@ final class BenchCommand implements Callable<Integer> {
             names = "--seconds",
             paramLabel = "N",
             defaultValue = "10",
-            description = "how long (default: ${DEFAULT-VALUE})")
+            description = "measurement time (default: ${DEFAULT-VALUE})")
     private int seconds;
 
     @Option(
             names = "--warm-up",
             paramLabel = "SECONDS",
             defaultValue = "2",
-            description = "how long before it is measured (default: ${DEFAULT-VALUE})")
+            description = "warm-up time before measuring (default: ${DEFAULT-VALUE})")
     private int warmUpSeconds;
 
     @Option(
             names = "--in-flight",
             paramLabel = "N",
             defaultValue = "1",
-            description = "sends under way for each thread (default: ${DEFAULT-VALUE}, so each waits for the last)")
+            description = "in-flight sends per thread (default: ${DEFAULT-VALUE}, synchronous)")
     private int inFlight;
 
     @Option(
             names = "--rate",
             paramLabel = "N",
-            description = "messages a second, all threads together (default: all that go)")
+            description = "total messages per second (default: unlimited)")
     private int rate;
 
-    @Option(names = "--consume", description = "consume them too, and measure from send to receipt")
+    @Option(names = "--consume", description = "also consume, and measure end-to-end latency")
     private boolean consume;
 
     BenchCommand(CommandContext context) {

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 
-/** Runs a bench: senders, a consumer where one is wanted, and the time. */
+/** Runs a benchmark: the senders, an optional consumer, and the warm-up and measurement phases. */
 final class BenchLoad {
 
     private static final long LOOK_EVERY_NS = 100_000_000;
@@ -28,7 +28,7 @@ final class BenchLoad {
         this.terms = terms;
     }
 
-    /** @throws io.ternmq.TernMQException when it cannot begin; errors on the way are counted */
+    /** @throws io.ternmq.TernMQException if the benchmark cannot start; later errors are only counted */
     BenchResult run() throws InterruptedException {
         List<Thread> threads = new ArrayList<>();
         if (plan.consume()) {
@@ -54,7 +54,7 @@ final class BenchLoad {
         return meters.result(seconds);
     }
 
-    /** Ends it early. For any thread. */
+    /** Stops the benchmark early. Thread-safe. */
     void stop() {
         stopped.set(true);
     }

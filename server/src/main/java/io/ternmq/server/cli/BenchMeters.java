@@ -4,7 +4,7 @@ import java.util.concurrent.atomic.LongAdder;
 import org.HdrHistogram.ConcurrentHistogram;
 import org.HdrHistogram.Histogram;
 
-/** What the threads of a bench count together. For any thread. */
+/** The counters and histograms shared by the benchmark threads. Thread-safe. */
 final class BenchMeters {
 
     private static final long LATENCY_MAX_NS = 3_600_000_000_000L;
@@ -33,7 +33,7 @@ final class BenchMeters {
         }
     }
 
-    /** Errors count from the beginning. */
+    /** Errors are also counted during warm-up. */
     void failed() {
         errorCount.increment();
     }

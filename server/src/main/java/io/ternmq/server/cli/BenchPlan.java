@@ -3,16 +3,14 @@ package io.ternmq.server.cli;
 import io.ternmq.server.client.GroupMember;
 
 /**
- * What a bench does.
+ * The parameters of a benchmark.
  *
- * @param wish          topic and group
- * @param threadCount   senders, each with a connection of its own
- * @param sizeBytes     of a body
- * @param seconds       how long it is measured
- * @param warmUpSeconds how long it runs before
- * @param inFlight      sends under way for each thread
- * @param rate          messages a second of all threads together; 0 for as many as go
- * @param consume       whether the messages are consumed too
+ * @param wish the topic and group
+ * @param threadCount the number of senders, each with its own connection
+ * @param sizeBytes the body size
+ * @param seconds the measurement time
+ * @param inFlight the in-flight sends per thread
+ * @param rate the total messages per second; 0 for unlimited
  */
 record BenchPlan(
         GroupMember.Wish wish,
@@ -24,10 +22,10 @@ record BenchPlan(
         int rate,
         boolean consume) {
 
-    /** The time of the send stands at the beginning of each body. */
+    /** Each body starts with its send timestamp. */
     static final int STAMP_BYTES = Long.BYTES;
 
-    /** Time between two messages of one thread; 0 for none. */
+    /** Returns the interval between one thread's sends; 0 if unlimited. */
     long gapNs() {
         return rate == 0 ? 0 : 1_000_000_000L * threadCount / rate;
     }

@@ -3,13 +3,12 @@ package io.ternmq.server.cli;
 import org.HdrHistogram.Histogram;
 
 /**
- * What a bench measured, after its warm-up.
+ * The measurements of a benchmark, excluding warm-up.
  *
- * @param sentCount  messages acknowledged
- * @param errorCount sends that failed, warm-up included
- * @param seconds    how long it took
- * @param sendNs     from a send to its acknowledgement
- * @param endToEndNs from a send to the receipt of its message
+ * @param sentCount the acknowledged messages
+ * @param errorCount the failed sends, including warm-up
+ * @param sendNs the latency from send to acknowledgement
+ * @param endToEndNs the latency from send to receipt
  */
 record BenchResult(long sentCount, long errorCount, double seconds, Histogram sendNs, Histogram endToEndNs) {
 

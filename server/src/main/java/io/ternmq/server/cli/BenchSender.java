@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 
-/** One sending thread of a bench. */
+/** One sender thread of a benchmark. */
 final class BenchSender implements Runnable {
 
     private static final long PAUSE_AFTER_ERROR_NS = 100_000_000;
@@ -53,7 +53,7 @@ final class BenchSender implements Runnable {
         }
     }
 
-    /** @return when the turn after this one is */
+    /** Waits until {@code dueNs} and returns the time of the next send. */
     private long awaitTurn(long dueNs) {
         long gapNs = plan.gapNs();
         if (gapNs == 0) {

@@ -9,18 +9,18 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** Options that say what is sent, and how often. */
+/** Options for the message body and the number of messages. */
 final class BodyOptions {
 
     private static final int SIZE_MAX = 4 << 20;
 
-    @Option(names = "--body", paramLabel = "TEXT", description = "the message's body")
+    @Option(names = "--body", paramLabel = "TEXT", description = "message body")
     private @Nullable String text;
 
-    @Option(names = "--file", paramLabel = "FILE", description = "a file whose content is the message's body")
+    @Option(names = "--file", paramLabel = "FILE", description = "read the message body from this file")
     private @Nullable Path file;
 
-    @Option(names = "--size", paramLabel = "SIZE", description = "a made-up body of that size: 100, 64kb, 1MiB")
+    @Option(names = "--size", paramLabel = "SIZE", description = "generate a body of this size: 100, 64kb, 1MiB")
     private String size = "";
 
     @Option(
@@ -64,7 +64,7 @@ final class BodyOptions {
         return checked(body);
     }
 
-    /** @throws UsageException when no message can have this body */
+    /** @throws UsageException if the body is empty or too large */
     static byte[] checked(byte[] body) {
         if (body.length == 0 || body.length > SIZE_MAX) {
             throw new UsageException("body of " + body.length + " bytes (expected: 1.." + SIZE_MAX + " bytes)");

@@ -5,12 +5,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/** Tells what became of settings: their names and values before and after. */
+/** Formats the differences between two sets of settings. */
 final class Changes {
 
     private Changes() {}
 
-    /** @return such as {@code queues 4 -> 8, type any -> fifo}; {@code nothing changed} when they are the same */
+    /** Returns a text such as {@code queues 4 -> 8, type any -> fifo}, or {@code nothing changed}. */
     static String text(Map<String, ?> before, Map<String, ?> after) {
         List<String> changes = new ArrayList<>();
         after.forEach((name, value) -> {

@@ -7,7 +7,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.UnmatchedArgumentException;
 
-/** Runs the commands that are not the server. */
+/** Runs every command except {@code tern server}. */
 final class ClientCommands {
 
     private final CommandContext context;
@@ -41,7 +41,7 @@ final class ClientCommands {
         return status;
     }
 
-    /** Picocli skips a word that it does not know, and would complain about the command behind it. */
+    /** Picocli skips an unknown word and would report the command after it instead. */
     private static Optional<UnmatchedArgumentException> unknownCommand(CommandLine line, List<String> arguments) {
         CommandLine family = line;
         for (String word : arguments) {
@@ -57,7 +57,7 @@ final class ClientCommands {
         return Optional.empty();
     }
 
-    /** Whether it would have been understood if the queue were on a server. */
+    /** Returns whether the arguments would be valid against a server. */
     private boolean isOnlyForServers(ParameterException mistake, List<String> arguments) {
         try {
             new CommandTree(context, false).commandLine(arguments).parseArgs(arguments.toArray(String[]::new));
@@ -77,7 +77,7 @@ final class ClientCommands {
         return ExitStatus.USAGE;
     }
 
-    /** One line that names the mistake, one that shows the way. */
+    /** Prints the usage error on one line and a pointer to the help on the next. */
     private int misunderstood(ParameterException mistake, String[] arguments) {
         CommandLine line = mistake.getCommandLine();
         if (line.getCommandSpec().userObject() instanceof TernCommand && arguments.length == 0) {
@@ -97,7 +97,7 @@ final class ClientCommands {
                 .err()
                 .println(command + ": " + (message == null ? error.getClass().getSimpleName() : message));
         if (message != null && message.contains("no login (")) {
-            context.console().err().println("Say who you are with --credentials FILE, or TERN_CREDENTIALS=FILE.");
+            context.console().err().println("Authenticate with --credentials FILE, or TERN_CREDENTIALS=FILE.");
         }
         if (line.getParseResult().hasMatchedOption("--verbose")) {
             error.printStackTrace(context.console().err());

@@ -15,8 +15,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "add",
         description = {
-            "Says how to start a new node, and returns when it belongs to the cluster. It copies what it lacks first, while"
-                    + " the others work on.",
+            "Prints how to start a new node, and waits until it has joined the cluster. The node " + "catches up first, while the cluster keeps serving.",
             "With --json it prints an object: node, added."
         },
         footer = {"", "Example:", "  tern cluster add 10.0.0.4:10911"})
@@ -47,10 +46,10 @@ final class ClusterAddCommand implements Callable<Integer> {
                     told = true;
                     context.console()
                             .err()
-                            .println("Waiting for " + address + ". Start it there with an empty folder:");
+                            .println("Waiting for " + address + ". Start it there with an empty directory:");
                     context.console().err().println(command(address));
                 }
-                TimeUnit.SECONDS.sleep(1); // a machine tells nobody that it is up: it has to be asked again
+                TimeUnit.SECONDS.sleep(1); // there is no notification when the node is up, so poll
             }
         }
         context.console()

@@ -14,7 +14,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "remove",
         description = {
-            "Takes a node out of the cluster, as one that is gone for good. Stop it before; it must not lead.",
+            "Permanently removes a node from the cluster. Stop the node first; it must not be a leader.",
             "With --json it prints an object: node, removed."
         },
         footer = {"", "Example:", "  tern cluster remove 10.0.0.3:10911"})
@@ -46,7 +46,7 @@ final class ClusterRemoveCommand implements Callable<Integer> {
                 .println(
                         common.json()
                                 ? JsonText.line(Map.of("node", address.toString(), "removed", true))
-                                : address + " is no node of the cluster any more");
+                                : address + " was removed from the cluster");
         return ExitStatus.OK;
     }
 }

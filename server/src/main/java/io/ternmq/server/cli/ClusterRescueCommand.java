@@ -20,9 +20,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "rescue",
         description = {
-            "For the day on which most nodes are lost for good: makes the data folder of a stopped node one that begins a new"
-                    + " cluster. Run it on each node that is left first, without --yes: it says how far that one's log goes."
-                    + " Then with --yes on the one that has most.",
+            "Forced recovery after most nodes are permanently lost: prepares a stopped node's data " + "directory to bootstrap a new cluster. First run it without --yes on each surviving node " + "to see its log position, then with --yes on the node with the highest position.",
             "With --json it prints an object: position (null where the node does not have the shard), completed, and lostCluster with"
                     + " --yes."
         },
@@ -38,10 +36,10 @@ final class ClusterRescueCommand implements Callable<Integer> {
             names = "--data",
             paramLabel = "DIR",
             defaultValue = "data",
-            description = "data folder of the node, which must be stopped (default: data)")
+            description = "data directory of the node, which must be stopped (default: data)")
     private Path data = Path.of("");
 
-    @Option(names = "--yes", description = "leave the lost cluster; the nodes that are gone must never come back")
+    @Option(names = "--yes", description = "leave the old cluster; the lost nodes must never come back")
     private boolean leaves;
 
     ClusterRescueCommand(CommandContext context) {
@@ -52,7 +50,7 @@ final class ClusterRescueCommand implements Callable<Integer> {
     public Integer call() throws IOException {
         List<Path> folders = ClusteredServer.shardFolders(data);
         List<NodeRescue> found = new ArrayList<>();
-        for (Path folder : folders) { // all are looked at before the first one leaves
+        for (Path folder : folders) { // inspect every shard before detaching any
             found.add(ClusteredServer.rescue(new SettingsReader().settings(), folder, false));
         }
         if (leaves) {
@@ -68,9 +66,9 @@ final class ClusterRescueCommand implements Callable<Integer> {
     private static void requireAll(List<Path> folders, List<NodeRescue> found) throws IOException {
         for (int number = 0; number < found.size(); number++) {
             if (!found.get(number).isHere()) {
-                throw new IOException("shard " + number + " is not on this node (expected: the folders "
+                throw new IOException("shard " + number + " is not on this node (expected: the directories "
                         + folders.get(number).resolve("shard-0") + " and "
-                        + folders.get(number).resolve("cluster") + ", copied from the node that has most of it)");
+                        + folders.get(number).resolve("cluster") + ", copied from the node with the highest position)");
             }
         }
     }
@@ -85,21 +83,19 @@ final class ClusterRescueCommand implements Callable<Integer> {
             }
             lines.add("The log " + (shards.size() == 1 ? "" : "of shard " + number + " ") + "goes up to position "
                     + found.positionBytes()
-                    + (found.completed() == 0 ? "" : "; " + found.completed() + " batches were on their way to it"));
+                    + (found.completed() == 0 ? "" : "; " + found.completed() + " pending batches were applied"));
         }
         Path aside = shards.get(0).aside();
         lines.add(
                 aside == null
-                        ? "Nothing was left yet: --yes on the node with the highest position does"
-                        : "What other nodes alone had acknowledged after that is lost. Begin the new cluster with:"
-                                + "\n  tern server --data " + data + " --cluster HOST:PORT"
+                        ? "This node has not left its cluster yet: run again with --yes on the node with the " + "highest position"
+                        : "Later writes that only other nodes stored are lost. Bootstrap the new cluster with:\n  " + "tern server --data " + data + " --cluster HOST:PORT"
                                 + (shards.size() == 1 ? "" : " --set cluster.shards=" + shards.size())
                                 + (shards.get(0).replicas() == ClusterLayout.EVERY_NODE
                                         ? ""
                                         : " --set cluster.replicas="
                                                 + shards.get(0).replicas())
-                                + "     with this node's address alone"
-                                + "\nand let empty nodes join. The lost cluster's files are in " + aside);
+                                + "     with only this node's address\nand let empty nodes join. The old cluster's files are in " + aside);
         return String.join("\n", lines);
     }
 

@@ -15,14 +15,13 @@ import picocli.CommandLine.Mixin;
 @Command(
         name = "status",
         description = {
-            "Shows the nodes of a cluster: who leads, and how far each has the log. Asks every node itself, so it works"
-                    + " without a leader, too.",
+            "Shows the nodes of a cluster with their roles and replication progress. Queries each " + "node directly, so it also works without a leader.",
             "With --json it prints an array of objects: address, role (leader, follower, copies, silent), term, batch, behind,"
                     + " logBytes. With several shards there is one for each node and shard, and shard says which."
         },
         footer = {
             "",
-            "Fails when no node leads, or none leads one of the shards.",
+            "Fails if any shard has no leader.",
             "",
             "Example:",
             "  tern cluster status --node 127.0.0.1:10911"
@@ -66,7 +65,7 @@ final class ClusterStatusCommand implements Callable<Integer> {
                             isOne ? cells(view).toArray() : cells(number, view).toArray());
                 }
                 if (nodes.stream().noneMatch(view -> view.role().equals("leader"))) {
-                    problems.add(isOne ? "no node leads now" : "no node leads shard " + number + " now");
+                    problems.add(isOne ? "there is no leader" : "shard " + number + " has no leader");
                 }
             }
             listing.print(common.json(), context.console().out());

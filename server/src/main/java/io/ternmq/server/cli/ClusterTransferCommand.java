@@ -14,7 +14,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "transfer",
         description = {
-            "Lets another node lead, and returns when it serves clients. What is under way is finished before.",
+            "Transfers leadership to another node and waits until it serves clients. In-flight " + "requests complete first.",
             "With --json it prints an object: leader."
         },
         footer = {"", "Example:", "  tern cluster transfer 10.0.0.2:10911"})
@@ -28,7 +28,7 @@ final class ClusterTransferCommand implements Callable<Integer> {
     @Mixin
     private final CommonOptions common = new CommonOptions();
 
-    @Parameters(paramLabel = "ADDRESS", description = "broker address of the node that shall lead")
+    @Parameters(paramLabel = "ADDRESS", description = "broker address of the new leader")
     private String to = "";
 
     ClusterTransferCommand(CommandContext context) {

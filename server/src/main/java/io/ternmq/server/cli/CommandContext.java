@@ -4,10 +4,9 @@ import org.agrona.concurrent.EpochClock;
 import org.agrona.concurrent.NanoClock;
 
 /**
- * What every command is given.
+ * The dependencies of every command.
  *
- * @param console   where it reads and writes
- * @param clock     the time of day
- * @param nanoClock measures how long something takes
+ * @param clock the wall clock
+ * @param nanoClock the monotonic clock
  */
 record CommandContext(Console console, EpochClock clock, NanoClock nanoClock) {}

@@ -11,21 +11,21 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.UsageMessageSpec;
 
 /**
- * All commands but the server. Only the one that is asked for is made, as reading the annotations of all is slow; a word
- * that is none of them brings all, so that help and errors can name them.
+ * Builds the picocli tree of all commands except the server. Only the requested command is instantiated, because
+ * reading all annotations is slow; for an unknown name all are, so that help and errors can list them.
  */
 final class CommandTree {
 
     private static final String SERVER_DOC = "Runs the message queue in this process.";
 
-    /** Commands that a queue in a database has not. */
+    /** Commands that are unavailable for a queue in a database. */
     static final Set<String> ONLY_FOR_SERVERS =
             Set.of("schedule", "alert", "cluster", "audit", "bench", "user", "grant", "token");
 
     private final CommandContext context;
     private final boolean isDatabase;
 
-    /** @param isDatabase whether the queue is in a database: then some commands can do less, and say so */
+    /** @param isDatabase whether the queue is in a database, which selects reduced variants of some commands */
     CommandTree(CommandContext context, boolean isDatabase) {
         this.context = context;
         this.isDatabase = isDatabase;
@@ -42,7 +42,7 @@ final class CommandTree {
         return line;
     }
 
-    /** It reads its flags itself; here they are for help and completion. */
+    /** The server parses its own flags; they are declared here only for help and completion. */
     private static CommandSpec server() {
         CommandSpec server = CommandSpec.create().usageMessage(new UsageMessageSpec().description(SERVER_DOC));
         for (ServerFlag flag : ServerFlag.values()) {
@@ -76,7 +76,7 @@ final class CommandTree {
         commands.put(
                 "timer",
                 () -> family(
-                        "Lists, moves and cancels messages that wait for their time.", timerCommands(), arguments));
+                        "Lists, reschedules and cancels pending delayed messages.", timerCommands(), arguments));
         if (isDatabase) {
             commands.put("topic", () -> new CommandLine(new DatabaseTopicCommands(context)));
             commands.put("group", () -> new CommandLine(new DatabaseGroupCommands(context)));
@@ -86,14 +86,14 @@ final class CommandTree {
         commands.put("schedule", () -> new CommandLine(new ScheduleCommands(context)));
         commands.put("alert", () -> new CommandLine(new AlertCommands(context)));
         commands.put(
-                "cluster", () -> family("Shows a cluster's nodes and changes them.", clusterCommands(), arguments));
+                "cluster", () -> family("Shows and manages the nodes of a cluster.", clusterCommands(), arguments));
         commands.put("user", () -> new CommandLine(new UserCommands(context)));
         commands.put("grant", () -> new CommandLine(new GrantCommands(context)));
         commands.put("token", () -> new CommandLine(new TokenCommands(context)));
         commands.put("audit", () -> new CommandLine(new AuditCommand(context)));
         commands.put("health", () -> new CommandLine(new HealthCommand(context)));
         commands.put("schema", () -> new CommandLine(new SchemaCommand(context)));
-        commands.put("log", () -> family("Looks into a data folder.", logCommands(), arguments));
+        commands.put("log", () -> family("Inspects a data directory.", logCommands(), arguments));
         commands.put("bench", () -> new CommandLine(new BenchCommand(context)));
         commands.put("completion", () -> new CommandLine(new CompletionCommand(context)));
         commands.put("version", () -> new CommandLine(new VersionCommand(context)));

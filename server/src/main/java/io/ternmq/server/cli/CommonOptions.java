@@ -3,19 +3,19 @@ package io.ternmq.server.cli;
 import picocli.CommandLine.Option;
 
 /** Options of every command. */
-@SuppressWarnings("unused") // the command line asks for two of them itself
+@SuppressWarnings("unused") // two of the fields are read only by picocli
 final class CommonOptions {
 
-    @Option(names = "--json", description = "print JSON instead of text for people")
+    @Option(names = "--json", description = "print JSON instead of human-readable text")
     private boolean json;
 
-    @Option(names = "--verbose", description = "print the stack trace of an error too")
+    @Option(names = "--verbose", description = "also print the stack trace of an error")
     private boolean verbose;
 
     @Option(
             names = {"-h", "--help"},
             usageHelp = true,
-            description = "show this")
+            description = "show this help")
     private boolean help;
 
     boolean json() {

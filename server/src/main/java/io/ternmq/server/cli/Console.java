@@ -6,23 +6,22 @@ import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Where a command reads and writes. Tests give it their own.
+ * A command's standard streams; tests supply their own.
  *
- * @param in       standard input
- * @param out      results; UTF-8, flushed by whoever writes
- * @param err      errors and progress
- * @param terminal whether a person is watching {@code err}
- * @param typed    whether a person types {@code in}
- * @param reader   who reads {@code out}
+ * @param out results; UTF-8, flushed by the writer
+ * @param err errors and progress
+ * @param terminal whether {@code err} is a terminal
+ * @param typed whether {@code in} is a terminal
+ * @param reader the process that reads {@code out}
  */
 record Console(InputStream in, PrintWriter out, PrintWriter err, boolean terminal, boolean typed, OutputReader reader) {
 
-    /** Set by the script that starts us: Java 17 cannot tell whether standard error is a terminal. */
+    /** Set by the launcher script, because Java 17 cannot tell whether standard error is a terminal. */
     private static final String TERMINAL_PROPERTY = "tern.terminal";
     /** The same for standard input. */
     private static final String TYPED_PROPERTY = "tern.typed";
 
-    /** The process's own. */
+    /** Returns the process's standard streams. */
     static Console system() {
         var out = new PrintWriter(new OutputStreamWriter(System.out, StandardCharsets.UTF_8));
         var err = new PrintWriter(new OutputStreamWriter(System.err, StandardCharsets.UTF_8), true);

@@ -20,7 +20,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code tern dlq} where the queue is in a database. */
+/** {@code tern dlq} for a queue in a database. */
 @Command(
         name = "dlq",
         synopsisSubcommandLabel = "COMMAND",
@@ -31,11 +31,11 @@ final class DatabaseDeadLetterCommands {
 
     private final CommandContext context;
 
-    @SuppressWarnings("unused") // asked for by the command line itself
+    @SuppressWarnings("unused") // read by picocli
     @Option(
             names = {"-h", "--help"},
             usageHelp = true,
-            description = "show this")
+            description = "show this help")
     private boolean help;
 
     DatabaseDeadLetterCommands(CommandContext context) {
@@ -74,20 +74,20 @@ final class DatabaseDeadLetterCommands {
     @Command(
             name = "show",
             description = {
-                "Shows a group's dead letters, the oldest first, with the topic each came from.",
+                "Shows a group's dead letters, oldest first, with their original topics.",
                 "With --json it prints a line for each message, as 'tern sub --json' does, with originTopic and redriven."
             },
             footer = {"", "Example:", "  tern dlq show billing --left --max 100 --json"})
     int show(
             @Mixin ServerOptions server,
             @Mixin CommonOptions common,
-            @Parameters(paramLabel = "GROUP", description = "whose dead letters") String group,
-            @Option(names = "--from-offset", paramLabel = "N", description = "begin at this offset") long fromOffset,
+            @Parameters(paramLabel = "GROUP", description = "consumer group") String group,
+            @Option(names = "--from-offset", paramLabel = "N", description = "start at this offset") long fromOffset,
             @Option(
                             names = "--max",
                             paramLabel = "N",
                             defaultValue = "20",
-                            description = "how many messages at most (default: ${DEFAULT-VALUE})")
+                            description = "maximum number of messages (default: ${DEFAULT-VALUE})")
                     int countMax,
             @Option(names = "--left", description = "only those that were not redriven") boolean onlyLeft,
             @Option(names = "--hex", description = "show bodies in hex") boolean hex) {
@@ -122,23 +122,22 @@ final class DatabaseDeadLetterCommands {
     @Command(
             name = "redrive",
             description = {
-                "Sends dead letters to the topics that they came from, each once, however often this is called or"
-                        + " interrupted.",
+                "Resends dead letters to their original topics. Each is sent once, even if the command is" + " repeated or interrupted.",
                 "With --json it prints an object: group, redriven, topics, failed (objects: offset, id, reason), left."
             },
             footer = {"", "Examples:", "  tern dlq redrive billing --all", "  tern dlq redrive billing --offset 4"})
     int redrive(
             @Mixin ServerOptions server,
             @Mixin CommonOptions common,
-            @Parameters(paramLabel = "GROUP", description = "whose dead letters") String group,
-            @Option(names = "--all", description = "all that were not redriven") boolean all,
-            @Option(names = "--offset", paramLabel = "N", description = "the one at this offset; may be repeated")
+            @Parameters(paramLabel = "GROUP", description = "consumer group") String group,
+            @Option(names = "--all", description = "all dead letters not yet redriven") boolean all,
+            @Option(names = "--offset", paramLabel = "N", description = "the dead letter at this offset; may be repeated")
                     List<Long> offsets,
             @Option(
                             names = "--rate",
                             paramLabel = "N",
                             defaultValue = "100",
-                            description = "so many a second at most (default: ${DEFAULT-VALUE})")
+                            description = "maximum messages per second (default: ${DEFAULT-VALUE})")
                     int rate) {
         Names.checkGroup(group);
         Ranges.check("--rate", rate, 1, RATE_MAX);
@@ -212,8 +211,7 @@ final class DatabaseDeadLetterCommands {
     @Command(
             name = "edit",
             description = {
-                "Changes a dead letter and sends it again. Without --body or --file it opens the body in your editor"
-                        + " (VISUAL, EDITOR). The dead letter stays as it was, marked as redriven.",
+                "Resends a modified copy of a dead letter. Without --body or --file it opens the body in " + "your editor (VISUAL, EDITOR). The original is unchanged and marked as redriven.",
                 "With --json it prints an object: group, offset, topic, id."
             },
             footer = {
@@ -226,7 +224,7 @@ final class DatabaseDeadLetterCommands {
             @Mixin ServerOptions server,
             @Mixin CommonOptions common,
             @Mixin DeadLetterChange change,
-            @Parameters(paramLabel = "GROUP", description = "whose dead letter") String group)
+            @Parameters(paramLabel = "GROUP", description = "consumer group") String group)
             throws IOException {
         Names.checkGroup(group);
         change.check(context.console().terminal());
@@ -268,15 +266,15 @@ final class DatabaseDeadLetterCommands {
     @Command(
             name = "purge",
             description = {
-                "Deletes all dead letters of a group, for good.",
+                "Permanently deletes all dead letters of a group.",
                 "With --json it prints an object: group, purged."
             },
             footer = {"", "Example:", "  tern dlq purge billing --yes"})
     int purge(
             @Mixin ServerOptions server,
             @Mixin CommonOptions common,
-            @Parameters(paramLabel = "GROUP", description = "whose dead letters") String group,
-            @Option(names = "--yes", description = "that is what you want") boolean yes) {
+            @Parameters(paramLabel = "GROUP", description = "consumer group") String group,
+            @Option(names = "--yes", description = "confirm the deletion") boolean yes) {
         Names.checkGroup(group);
         if (!yes) {
             throw new UsageException("purging the dead letters of group '" + group + "' (expected: --yes)");

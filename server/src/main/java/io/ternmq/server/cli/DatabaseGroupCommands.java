@@ -16,7 +16,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code tern group} where the queue is in a database. */
+/** {@code tern group} for a queue in a database. */
 @Command(
         name = "group",
         synopsisSubcommandLabel = "COMMAND",
@@ -25,18 +25,18 @@ final class DatabaseGroupCommands {
 
     private final CommandContext context;
 
-    @SuppressWarnings("unused") // asked for by the command line itself
+    @SuppressWarnings("unused") // read by picocli
     @Option(
             names = {"-h", "--help"},
             usageHelp = true,
-            description = "show this")
+            description = "show this help")
     private boolean help;
 
     DatabaseGroupCommands(CommandContext context) {
         this.context = context;
     }
 
-    /** How far a group is in a queue. */
+    /** A group's committed offset and lag in one queue. */
     private record Progress(Partition queue, long end, long offset, long lag) {
 
         Map<String, Object> fields() {
@@ -89,7 +89,7 @@ final class DatabaseGroupCommands {
     int create(
             @Mixin ServerOptions server,
             @Mixin CommonOptions common,
-            @Parameters(paramLabel = "GROUP", description = "its name") String group) {
+            @Parameters(paramLabel = "GROUP", description = "group name") String group) {
         Names.checkGroup(group);
         try (DatabaseQueue queue = server.database(context, true)) {
             boolean isNew =
@@ -103,7 +103,7 @@ final class DatabaseGroupCommands {
                     .println(
                             common.json()
                                     ? JsonText.line(fields)
-                                    : "group " + group + (isNew ? " is created" : " was there"));
+                                    : "group " + group + (isNew ? " is created" : " already exists"));
         }
         return ExitStatus.OK;
     }
@@ -111,16 +111,16 @@ final class DatabaseGroupCommands {
     @Command(
             name = "describe",
             description = {
-                "Shows a group's members and how far it is in each queue.",
+                "Shows a group's members, and its committed offset and lag in each queue.",
                 "With --json it prints an object: group, members (objects: clientId), queues (objects: topic, broker,"
                         + " queue, end, offset, lag).",
-                "The lag counts messages that can still be read, not what has expired."
+                "The lag excludes expired messages."
             },
             footer = {"", "Example:", "  tern group describe billing"})
     int describe(
             @Mixin ServerOptions server,
             @Mixin CommonOptions common,
-            @Parameters(paramLabel = "GROUP", description = "its name") String group) {
+            @Parameters(paramLabel = "GROUP", description = "group name") String group) {
         Names.checkGroup(group);
         try (DatabaseQueue queue = server.database(context, false)) {
             requireGroup(queue, group);
@@ -161,7 +161,7 @@ final class DatabaseGroupCommands {
     @Command(
             name = "reset",
             description = {
-                "Makes a group go on elsewhere in a topic; consumers that are connected follow.",
+                "Resets a group's offsets in a topic, including for connected consumers.",
                 "With --json it prints an object: group, topic, queues (objects: broker, queue, offset)."
             },
             footer = {
@@ -173,14 +173,14 @@ final class DatabaseGroupCommands {
     int reset(
             @Mixin ServerOptions server,
             @Mixin CommonOptions common,
-            @Parameters(paramLabel = "GROUP", description = "its name") String group,
-            @Option(names = "--topic", paramLabel = "TOPIC", required = true, description = "in which topic")
+            @Parameters(paramLabel = "GROUP", description = "group name") String group,
+            @Option(names = "--topic", paramLabel = "TOPIC", required = true, description = "topic whose offsets are reset")
                     String topic,
             @Option(
                             names = "--to",
                             paramLabel = "earliest|latest|TIME",
                             required = true,
-                            description = "where to go on: the oldest message, the end, or what was stored since then")
+                            description = "new position: the oldest message, the end, or the first message stored since TIME")
                     String to) {
         Names.checkGroup(group);
         Names.checkTopic(topic);
@@ -216,14 +216,14 @@ final class DatabaseGroupCommands {
     @Command(
             name = "delete",
             description = {
-                "Deletes a consumer group and its progress. Messages and dead letters stay. It does not ask back.",
+                "Deletes a consumer group and its offsets, without confirmation. Messages and dead " + "letters are kept.",
                 "With --json it prints an object: group, deleted."
             },
             footer = {"", "Example:", "  tern group delete billing"})
     int delete(
             @Mixin ServerOptions server,
             @Mixin CommonOptions common,
-            @Parameters(paramLabel = "GROUP", description = "its name") String group) {
+            @Parameters(paramLabel = "GROUP", description = "group name") String group) {
         Names.checkGroup(group);
         try (DatabaseQueue queue = server.database(context, false)) {
             requireGroup(queue, group);

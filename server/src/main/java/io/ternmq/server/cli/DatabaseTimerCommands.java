@@ -16,20 +16,20 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code tern timer} where the queue is in a database. */
+/** {@code tern timer} for a queue in a database. */
 @Command(
         name = "timer",
         synopsisSubcommandLabel = "COMMAND",
-        description = "Lists, moves and cancels messages that wait for their time, of a queue in a database.")
+        description = "Lists, reschedules and cancels pending delayed messages of a queue in a database.")
 final class DatabaseTimerCommands {
 
     private final CommandContext context;
 
-    @SuppressWarnings("unused") // asked for by the command line itself
+    @SuppressWarnings("unused") // read by picocli
     @Option(
             names = {"-h", "--help"},
             usageHelp = true,
-            description = "show this")
+            description = "show this help")
     private boolean help;
 
     DatabaseTimerCommands(CommandContext context) {
@@ -39,7 +39,7 @@ final class DatabaseTimerCommands {
     @Command(
             name = "list",
             description = {
-                "Lists the delayed messages that come next, whichever process sent them.",
+                "Lists the delayed messages that are due next, from all producers.",
                 "With --json it prints an array of objects: topic, id, dueMs, recallHandle."
             },
             footer = {"", "Examples:", "  tern timer list", "  tern timer list orders --max 100 --json"})
@@ -51,7 +51,7 @@ final class DatabaseTimerCommands {
                             names = "--max",
                             paramLabel = "N",
                             defaultValue = "20",
-                            description = "how many at most, up to 1000 (default: ${DEFAULT-VALUE})")
+                            description = "maximum number of messages, up to 1000 (default: ${DEFAULT-VALUE})")
                     int countMax) {
         Optional<String> wanted = Optional.ofNullable(topic);
         wanted.ifPresent(Names::checkTopic);
@@ -79,7 +79,7 @@ final class DatabaseTimerCommands {
     @Command(
             name = "move",
             description = {
-                "Has a delayed message delivered at another time, or now. Ends with 1 when it was delivered already.",
+                "Reschedules a delayed message, or delivers it now. Exits with 1 if it was already delivered.",
                 "With --json it prints an object: topic, id, dueMs."
             },
             footer = {
@@ -92,8 +92,8 @@ final class DatabaseTimerCommands {
             @Mixin ServerOptions server,
             @Mixin CommonOptions common,
             @Mixin NewTime newTime,
-            @Parameters(index = "0", paramLabel = "TOPIC", description = "its topic") String topic,
-            @Parameters(index = "1", paramLabel = "ID", description = "its id, as 'tern timer list' shows it")
+            @Parameters(index = "0", paramLabel = "TOPIC", description = "topic of the message") String topic,
+            @Parameters(index = "1", paramLabel = "ID", description = "message id, as shown by 'tern timer list'")
                     String id) {
         Names.checkTopic(topic);
         long nowMs = context.clock().time();
@@ -112,26 +112,25 @@ final class DatabaseTimerCommands {
         return queue.await(queue.tools().delayed().next(Optional.of(topic), Optional.of(id), 1)).stream()
                 .findFirst()
                 .orElseThrow(() -> new InvalidRequestException("no message with id '" + id + "' of topic " + topic
-                        + " waits for its time (expected: one that 'tern timer list' shows)"));
+                        + " is pending (expected: one that 'tern timer list' shows)"));
     }
 
     @Command(
             name = "cancel",
             description = {
-                "Cancels delayed messages, so that they are never delivered. Ends with 1 when one of them was delivered"
-                        + " already.",
-                "With --json it prints an object: topic, cancelled (ids), delivered (ids that came too late)."
+                "Cancels delayed messages, so that they are never delivered. Exits with 1 if any was " + "already delivered.",
+                "With --json it prints an object: topic, cancelled (ids), delivered (ids that were " + "already delivered)."
             },
             footer = {"", "Example:", "  tern timer cancel orders 7F0000010B2018B4AAC2512C4C7E0000"})
     int cancel(
             @Mixin ServerOptions server,
             @Mixin CommonOptions common,
-            @Parameters(index = "0", paramLabel = "TOPIC", description = "their topic") String topic,
+            @Parameters(index = "0", paramLabel = "TOPIC", description = "topic of the messages") String topic,
             @Parameters(
                             index = "1..*",
                             arity = "1..*",
                             paramLabel = "ID",
-                            description = "their ids, as 'tern timer list' shows them")
+                            description = "message ids, as shown by 'tern timer list'")
                     List<String> ids) {
         Names.checkTopic(topic);
         List<String> cancelled = new ArrayList<>();

@@ -18,7 +18,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code tern topic} where the queue is in a database. */
+/** {@code tern topic} for a queue in a database. */
 @Command(
         name = "topic",
         synopsisSubcommandLabel = "COMMAND",
@@ -30,11 +30,11 @@ final class DatabaseTopicCommands {
 
     private final CommandContext context;
 
-    @SuppressWarnings("unused") // asked for by the command line itself
+    @SuppressWarnings("unused") // read by picocli
     @Option(
             names = {"-h", "--help"},
             usageHelp = true,
-            description = "show this")
+            description = "show this help")
     private boolean help;
 
     DatabaseTopicCommands(CommandContext context) {
@@ -49,7 +49,7 @@ final class DatabaseTopicCommands {
     int list(
             @Mixin ServerOptions server,
             @Mixin CommonOptions common,
-            @Option(names = "--all", description = "also those of retries, dead letters and answers") boolean all) {
+            @Option(names = "--all", description = "include retry, dead-letter and reply topics") boolean all) {
         try (DatabaseQueue queue = server.database(context, false)) {
             var listing = new Listing(
                     new Column("TOPIC", "topic"),
@@ -66,18 +66,18 @@ final class DatabaseTopicCommands {
     @Command(
             name = "create",
             description = {
-                "Creates a topic, or changes the number of queues of one that exists.",
+                "Creates a topic, or changes an existing topic's number of queues.",
                 "With --json it prints an object: topic, queues, created."
             },
             footer = {"", "Example:", "  tern topic create orders --queues 8"})
     int create(
             @Mixin ServerOptions server,
             @Mixin CommonOptions common,
-            @Parameters(paramLabel = "TOPIC", description = "its name") String topic,
+            @Parameters(paramLabel = "TOPIC", description = "topic name") String topic,
             @Option(
                             names = "--queues",
                             paramLabel = "N",
-                            description = "how many queues; each has one consuming process at a time (default: 8)")
+                            description = "number of queues; each is consumed by one process at a time (default: 8)")
                     @Nullable
                     Integer queues) {
         Names.checkTopic(topic);
@@ -106,15 +106,15 @@ final class DatabaseTopicCommands {
     @Command(
             name = "set",
             description = {
-                "Changes the number of queues of a topic that exists. Those that are taken away are still read.",
+                "Changes an existing topic's number of queues. Removed queues can still be consumed.",
                 "With --json it prints an object: topic, queues."
             },
             footer = {"", "Example:", "  tern topic set orders --queues 16"})
     int set(
             @Mixin ServerOptions server,
             @Mixin CommonOptions common,
-            @Parameters(paramLabel = "TOPIC", description = "its name") String topic,
-            @Option(names = "--queues", paramLabel = "N", required = true, description = "how many queues")
+            @Parameters(paramLabel = "TOPIC", description = "topic name") String topic,
+            @Option(names = "--queues", paramLabel = "N", required = true, description = "number of queues")
                     int queues) {
         Names.checkTopic(topic);
         try (DatabaseQueue queue = server.database(context, false)) {
@@ -133,8 +133,7 @@ final class DatabaseTopicCommands {
     @Command(
             name = "describe",
             description = {
-                "Shows a topic's queues: the first offset that is still there, the end, and the messages between; and how"
-                        + " many messages wait for their delivery time.",
+                "Shows each queue's first retained offset, end offset and message count, and the topic's " + "number of pending delayed messages.",
                 "With --json it prints an object: topic, permission, waiting, queues (objects: broker, queue, first, end,"
                         + " messages)."
             },
@@ -142,7 +141,7 @@ final class DatabaseTopicCommands {
     int describe(
             @Mixin ServerOptions server,
             @Mixin CommonOptions common,
-            @Parameters(paramLabel = "TOPIC", description = "its name") String topic) {
+            @Parameters(paramLabel = "TOPIC", description = "topic name") String topic) {
         Names.checkTopic(topic);
         try (DatabaseQueue queue = server.database(context, false)) {
             Optional<TopicDescription> known =
@@ -167,7 +166,7 @@ final class DatabaseTopicCommands {
                 context.console()
                         .out()
                         .println("topic " + topic + ": " + queues.size() + " queues, " + found.messages() + " messages"
-                                + (found.waiting() > 0 ? ", " + found.waiting() + " more wait for their time" : ""));
+                                + (found.waiting() > 0 ? ", " + found.waiting() + " more are delayed" : ""));
                 table.print(context.console().out());
             }
         }
@@ -187,14 +186,14 @@ final class DatabaseTopicCommands {
     @Command(
             name = "delete",
             description = {
-                "Deletes a topic, all its messages and every group's progress in it. It does not ask back.",
+                "Deletes a topic with all its messages and every group's offsets in it, without confirmation.",
                 "With --json it prints an object: topic, deleted."
             },
             footer = {"", "Example:", "  tern topic delete orders"})
     int delete(
             @Mixin ServerOptions server,
             @Mixin CommonOptions common,
-            @Parameters(paramLabel = "TOPIC", description = "its name") String topic) {
+            @Parameters(paramLabel = "TOPIC", description = "topic name") String topic) {
         Names.checkTopic(topic);
         try (DatabaseQueue queue = server.database(context, false)) {
             queue.get(topic);

@@ -5,13 +5,13 @@ import java.sql.SQLException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Addresses of databases. They may have a password in them, so no message repeats them. */
+/** Recognises JDBC URLs. They may contain a password, so no message repeats them. */
 final class DatabaseUrl {
 
     private static final String SCHEME = "jdbc:";
     private static final String OPTION = "--connect";
 
-    /** Set by the script that starts us: where users put drivers. */
+    /** Set by the launcher script: the directory for JDBC drivers. */
     private static final String DRIVERS_PROPERTY = "tern.drivers";
 
     private DatabaseUrl() {}
@@ -20,7 +20,7 @@ final class DatabaseUrl {
         return address.startsWith(SCHEME);
     }
 
-    /** @return whether a command line, or else the environment, names a database */
+    /** Returns whether the command line, or else the environment, names a database. */
     static boolean isMeantBy(List<String> arguments) {
         String address = System.getenv("TERN_CONNECT");
         for (int i = 0; i < arguments.size(); i++) {
@@ -34,7 +34,7 @@ final class DatabaseUrl {
         return address != null && is(address);
     }
 
-    /** @throws UsageException when there is no driver for it; says where to put one */
+    /** @throws UsageException if no driver is installed; the message says where to put one */
     static void requireDriver(String url) {
         try {
             var unused = DriverManager.getDriver(url);

@@ -11,43 +11,41 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Options that name a dead letter and say what is changed of it before it is sent again. */
+/** Options that select a dead letter and the changes to apply before it is resent. */
 final class DeadLetterChange {
 
-    /** What a person is told who closed the editor without a change. */
+    /** Printed when the user closes the editor without a change. */
     static final String NOTHING = "tern dlq edit: nothing was changed, so nothing was sent";
 
     @Mixin
     private final NewBodyOptions newBody = new NewBodyOptions();
 
-    @Option(names = "--offset", paramLabel = "N", description = "the one at this offset")
+    @Option(names = "--offset", paramLabel = "N", description = "the dead letter at this offset")
     private @Nullable Long offset;
 
-    @Option(names = "--id", paramLabel = "ID", description = "the one with this id")
+    @Option(names = "--id", paramLabel = "ID", description = "the dead letter with this id")
     private @Nullable String id;
 
-    @Option(names = "--to", paramLabel = "TOPIC", description = "send it there, not to the topic that it came from")
+    @Option(names = "--to", paramLabel = "TOPIC", description = "send to this topic instead of the original one")
     private @Nullable String topic;
 
-    @Option(names = "--tag", paramLabel = "TAG", description = "another tag")
+    @Option(names = "--tag", paramLabel = "TAG", description = "new tag")
     private @Nullable String tag;
 
-    @Option(names = "--key", paramLabel = "KEY", description = "other keys; may be repeated")
+    @Option(names = "--key", paramLabel = "KEY", description = "new keys; may be repeated")
     private List<String> keys = List.of();
 
     @Option(
             names = "--property",
             paramLabel = "NAME=VALUE",
-            description = "another value of a property; may be repeated")
+            description = "set a property; may be repeated")
     private Map<String, String> properties = Map.of();
 
     /**
-     * What was sent.
+     * A resent dead letter.
      *
-     * @param group  whose dead letter it is
-     * @param offset where that is
-     * @param topic  where it was sent
-     * @param id     its id
+     * @param offset its offset in the dead-letter queue
+     * @param topic the topic it was sent to
      */
     record Sent(String group, long offset, String topic, String id) {
 
@@ -64,7 +62,7 @@ final class DeadLetterChange {
         }
     }
 
-    /** @param terminal whether somebody is there who could use an editor */
+    /** @param terminal whether an interactive editor can be used */
     void check(boolean terminal) {
         if ((offset == null) == (id == null)) {
             throw new UsageException("which dead letter? (expected: --offset or --id)");
@@ -87,7 +85,7 @@ final class DeadLetterChange {
         return topic == null && tag == null && keys.isEmpty() && properties.isEmpty();
     }
 
-    /** @return the dead letter's id; empty where {@link #offset} names it */
+    /** Returns the dead letter's id; empty if it is selected by {@link #offset}. */
     Optional<String> id() {
         return Optional.ofNullable(id);
     }
@@ -112,12 +110,7 @@ final class DeadLetterChange {
         return properties;
     }
 
-    /**
-     * Opens the editor where nothing is given.
-     *
-     * @param old the body as it is
-     * @return empty when it stays as it is
-     */
+    /** Returns the new body, or empty to keep the old one. Opens the editor if no option specifies a change. */
     Optional<byte[]> body(byte[] old) throws IOException {
         Optional<byte[]> given = newBody.body();
         if (given.isPresent() || !changesNothingElse()) {
@@ -126,7 +119,7 @@ final class DeadLetterChange {
         return Optional.of(EditorSession.edit(old, System.getenv()));
     }
 
-    /** @return whether the message would be sent as it was */
+    /** Returns whether the message would be resent unchanged. */
     boolean isNone(byte[] old, Optional<byte[]> body) {
         return changesNothingElse() && body.isPresent() && Arrays.equals(body.get(), old);
     }

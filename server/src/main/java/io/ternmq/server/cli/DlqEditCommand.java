@@ -23,8 +23,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "edit",
         description = {
-            "Changes a dead letter and sends it again. Without --body or --file it opens the body in your editor"
-                    + " (VISUAL, EDITOR). The dead letter stays as it was, marked as redriven.",
+            "Resends a modified copy of a dead letter. Without --body or --file it opens the body in " + "your editor (VISUAL, EDITOR). The original is unchanged and marked as redriven.",
             "With --json it prints an object: group, offset, topic, id."
         },
         footer = {
@@ -49,7 +48,7 @@ final class DlqEditCommand implements Callable<Integer> {
     @Mixin
     private final DeadLetterChange change = new DeadLetterChange();
 
-    @Parameters(paramLabel = "GROUP", description = "whose dead letter")
+    @Parameters(paramLabel = "GROUP", description = "consumer group")
     private String group = "";
 
     DlqEditCommand(CommandContext context) {

@@ -20,7 +20,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "purge",
         description = {
-            "Deletes all dead letters of a group, for good. It asks first; where nobody can answer it wants --yes.",
+            "Permanently deletes all dead letters of a group. Asks for confirmation; without a " + "terminal, --yes is required.",
             "With --json it prints an object: group, purged."
         },
         footer = {"", "Example:", "  tern dlq purge billing --yes"})
@@ -34,10 +34,10 @@ final class DlqPurgeCommand implements Callable<Integer> {
     @Mixin
     private final CommonOptions common = new CommonOptions();
 
-    @Parameters(paramLabel = "GROUP", description = "whose dead letters")
+    @Parameters(paramLabel = "GROUP", description = "consumer group")
     private String group = "";
 
-    @Option(names = "--yes", description = "do not ask")
+    @Option(names = "--yes", description = "skip the confirmation")
     private boolean yes;
 
     DlqPurgeCommand(CommandContext context) {
@@ -69,7 +69,7 @@ final class DlqPurgeCommand implements Callable<Integer> {
     private boolean isConfirmed(long count) throws IOException {
         context.console()
                 .err()
-                .print("Delete " + count + " dead letters of group " + group + " for good? Type 'yes': ");
+                .print("Delete " + count + " dead letters of group " + group + " permanently? Type 'yes': ");
         context.console().err().flush();
         var reader = new BufferedReader(new InputStreamReader(context.console().in(), StandardCharsets.UTF_8));
         String answer = reader.readLine();

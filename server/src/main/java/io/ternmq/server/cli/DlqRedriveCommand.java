@@ -19,10 +19,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "redrive",
         description = {
-            "Sends dead letters of a group to the topic that each came from: chosen ones, or all that were not"
-                    + " redriven yet. They stay where they are, marked. Run again it goes on where it stopped; what was"
-                    + " under way when it was cut short may come twice. A chosen one that was redriven before is sent"
-                    + " again.",
+            "Resends a group's dead letters to their original topics: the selected ones, or all not " + "yet redriven. The originals are kept and marked as redriven. An interrupted run resumes " + "where it stopped, and may duplicate the messages that were in flight. A selected dead " + "letter is resent even if it was redriven before.",
             "With --json it prints an object: group, redriven, topics (counts by topic), failed (objects: offset, id,"
                     + " reason), left."
         },
@@ -46,23 +43,23 @@ final class DlqRedriveCommand implements Callable<Integer> {
     @Mixin
     private final CommonOptions common = new CommonOptions();
 
-    @Parameters(paramLabel = "GROUP", description = "whose dead letters")
+    @Parameters(paramLabel = "GROUP", description = "consumer group")
     private String group = "";
 
-    @Option(names = "--all", description = "all that were not redriven yet")
+    @Option(names = "--all", description = "all dead letters not yet redriven")
     private boolean all;
 
-    @Option(names = "--offset", paramLabel = "N", description = "the one at this offset; may be repeated")
+    @Option(names = "--offset", paramLabel = "N", description = "the dead letter at this offset; may be repeated")
     private List<Long> offsets = List.of();
 
-    @Option(names = "--id", paramLabel = "ID", description = "the one with this id; may be repeated")
+    @Option(names = "--id", paramLabel = "ID", description = "the dead letter with this id; may be repeated")
     private List<String> ids = List.of();
 
     @Option(
             names = "--rate",
             paramLabel = "N",
             defaultValue = "100",
-            description = "how many a second at most (default: ${DEFAULT-VALUE})")
+            description = "maximum messages per second (default: ${DEFAULT-VALUE})")
     private int rate;
 
     DlqRedriveCommand(CommandContext context) {
@@ -77,7 +74,7 @@ final class DlqRedriveCommand implements Callable<Integer> {
             List<DeadLetterQueue> queues = deadLetters.queues(group);
             if (!all && queues.size() > 1) {
                 throw new UsageException("group '" + group + "' has dead letters on " + queues.size()
-                        + " brokers, where an offset names several (expected: --all)");
+                        + " brokers, so an offset is ambiguous (expected: --all)");
             }
             var redriver = new Redriver(servers);
             var pace = new Pace(rate, context.nanoClock());

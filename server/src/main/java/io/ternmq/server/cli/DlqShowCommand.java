@@ -18,8 +18,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "show",
         description = {
-            "Shows a group's dead letters, the oldest first, with the topic each came from, and where the consumer's"
-                    + " client told it (TernMQ's does): the member that failed last, when, and its exception.",
+            "Shows a group's dead letters, oldest first, with their original topics. If the " + "consumer's client reported it (TernMQ's does), also shows the last failure: member, time" + " and exception.",
             "With --json it prints a line for each message, as 'tern sub --json' does, with originTopic, redriven,"
                     + " failure and failedMs."
         },
@@ -40,17 +39,17 @@ final class DlqShowCommand implements Callable<Integer> {
     @Mixin
     private final CommonOptions common = new CommonOptions();
 
-    @Parameters(paramLabel = "GROUP", description = "whose dead letters")
+    @Parameters(paramLabel = "GROUP", description = "consumer group")
     private String group = "";
 
-    @Option(names = "--from-offset", paramLabel = "N", description = "begin at this offset")
+    @Option(names = "--from-offset", paramLabel = "N", description = "start at this offset")
     private long fromOffset;
 
     @Option(
             names = "--max",
             paramLabel = "N",
             defaultValue = "20",
-            description = "how many messages at most (default: ${DEFAULT-VALUE})")
+            description = "maximum number of messages (default: ${DEFAULT-VALUE})")
     private int countMax;
 
     @Option(names = "--left", description = "only those that were not redriven")

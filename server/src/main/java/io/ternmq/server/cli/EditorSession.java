@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Map;
 
-/** Lets a person change a text in the editor of their choice. */
+/** Lets the user edit a text in their preferred editor. */
 final class EditorSession {
 
     private static final String USUAL = "vi";
@@ -14,18 +14,17 @@ final class EditorSession {
     private EditorSession() {}
 
     /**
-     * Opens the editor and waits until it is closed.
+     * Opens the editor and waits until it exits.
      *
-     * @param text what to begin with
-     * @return what was written; a line end that the editor put at the end is taken off again
-     * @throws IOException when there is no editor, or it fails
+     * @return the edited text, without a trailing newline that the editor added
+     * @throws IOException if the editor is missing or fails
      */
     static byte[] edit(byte[] text, Map<String, String> environment) throws IOException {
         String editor = environment.getOrDefault("VISUAL", environment.getOrDefault("EDITOR", USUAL));
         Path file = Files.createTempFile("tern-", ".txt");
         try {
             Files.write(file, text);
-            // by a shell, as EDITOR may have options of its own
+            // through a shell, because EDITOR may include options
             Process process = new ProcessBuilder("sh", "-c", editor + " \"$1\"", "sh", file.toString())
                     .inheritIO()
                     .start();

@@ -1,12 +1,11 @@
 package io.ternmq.server.cli;
 
-/** What a command leaves behind for scripts. */
+/** The exit codes of all commands. */
 final class ExitStatus {
-    /** Done. */
     static final int OK = 0;
-    /** Understood, but it failed. */
+    /** The command was valid but failed. */
     static final int FAILED = 1;
-    /** Not understood: an unknown command or option, or a value that cannot be. */
+    /** A usage error: an unknown command or option, or an invalid value. */
     static final int USAGE = 2;
 
     private ExitStatus() {}

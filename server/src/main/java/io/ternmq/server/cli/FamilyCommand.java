@@ -3,14 +3,14 @@ package io.ternmq.server.cli;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** A command that only has commands of its own: {@code topic}, {@code group}, {@code log}. */
+/** A command that only groups subcommands, such as {@code topic}, {@code group} or {@code log}. */
 @Command(synopsisSubcommandLabel = "COMMAND")
 final class FamilyCommand {
 
-    @SuppressWarnings("unused") // asked for by the command line itself
+    @SuppressWarnings("unused") // read by picocli
     @Option(
             names = {"-h", "--help"},
             usageHelp = true,
-            description = "show this")
+            description = "show this help")
     private boolean help;
 }

@@ -18,18 +18,18 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "grant",
         synopsisSubcommandLabel = "COMMAND",
-        description = "Gives users rights on topics and groups, and takes them away. 'tern user list' shows them.")
+        description = "Grants and revokes users' permissions on topics and groups. 'tern user list' shows them.")
 final class GrantCommands {
     private static final String FIELDS = "user, role, enabled, hasPassword, hasSecret, grants.";
-    private static final String NAMES = "names with commas between; 'orders*' means all that begin so";
+    private static final String NAMES = "comma-separated names; 'orders*' matches a prefix";
 
     private final CommandContext context;
 
-    @SuppressWarnings("unused") // asked for by the command line itself
+    @SuppressWarnings("unused") // read by picocli
     @Option(
             names = {"-h", "--help"},
             usageHelp = true,
-            description = "show this")
+            description = "show this help")
     private boolean help;
 
     GrantCommands(CommandContext context) {
@@ -39,7 +39,7 @@ final class GrantCommands {
     @Command(
             name = "add",
             description = {
-                "Gives a user rights. Earlier rights on exactly the same name are replaced.",
+                "Grants permissions to a user. Replaces earlier permissions on exactly the same name.",
                 "To consume, a user needs the topic (--receive) and the group (--group).",
                 "With --json it prints an object: " + FIELDS
             },
@@ -53,27 +53,27 @@ final class GrantCommands {
     int add(
             @Mixin ServerOptions server,
             @Mixin CommonOptions common,
-            @Parameters(paramLabel = "USER", description = "the name") String name,
-            @Option(names = "--send", paramLabel = "TOPICS", split = ",", description = "sends to them; " + NAMES)
+            @Parameters(paramLabel = "USER", description = "user name") String name,
+            @Option(names = "--send", paramLabel = "TOPICS", split = ",", description = "allow sending to these topics; " + NAMES)
                     @Nullable
                     List<String> send,
-            @Option(names = "--receive", paramLabel = "TOPICS", split = ",", description = "reads them") @Nullable
+            @Option(names = "--receive", paramLabel = "TOPICS", split = ",", description = "allow reading these topics") @Nullable
                     List<String> receive,
-            @Option(names = "--group", paramLabel = "GROUPS", split = ",", description = "consumes as their member")
+            @Option(names = "--group", paramLabel = "GROUPS", split = ",", description = "allow consuming as a member of these groups")
                     @Nullable
                     List<String> groups,
             @Option(
                             names = "--manage",
                             paramLabel = "TOPICS",
                             split = ",",
-                            description = "makes, changes and deletes them")
+                            description = "allow creating, changing and deleting these topics")
                     @Nullable
                     List<String> manage,
             @Option(
                             names = "--manage-group",
                             paramLabel = "GROUPS",
                             split = ",",
-                            description = "makes, changes, resets and deletes them")
+                            description = "allow creating, changing, resetting and deleting these groups")
                     @Nullable
                     List<String> manageGroups) {
         Map<String, List<String>> rights = new LinkedHashMap<>();
@@ -101,7 +101,7 @@ final class GrantCommands {
     @Command(
             name = "remove",
             description = {
-                "Takes all rights of a user away that were given on exactly these names.",
+                "Revokes all of a user's permissions on exactly these names.",
                 "With --json it prints an object: " + FIELDS
             },
             footer = {
@@ -113,10 +113,10 @@ final class GrantCommands {
     int remove(
             @Mixin ServerOptions server,
             @Mixin CommonOptions common,
-            @Parameters(paramLabel = "USER", description = "the name") String name,
-            @Option(names = "--topic", paramLabel = "TOPICS", split = ",", description = "as they were given") @Nullable
+            @Parameters(paramLabel = "USER", description = "user name") String name,
+            @Option(names = "--topic", paramLabel = "TOPICS", split = ",", description = "topic names or patterns, exactly as granted") @Nullable
                     List<String> topics,
-            @Option(names = "--group", paramLabel = "GROUPS", split = ",", description = "as they were given") @Nullable
+            @Option(names = "--group", paramLabel = "GROUPS", split = ",", description = "group names or patterns, exactly as granted") @Nullable
                     List<String> groups) {
         List<Map<String, String>> requests = new ArrayList<>();
         (topics == null ? List.<String>of() : topics).forEach(topic -> requests.add(Map.of("on", "topic:" + topic)));

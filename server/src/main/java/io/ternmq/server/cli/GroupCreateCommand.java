@@ -17,8 +17,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "create",
         description = {
-            "Creates a consumer group, or changes what is named of one that exists. Everything else stays as it is.",
-            "With --json it prints an object: group, created, and its settings by the names of the options."
+            "Creates a consumer group, or updates an existing one. Omitted options keep their values.",
+            "With --json it prints an object: group, created, and its settings, named like the options."
         },
         footer = {
             "",
@@ -40,7 +40,7 @@ final class GroupCreateCommand implements Callable<Integer> {
     @Mixin
     private final GroupOptions options = new GroupOptions();
 
-    @Parameters(paramLabel = "GROUP", description = "its name")
+    @Parameters(paramLabel = "GROUP", description = "group name")
     private String group = "";
 
     GroupCreateCommand(CommandContext context) {
@@ -64,7 +64,7 @@ final class GroupCreateCommand implements Callable<Integer> {
                 line.putAll(fields);
                 context.console().out().println(JsonText.line(line));
             } else {
-                String what = known.map(before -> " was there: " + Changes.text(GroupOptions.fields(before), fields))
+                String what = known.map(before -> " already exists: " + Changes.text(GroupOptions.fields(before), fields))
                         .orElse(" is created");
                 context.console().out().println("group " + group + what);
             }

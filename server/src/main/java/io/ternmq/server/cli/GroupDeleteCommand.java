@@ -13,8 +13,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "delete",
         description = {
-            "Deletes a consumer group, its settings and its progress. Messages and dead letters stay. It does not ask"
-                    + " back.",
+            "Deletes a consumer group with its settings and offsets, without confirmation. Messages " + "and dead letters are kept.",
             "With --json it prints an object: group, deleted."
         },
         footer = {"", "Example:", "  tern group delete billing"})
@@ -28,7 +27,7 @@ final class GroupDeleteCommand implements Callable<Integer> {
     @Mixin
     private final CommonOptions common = new CommonOptions();
 
-    @Parameters(paramLabel = "GROUP", description = "its name")
+    @Parameters(paramLabel = "GROUP", description = "group name")
     private String group = "";
 
     GroupDeleteCommand(CommandContext context) {

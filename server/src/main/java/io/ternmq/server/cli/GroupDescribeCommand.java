@@ -20,11 +20,9 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "describe",
         description = {
-            "Shows a group's members and how far it is in each queue.",
-            "With --json it prints an object: group, members (objects: clientId, address, language, version), queues"
-                    + " (objects: topic, broker, queue, end, offset, lag), settings (an object by the options of 'tern"
-                    + " group set').",
-            "The lag counts messages that can still be read, not what has expired."
+            "Shows a group's members, and its committed offset and lag in each queue.",
+            "With --json it prints an object: group, members (objects: clientId, address, language, " + "version), queues (objects: topic, broker, queue, end, offset, lag), settings (an object," + " named like the options of 'tern group set').",
+            "The lag excludes expired messages."
         },
         footer = {"", "Example:", "  tern group describe billing"})
 final class GroupDescribeCommand implements Callable<Integer> {
@@ -37,7 +35,7 @@ final class GroupDescribeCommand implements Callable<Integer> {
     @Mixin
     private final CommonOptions common = new CommonOptions();
 
-    @Parameters(paramLabel = "GROUP", description = "its name")
+    @Parameters(paramLabel = "GROUP", description = "group name")
     private String group = "";
 
     GroupDescribeCommand(CommandContext context) {
@@ -84,7 +82,7 @@ final class GroupDescribeCommand implements Callable<Integer> {
         }
     }
 
-    /** Only what somebody set. */
+    /** Prints only the settings that differ from the defaults. */
     private void printSettings(PrintWriter out, GroupSettings settings) {
         Map<String, Object> fields = GroupOptions.fields(settings);
         Map<String, Object> usual = GroupOptions.fields(GroupSettings.usual(group));

@@ -28,7 +28,7 @@ final class GroupListCommand implements Callable<Integer> {
     @Mixin
     private final CommonOptions common = new CommonOptions();
 
-    @Option(names = "--all", description = "also groups of the server's and its clients' own")
+    @Option(names = "--all", description = "include internal groups of the server and its clients")
     private boolean all;
 
     GroupListCommand(CommandContext context) {

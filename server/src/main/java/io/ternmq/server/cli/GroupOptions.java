@@ -14,7 +14,7 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** What can be set of a consumer group; what is not named stays as it is. */
+/** The consumer group settings as options; omitted ones keep their values. */
 final class GroupOptions {
 
     private static final int RETRIES_MAX = 1_000_000;
@@ -28,42 +28,41 @@ final class GroupOptions {
     @Option(
             names = "--retries",
             paramLabel = "N",
-            description = "how often a message that failed is given again before it becomes a dead letter (usually 16)")
+            description = "maximum redeliveries of a failed message before it becomes a dead letter (16 for a new group)")
     private @Nullable Integer retries;
 
     @Option(
             names = "--retry-delays",
             paramLabel = "DELAYS",
             description =
-                    "how long it waits before each: a list such as 10s,1m,10m, whose last one stays; 1s..10m, doubled"
-                            + " each time; or classic (10s 30s 1m 2m … 2h)")
+                    "delay before each retry: a list such as 10s,1m,10m, whose last value repeats; 1s..10m, " + "doubling each time; or classic (10s 30s 1m 2m … 2h)")
     private @Nullable String retryDelays;
 
-    @Option(names = "--rate", paramLabel = "N", description = "messages a second that the group is given; 0: no limit")
+    @Option(names = "--rate", paramLabel = "N", description = "maximum messages per second for the group; 0: no limit")
     private @Nullable Long rate;
 
     @Option(
             names = "--byte-rate",
             paramLabel = "SIZE",
-            description = "bytes a second that the group is given; 0: no limit")
+            description = "maximum bytes per second for the group; 0: no limit")
     private @Nullable String byteRate;
 
-    @Option(names = "--client-rate", paramLabel = "N", description = "messages a second for each member; 0: no limit")
+    @Option(names = "--client-rate", paramLabel = "N", description = "maximum messages per second for each member; 0: no limit")
     private @Nullable Long clientRate;
 
     @Option(
             names = "--client-byte-rate",
             paramLabel = "SIZE",
-            description = "bytes a second for each member; 0: no limit")
+            description = "maximum bytes per second for each member; 0: no limit")
     private @Nullable String clientByteRate;
 
-    @Option(names = "--consuming", paramLabel = "on|off", description = "off pauses the group: its members get nothing")
+    @Option(names = "--consuming", paramLabel = "on|off", description = "off pauses delivery to the group")
     private @Nullable String consuming;
 
-    @Option(names = "--broadcast", paramLabel = "on|off", description = "whether members may ask for all messages each")
+    @Option(names = "--broadcast", paramLabel = "on|off", description = "whether members may use broadcast mode, where each receives all messages")
     private @Nullable String broadcast;
 
-    /** @throws UsageException when an option cannot be */
+    /** @throws UsageException if an option is invalid */
     UnaryOperator<GroupSettings> change() {
         List<UnaryOperator<GroupSettings>> changes = new ArrayList<>();
         if (retries != null) {
@@ -127,7 +126,7 @@ final class GroupOptions {
                 .toMillis();
     }
 
-    /** The settings by the names that they have in JSON and, with two dashes, as options. */
+    /** Returns the settings keyed by their JSON names, which are also the option names. */
     static Map<String, Object> fields(GroupSettings settings) {
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("retries", settings.retries());

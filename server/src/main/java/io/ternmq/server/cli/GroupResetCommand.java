@@ -19,7 +19,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "reset",
         description = {
-            "Makes a group go on elsewhere in a topic; consumers that are connected follow.",
+            "Resets a group's offsets in a topic, including for connected consumers.",
             "With --json it prints an object: group, topic, queues (objects: broker, queue, offset)."
         },
         footer = {
@@ -38,10 +38,10 @@ final class GroupResetCommand implements Callable<Integer> {
     @Mixin
     private final CommonOptions common = new CommonOptions();
 
-    @Parameters(paramLabel = "GROUP", description = "its name")
+    @Parameters(paramLabel = "GROUP", description = "group name")
     private String group = "";
 
-    @Option(names = "--topic", paramLabel = "TOPIC", required = true, description = "in which topic")
+    @Option(names = "--topic", paramLabel = "TOPIC", required = true, description = "topic whose offsets are reset")
     private String topic = "";
 
     @Option(
@@ -49,7 +49,7 @@ final class GroupResetCommand implements Callable<Integer> {
             paramLabel = "earliest|latest|TIME",
             required = true,
             description =
-                    "where to go on: the oldest message, the end, or what was stored since then, such as '1h ago'")
+                    "new position: the oldest message, the end, or the first message stored since TIME, such " + "as '1h ago'")
     private String to = "";
 
     GroupResetCommand(CommandContext context) {
@@ -70,7 +70,7 @@ final class GroupResetCommand implements Callable<Integer> {
         return ExitStatus.OK;
     }
 
-    /** @throws UsageException when {@code --to} is neither a time that has been nor an end */
+    /** @throws UsageException if {@code --to} is not earliest, latest or a past time */
     static Instant time(String to, long nowMs) {
         return switch (to) {
             case "earliest" -> Instant.EPOCH;
@@ -79,12 +79,12 @@ final class GroupResetCommand implements Callable<Integer> {
         };
     }
 
-    /** Before anything is reset: who meant another time can still stop it, or knows what to set right. */
+    /** Prints the resolved time before the reset, so that a user who meant another time can abort or correct it. */
     private void tellWhatIsMeant(Instant time) {
         if (!time.equals(Instant.EPOCH) && !time.equals(Instant.MAX)) {
             context.console()
                     .err()
-                    .println("group " + group + " goes on in topic " + topic + " with what was stored since "
+                    .println("group " + group + " resumes in topic " + topic + " with messages stored since "
                             + TimeArgument.describe(
                                     time.toEpochMilli(), context.clock().time()));
             context.console().err().flush();

@@ -16,8 +16,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "set",
         description = {
-            "Changes a consumer group that exists: what is named, and nothing else.",
-            "With --json it prints an object: group, and its settings by the names of the options."
+            "Updates an existing consumer group. Omitted options keep their values.",
+            "With --json it prints an object: group, and its settings, named like the options."
         },
         footer = {
             "",
@@ -38,7 +38,7 @@ final class GroupSetCommand implements Callable<Integer> {
     @Mixin
     private final GroupOptions options = new GroupOptions();
 
-    @Parameters(paramLabel = "GROUP", description = "its name")
+    @Parameters(paramLabel = "GROUP", description = "group name")
     private String group = "";
 
     GroupSetCommand(CommandContext context) {

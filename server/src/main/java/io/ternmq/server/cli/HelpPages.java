@@ -6,7 +6,7 @@ import java.util.Map;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.UsageMessageSpec;
 
-/** Gives the help of every command the same shape: what it does in one sentence, usage, more, options, exit codes, examples. */
+/** Gives every command's help the same layout: summary sentence, usage, details, options, exit codes, examples. */
 final class HelpPages {
 
     private static final Map<String, String> EXIT_CODES = exitCodes();
@@ -16,8 +16,8 @@ final class HelpPages {
     private static Map<String, String> exitCodes() {
         Map<String, String> codes = new LinkedHashMap<>();
         codes.put(Integer.toString(ExitStatus.OK), "done");
-        codes.put(Integer.toString(ExitStatus.FAILED), "understood, but it failed; standard error says why");
-        codes.put(Integer.toString(ExitStatus.USAGE), "not understood: an unknown command or option, or a wrong value");
+        codes.put(Integer.toString(ExitStatus.FAILED), "the command failed; see standard error");
+        codes.put(Integer.toString(ExitStatus.USAGE), "usage error: an unknown command or option, or an invalid value");
         return codes;
     }
 
@@ -35,7 +35,7 @@ final class HelpPages {
         command.getSubcommands().values().forEach(HelpPages::shape);
     }
 
-    /** Lists of commands show no more than that. */
+    /** Moves the first sentence to the header, which is all that command lists show. */
     private static void moveFirstSentence(UsageMessageSpec page) {
         String[] description = page.description();
         if (description.length == 0 || page.header().length > 0) {

@@ -14,7 +14,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** Options of commands that ask by HTTP, as what they change is for administrators alone. */
+/** Options of the administrative commands that use the REST API. */
 final class HttpOptions {
     private static final Duration CONNECT_MAX = Duration.ofSeconds(5);
     private static final Duration ANSWER_MAX = Duration.ofSeconds(60);
@@ -24,21 +24,20 @@ final class HttpOptions {
             names = "--http",
             paramLabel = "URL",
             defaultValue = "${env:TERN_HTTP:-http://127.0.0.1:8080}",
-            description = "where the server answers by HTTP (default: $TERN_HTTP, else http://127.0.0.1:8080)")
+            description = "the server's HTTP address (default: $TERN_HTTP, else http://127.0.0.1:8080)")
     private String url = "";
 
     @Option(
             names = "--token",
             paramLabel = "TOKEN",
             defaultValue = "${env:TERN_HTTP_TOKEN}",
-            description = "the token of a user, or what the file http-token of the server's data folder has, for a"
-                    + " server with users or on another machine (default: $TERN_HTTP_TOKEN)")
+            description = "a user's token, or the content of the file http-token in the server's data directory; " + "required if the server has users or is on another machine (default: $TERN_HTTP_TOKEN)")
     private @Nullable String token;
 
     /**
-     * Asks, and waits for the answer.
+     * Sends a request and waits for the response.
      *
-     * @param path behind /api/v1/
+     * @param path relative to /api/v1/
      * @param body sent as JSON; null for none
      */
     JsonObject ask(String method, String path, @Nullable Map<String, Object> body) {

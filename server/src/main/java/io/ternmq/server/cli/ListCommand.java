@@ -19,8 +19,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "list",
         description = {
-            "Shows messages of a topic, queue by queue, without consuming them; or those with a key; or the one with"
-                    + " an id.",
+            "Browses a topic's messages, queue by queue, without consuming them. Can also look " + "messages up by key or id.",
             "With --json it prints a line for each message, as 'tern sub --json' does."
         },
         footer = {
@@ -41,26 +40,26 @@ final class ListCommand implements Callable<Integer> {
     @Mixin
     private final CommonOptions common = new CommonOptions();
 
-    @Parameters(paramLabel = "TOPIC", description = "whose messages")
+    @Parameters(paramLabel = "TOPIC", description = "topic name")
     private String topic = "";
 
     @Option(names = "--queue", paramLabel = "N", description = "only this queue")
     private @Nullable Integer queueId;
 
-    @Option(names = "--from-offset", paramLabel = "N", description = "begin at this offset of each queue")
+    @Option(names = "--from-offset", paramLabel = "N", description = "start at this offset in each queue")
     private @Nullable Long fromOffset;
 
     @Option(
             names = "--from-time",
             paramLabel = "TIME",
-            description = "begin with messages stored then: '1h ago', '2026-01-31 12:00'")
+            description = "start with messages stored at this time: '1h ago', '2026-01-31 12:00'")
     private @Nullable String fromTime;
 
     @Option(
             names = "--max",
             paramLabel = "N",
             defaultValue = "20",
-            description = "how many messages at most (default: ${DEFAULT-VALUE})")
+            description = "maximum number of messages (default: ${DEFAULT-VALUE})")
     private int countMax;
 
     @Option(names = "--key", paramLabel = "KEY", description = "only messages with this key")

@@ -7,17 +7,15 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Things of one kind, a row each: printed as a table for people, or as an array of JSON objects for programs. */
+/** Rows of output, printed as a table or as a JSON array of objects. */
 final class Listing {
 
     private final List<Column> columns;
     private final List<Object[]> rows = new ArrayList<>();
 
     /**
-     * What is said of each.
-     *
-     * @param title over the column of the table
-     * @param field the name in JSON
+     * @param title the column heading in the table
+     * @param field the field name in JSON
      */
     record Column(String title, String field) {}
 
@@ -25,7 +23,7 @@ final class Listing {
         this.columns = List.of(columns);
     }
 
-    /** Adds one; its cells in the order of the columns. */
+    /** Adds a row, with its cells in column order. */
     void row(Object... cells) {
         rows.add(cells);
     }

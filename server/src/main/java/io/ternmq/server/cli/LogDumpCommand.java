@@ -16,11 +16,9 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "dump",
         description = {
-            "Prints the log in a data folder: entries, their messages and changes of state, and damage. It changes"
-                    + " nothing; the server may be running, and then the last entries may be missing.",
-            "With --json it prints a line for each: type (entry, message, control, damage), position, and what the type"
-                    + " has.",
-            "It fails when it finds damage."
+            "Prints the log in a data directory: entries, their messages and state changes, and " + "corrupt ranges. It is read-only and works while the server runs, but may then miss the " + "latest entries.",
+            "With --json it prints a line for each item: type (entry, message, control, damage), " + "position, and the fields of that type.",
+            "Fails if it finds corruption."
         },
         footer = {"", "Examples:", "  tern log dump data", "  tern log dump data --from 1048576 --max 100 --json"})
 final class LogDumpCommand implements Callable<Integer> {
@@ -30,17 +28,17 @@ final class LogDumpCommand implements Callable<Integer> {
     @Mixin
     private final CommonOptions common = new CommonOptions();
 
-    @Parameters(paramLabel = "DATA_DIR", description = "the server's data folder")
+    @Parameters(paramLabel = "DATA_DIR", description = "the server's data directory")
     private Path dataDir = Path.of("");
 
     @Option(
             names = "--from",
             paramLabel = "POSITION",
             defaultValue = "0",
-            description = "begin at this byte of the log")
+            description = "start at this byte position in the log")
     private long from;
 
-    @Option(names = "--max", paramLabel = "N", description = "how many lines at most (default: all)")
+    @Option(names = "--max", paramLabel = "N", description = "maximum number of lines (default: all)")
     private long countMax;
 
     LogDumpCommand(CommandContext context) {
@@ -53,8 +51,7 @@ final class LogDumpCommand implements Callable<Integer> {
         Ranges.check("--max", countMax, 0, Long.MAX_VALUE);
         Path shard = DataFolder.shard(dataDir);
         if (!Files.isDirectory(shard)) {
-            throw new UsageException("DATA_DIR: '" + dataDir + "' (expected: a folder that a server keeps its data in;"
-                    + " there is no " + shard + ")");
+            throw new UsageException("DATA_DIR: '" + dataDir + "' (expected: a server's data directory; there is no " + shard + ")");
         }
         var printer =
                 new LogDumpPrinter(context.console().out(), common.json(), countMax == 0 ? Long.MAX_VALUE : countMax);
@@ -67,7 +64,7 @@ final class LogDumpCommand implements Callable<Integer> {
         context.console().out().flush();
         context.console()
                 .err()
-                .println("tern log dump: the log is damaged, first at position " + printer.damagePosition());
+                .println("tern log dump: the log is corrupt, first at position " + printer.damagePosition());
         return ExitStatus.FAILED;
     }
 }

@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** Prints what a log dump finds, a line each. */
+/** Prints one line for each item of a log dump. */
 final class LogDumpPrinter implements LogDump.Visitor {
 
     private final PrintWriter out;
@@ -28,7 +28,7 @@ final class LogDumpPrinter implements LogDump.Visitor {
         this.linesLeft = lineCountMax;
     }
 
-    /** @return where the first damage is that was printed; -1 without any */
+    /** Returns the position of the first corruption printed, or -1. */
     long damagePosition() {
         return damagePosition;
     }
@@ -124,13 +124,13 @@ final class LogDumpPrinter implements LogDump.Visitor {
         }
     }
 
-    /** @return false when it was the last line that is wanted, or nobody reads us any more */
+    /** Returns false once the line limit is reached or the output is closed. */
     private boolean print(String indent, Map<String, Object> fields) {
         out.println(json ? JsonText.line(fields) : indent + text(fields));
         return --linesLeft > 0 && !out.checkError();
     }
 
-    /** The type, then name and value of the rest. */
+    /** Formats the type, followed by the other fields as name=value. */
     private static String text(Map<String, Object> fields) {
         return fields.get("type") + "  "
                 + fields.entrySet().stream()

@@ -16,8 +16,8 @@ import java.time.Instant;
 import org.slf4j.Logger;
 
 /**
- * Sends log lines to standard error. In code, since reading a configuration file and its patterns would cost a good part
- * of a start. The system property {@code tern.log} chooses a level, such as {@code debug}.
+ * Configures Logback to write to standard error. Done in code, because parsing a configuration file and its patterns
+ * would slow startup considerably. The system property {@code tern.log} sets the level, such as {@code debug}.
  */
 public final class LogLines extends ContextAwareBase implements Configurator {
 
@@ -37,7 +37,9 @@ public final class LogLines extends ContextAwareBase implements Configurator {
         appender.setTarget("System.err");
         appender.setEncoder(encoder);
         appender.addFilter(new Filter<>() {
-            /** Ratis tells of each request that came while a node was starting or ending, and repeats it anyway. */
+            /**
+             * Ratis logs every request that arrives while a node is starting or stopping, although it retries them.
+             */
             @Override
             public FilterReply decide(ILoggingEvent event) {
                 IThrowableProxy cause = event.getThrowableProxy();
@@ -56,7 +58,7 @@ public final class LogLines extends ContextAwareBase implements Configurator {
         return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
     }
 
-    /** Time, level, class without its package, message. */
+    /** Formats time, level, simple class name and message. */
     private static final class Line extends LayoutBase<ILoggingEvent> {
         @Override
         public String doLayout(ILoggingEvent event) {

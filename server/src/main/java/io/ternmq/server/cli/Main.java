@@ -6,22 +6,18 @@ import java.util.Map;
 import org.agrona.concurrent.SystemEpochClock;
 import org.agrona.concurrent.SystemNanoClock;
 
-/** The program {@code tern}. */
+/** The entry point of the {@code tern} program. */
 public final class Main {
 
     private static final String HELP = "help";
 
-    /** What people try first on a program that they do not know, and what we call it. */
+    /** Maps conventional spellings to the actual commands and options. */
     private static final Map<String, String> USUAL_WORDS =
             Map.of("--version", "version", "-V", "version", HELP, "--help");
 
     private Main() {}
 
-    /**
-     * Runs one command and ends the process with its exit status.
-     *
-     * @param arguments name of the command, then its options
-     */
+    /** Runs one command and exits with its status. */
     public static void main(String[] arguments) {
         System.exit(run(arguments, Console.system()));
     }
@@ -35,7 +31,7 @@ public final class Main {
         }
     }
 
-    /** Runs one command. The server is set apart: it must not pay for reading the other commands. */
+    /** Runs one command. The server is dispatched separately, so that its startup does not load the other commands. */
     static int run(List<String> arguments, Console console) {
         List<String> words = inOurWords(arguments);
         if (!words.isEmpty() && words.get(0).equals("server")) {

@@ -10,21 +10,21 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.regex.Pattern;
 
-/** The bodies to be sent, one after the other. One thread. */
+/** A source of message bodies to send. Not thread-safe. */
 interface MessageBodies extends AutoCloseable {
 
     byte[] END = {};
 
-    /** @return the next body; {@link #END} when there is none */
+    /** Returns the next body, or {@link #END}. */
     byte[] next() throws IOException;
 
-    /** Whether the next one is not here yet, so that {@link #next} may wait for long. */
+    /** Returns whether {@link #next} may block because no input is available. */
     boolean isIdle() throws IOException;
 
     @Override
     void close() throws IOException;
 
-    /** The same again and again. */
+    /** Returns a source that repeats one body. */
     static MessageBodies repeated(byte[] body, long count) {
         return new MessageBodies() {
             private long left = count;
@@ -44,17 +44,22 @@ interface MessageBodies extends AutoCloseable {
         };
     }
 
-    /** Each line that is not empty, its bytes as they are; LF or CR LF ends it. A leading UTF-8 byte order mark is dropped. */
+    /**
+     * Returns a source of the non-empty lines, byte for byte, terminated by LF or CR LF. A leading UTF-8 byte order
+     * mark is dropped.
+     */
     static MessageBodies lines(InputStream in, int bytesMax) {
         return new Lines(in, bytesMax);
     }
 
-    /** What {@link #lines} makes. */
     final class Lines implements MessageBodies {
 
         private static final byte[] UTF_8_MARK = {(byte) 0xEF, (byte) 0xBB, (byte) 0xBF};
 
-        /** Two or more ASCII characters in UTF-16, with the half of the line feed that precedes its byte. */
+        /**
+         * Matches two or more ASCII characters in UTF-16, including the half of the line feed that precedes its LF
+         * byte.
+         */
         private static final Pattern UNMARKED_UTF_16 = Pattern.compile("\\x00?(?:[\\t\\r -~]\\x00){2,}+");
 
         private final InputStream in;
@@ -89,7 +94,7 @@ interface MessageBodies extends AutoCloseable {
         }
 
         private void add(ByteArrayOutputStream line, int next) {
-            if (line.size() > bytesMax) { // a return may come behind the longest one
+            if (line.size() > bytesMax) { // allows one extra byte for a CR after the longest line
                 lineCount++;
                 throw tooLong();
             }

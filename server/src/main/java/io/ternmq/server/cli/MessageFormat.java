@@ -12,7 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** How messages are shown: one line for people, one JSON object for programs. */
+/** Formats a message as one line of text or as one JSON object. */
 final class MessageFormat {
 
     private MessageFormat() {}

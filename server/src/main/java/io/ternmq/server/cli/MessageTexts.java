@@ -2,14 +2,14 @@ package io.ternmq.server.cli;
 
 import java.util.Map;
 
-/** Checks what is noted on a message: what could not be found again or read back is refused by name. */
+/** Validates keys, tags and properties, rejecting those that could not be queried or read back. */
 final class MessageTexts {
 
     private static final int CONTROL_MAX = 2;
 
     private MessageTexts() {}
 
-    /** @throws UsageException when no message can have this key */
+    /** @throws UsageException if the key is invalid */
     static void checkKey(String option, String key) {
         boolean sound =
                 !key.isEmpty() && key.codePoints().noneMatch(c -> Character.isWhitespace(c) || c <= CONTROL_MAX);
@@ -19,16 +19,16 @@ final class MessageTexts {
         }
     }
 
-    /** @throws UsageException when no consumer could ask for this tag */
+    /** @throws UsageException if no consumer could subscribe to this tag */
     static void checkTag(String option, String tag) {
         boolean sound = tag.equals(tag.strip()) && !tag.contains("||") && !tag.equals("*") && isStorable(tag);
         if (!sound) {
             throw new UsageException(option + ": '" + tag
-                    + "' (expected: a tag that consumers can ask for, without '||' and without spaces around it)");
+                    + "' (expected: a tag that consumers can subscribe to, without '||' and without spaces " + "around it)");
         }
     }
 
-    /** @throws UsageException when a message cannot carry one of them */
+    /** @throws UsageException if a property cannot be stored in a message */
     static void checkProperties(Map<String, String> properties) {
         properties.forEach((name, value) -> {
             if (name.isEmpty() || value.isEmpty() || !isStorable(name) || !isStorable(value)) {
@@ -38,7 +38,7 @@ final class MessageTexts {
         });
     }
 
-    /** Names and values are kept apart by the characters 1 and 2. */
+    /** The characters 1 and 2 are the separators of stored properties. */
     private static boolean isStorable(String text) {
         return text.chars().noneMatch(c -> c <= CONTROL_MAX);
     }

@@ -10,10 +10,10 @@ import picocli.CommandLine.MissingParameterException;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.UnmatchedArgumentException;
 
-/** Guesses what was meant by a command or an option that does not exist. */
+/** Suggests corrections for unknown commands and options. */
 final class Misspelling {
 
-    /** What other programs call our commands. */
+    /** The names that other tools use for the same commands. */
     private static final Map<String, String> OTHER_NAMES = Map.ofEntries(
             Map.entry("publish", "pub"),
             Map.entry("produce", "pub"),
@@ -50,7 +50,7 @@ final class Misspelling {
 
     private Misspelling() {}
 
-    /** @return what is wrong, in one line, with what may have been meant */
+    /** Returns the error in one line, with a suggestion if there is one. */
     static String explain(ParameterException mistake) {
         CommandLine line = mistake.getCommandLine();
         List<String> commands = List.copyOf(line.getSubcommands().keySet());

@@ -1,18 +1,18 @@
 package io.ternmq.server.cli;
 
-/** Checks names before anything is asked of a server. */
+/** Validates topic and group names before any request is sent. */
 final class Names {
 
     private static final int LENGTH_MAX = 255;
 
     private Names() {}
 
-    /** @throws UsageException when no topic can have this name */
+    /** @throws UsageException if the topic name is invalid */
     static String checkTopic(String name) {
         return check("TOPIC", name);
     }
 
-    /** @throws UsageException when no group can have this name */
+    /** @throws UsageException if the group name is invalid */
     static String checkGroup(String name) {
         return check("GROUP", name);
     }

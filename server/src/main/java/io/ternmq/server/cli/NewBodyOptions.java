@@ -6,13 +6,13 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** Options that give a message another body. */
+/** Options that replace a message's body. */
 final class NewBodyOptions {
 
-    @Option(names = "--body", paramLabel = "TEXT", description = "another body")
+    @Option(names = "--body", paramLabel = "TEXT", description = "new body")
     private @Nullable String text;
 
-    @Option(names = "--file", paramLabel = "FILE", description = "a file whose content is the new body")
+    @Option(names = "--file", paramLabel = "FILE", description = "read the new body from this file")
     private @Nullable Path file;
 
     boolean isGiven() {
@@ -20,8 +20,9 @@ final class NewBodyOptions {
     }
 
     /**
-     * @return the new body; empty when none is given
-     * @throws UsageException when the options contradict each other
+     * Returns the new body; empty if none is given.
+     *
+     * @throws UsageException if the options conflict
      */
     Optional<byte[]> body() throws IOException {
         if (text != null && file != null) {

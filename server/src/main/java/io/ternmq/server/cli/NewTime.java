@@ -7,24 +7,27 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** Options that say when a message is delivered that waits. */
+/** Options for the new delivery time of a delayed message. */
 final class NewTime {
 
-    /** A server stores a copy first. Until then it can be taken back, should the message have been delivered meanwhile. */
+    /**
+     * The server stores a copy first. This delay leaves time to recall the copy if the original was delivered
+     * meanwhile.
+     */
     private static final Duration SOONEST = Duration.ofSeconds(2);
 
     private static final Duration LATEST = Duration.ofDays(3_650);
 
-    @Option(names = "--at", paramLabel = "TIME", description = "deliver it then: '2026-12-24 18:00', 'in 3 days'")
+    @Option(names = "--at", paramLabel = "TIME", description = "deliver at this time: '2026-12-24 18:00', 'in 3 days'")
     private @Nullable String at;
 
-    @Option(names = "--delay", paramLabel = "DURATION", description = "deliver it so much later than now: 90s, 15m")
+    @Option(names = "--delay", paramLabel = "DURATION", description = "deliver after this delay from now: 90s, 15m")
     private @Nullable String delay;
 
     @Option(names = "--now", description = "deliver it within two seconds")
     private boolean now;
 
-    /** @return in milliseconds since 1970 */
+    /** Returns the delivery time in epoch milliseconds. */
     long dueMs(long nowMs) {
         if ((at == null ? 0 : 1) + (delay == null ? 0 : 1) + (now ? 1 : 0) != 1) {
             throw new UsageException("when? (expected: one of --at, --delay and --now)");
@@ -35,10 +38,10 @@ final class NewTime {
         return nowMs + (delay == null ? SOONEST : Amounts.duration("--delay", delay, SOONEST, LATEST)).toMillis();
     }
 
-    /** Says that it is so. */
+    /** Formats the confirmation. */
     static String text(String topic, String id, long dueMs, long nowMs, boolean json) {
         if (!json) {
-            return id + " comes " + TimeArgument.describe(dueMs, nowMs);
+            return id + " is due " + TimeArgument.describe(dueMs, nowMs);
         }
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("topic", topic);

@@ -3,7 +3,7 @@ package io.ternmq.server.cli;
 import io.ternmq.server.ClusteredServer;
 import java.io.IOException;
 
-/** {@code tern server} in a cluster. A class of its own: a server without one shall load nothing of it. */
+/** {@code tern server} for a cluster node. A separate class, so that a standalone server loads no cluster classes. */
 final class NodeCommand {
 
     private NodeCommand() {}
@@ -20,7 +20,7 @@ final class NodeCommand {
                 });
                 signal.await();
             } catch (IOException e) {
-                if (!signal.isStopped()) { // else it was still looking for its cluster
+                if (!signal.isStopped()) { // otherwise it was stopped while still joining its cluster
                     throw e;
                 }
             }

@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** Through which node a command reaches its cluster. */
+/** Options for the node through which a command reaches the cluster. */
 final class NodeOptions {
     @Option(
             names = "--node",
@@ -23,14 +23,14 @@ final class NodeOptions {
             names = "--config",
             paramLabel = "FILE",
             defaultValue = "${env:TERN_CONFIG:-}",
-            description = "the node's file with settings, for its cluster.tls-* (default: $TERN_CONFIG)")
+            description = "the node's configuration file, for its cluster.tls-* settings (default: $TERN_CONFIG)")
     private String config = "";
 
     ShardsControl connect() throws IOException {
         return connect(address());
     }
 
-    /** @return the cluster as another node sees it */
+    /** Connects to the cluster through the given node. */
     ShardsControl connect(Address other) throws IOException {
         return ShardsControl.connect(other, identity());
     }

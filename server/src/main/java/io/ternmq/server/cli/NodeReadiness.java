@@ -8,7 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** What a node that belongs to its cluster says of itself. */
+/** The startup banner of a node that has joined its cluster. */
 final class NodeReadiness {
     private static final int GRPC = 3;
     private static final int HTTP = 4;
@@ -19,7 +19,6 @@ final class NodeReadiness {
         this.place = place;
     }
 
-    /** For people: some lines. */
     String text() {
         List<Integer> ports = place.cluster().ports();
         var lines = new StringBuilder("TernMQ " + Version.current() + " is ready, a node of a cluster\n");
@@ -34,7 +33,6 @@ final class NodeReadiness {
         return lines.append("  data      ").append(dataFolder()).toString();
     }
 
-    /** For programs: one line. */
     String json() {
         List<Integer> ports = place.cluster().ports();
         Map<String, Object> fields = new LinkedHashMap<>();

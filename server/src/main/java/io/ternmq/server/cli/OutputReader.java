@@ -2,10 +2,13 @@ package io.ternmq.server.cli;
 
 import java.util.function.BooleanSupplier;
 
-/** Who reads standard output. A message counts as consumed once it was read, so that {@code tern sub … | head -1} takes one. */
+/**
+ * The reader of standard output. A message counts as consumed only once it was read, so that
+ * {@code tern sub … | head -1} consumes exactly one.
+ */
 interface OutputReader {
 
-    /** A terminal or a file: what was written has arrived. */
+    /** A terminal or a file, where written output counts as read. */
     OutputReader SURE = new OutputReader() {
         @Override
         public boolean hasRead(BooleanSupplier stopped) {
@@ -19,13 +22,13 @@ interface OutputReader {
     };
 
     /**
-     * Waits until everything that was written is read.
+     * Waits until all written output has been read.
      *
-     * @param stopped tells whether nobody waits any more
-     * @return false when it never will be
+     * @param stopped polled to abort the wait
+     * @return false if it will never be read
      */
     boolean hasRead(BooleanSupplier stopped);
 
-    /** Whether nobody will ever read more. */
+    /** Returns whether the reader has closed its end. */
     boolean isGone();
 }

@@ -3,7 +3,7 @@ package io.ternmq.server.cli;
 import java.util.concurrent.locks.LockSupport;
 import org.agrona.concurrent.NanoClock;
 
-/** Lets so many things happen a second, evenly; what took longer is not caught up with. One thread. */
+/** A rate limiter that spaces operations evenly and does not catch up after delays. Not thread-safe. */
 final class Pace {
 
     private static final long SECOND_NS = 1_000_000_000;
@@ -18,7 +18,7 @@ final class Pace {
         this.nextNs = clock.nanoTime();
     }
 
-    /** Waits until it is time for the next thing; returns early when the thread is interrupted. */
+    /** Waits until the next operation is due; returns early if the thread is interrupted. */
     void await() {
         long nowNs = clock.nanoTime();
         while (nextNs - nowNs > 0 && !Thread.currentThread().isInterrupted()) {

@@ -3,7 +3,7 @@ package io.ternmq.server.cli;
 import io.ternmq.client.route.TopicRoute;
 import java.util.Locale;
 
-/** What may be done with a topic, in words. */
+/** Converts topic permissions to and from text. */
 final class PermissionText {
 
     private static final int READ = 4;
@@ -18,7 +18,7 @@ final class PermissionText {
         return of((route.readable().isEmpty() ? 0 : READ) + (route.writable().isEmpty() ? 0 : WRITE));
     }
 
-    /** @param bits 4 for reading, 2 for writing; others do not count */
+    /** @param bits 4 for read, 2 for write; other bits are ignored */
     static String of(int bits) {
         return switch (bits & (READ | WRITE)) {
             case READ | WRITE -> READ_WRITE;
@@ -28,7 +28,7 @@ final class PermissionText {
         };
     }
 
-    /** @throws UsageException when it is none */
+    /** @throws UsageException if the text is not a permission */
     static int parse(String option, String text) {
         return switch (text.toLowerCase(Locale.ROOT)) {
             case READ_WRITE -> READ | WRITE;

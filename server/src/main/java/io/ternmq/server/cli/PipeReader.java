@@ -12,8 +12,8 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The process behind a pipe. The system tells how many bytes it has not read yet, and whether it is still there; the latter
- * only where the JVM lets us ask, as the launcher makes it do.
+ * The process at the other end of a pipe. The OS reports how many bytes are unread and whether the reader is still
+ * there. The latter needs reflective access to the JDK, which the launcher script grants.
  */
 final class PipeReader implements OutputReader {
 
@@ -33,7 +33,7 @@ final class PipeReader implements OutputReader {
         this.poll = poll;
     }
 
-    /** @return who reads our standard output */
+    /** Returns the reader of this process's standard output. */
     static OutputReader ofStandardOutput() {
         Method poll = poll();
         return poll != null && isPipe()

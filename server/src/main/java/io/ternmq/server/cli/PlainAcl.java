@@ -26,8 +26,9 @@ import org.yaml.snakeyaml.nodes.SequenceNode;
 import org.yaml.snakeyaml.reader.UnicodeReader;
 
 /**
- * RocketMQ 4's accounts, the file {@code plain_acl.yml}, as users of this server. Values are taken as they are written: a secret key such as 0123
- * is no number. What cannot be taken over stops the import, or is among the notes where the server is stricter without it.
+ * Converts the accounts in RocketMQ 4's {@code plain_acl.yml} to users. Values are read verbatim: a secret key such as
+ * 0123 is not a number. An unsupported entry fails the import, or only produces a warning if omitting it makes the
+ * server stricter.
  */
 final class PlainAcl {
     private static final String DENY = "DENY";
@@ -46,15 +47,14 @@ final class PlainAcl {
     private final List<String> notes = new ArrayList<>();
 
     /**
-     * A user to be made.
+     * A user to create.
      *
-     * @param name  his access key
-     * @param admin whether he may do everything
-     * @param fields what he shall be, as the server wants to be told
+     * @param name the access key
+     * @param fields the request fields for the server
      */
     record User(String name, boolean admin, Map<String, String> fields) {
 
-        /** Without what is secret. */
+        /** Omits the secret. */
         @Override
         public String toString() {
             return name + ", " + fields.get("role") + ", " + fields.get("grants");
@@ -65,7 +65,7 @@ final class PlainAcl {
         this.file = file;
     }
 
-    /** @throws UsageException when it cannot be read, or has something that cannot be taken over */
+    /** @throws UsageException if the file is unreadable or has an entry that cannot be imported */
     static PlainAcl read(Path file) {
         var read = new PlainAcl(file);
         try (InputStream bytes = Files.newInputStream(file)) {
@@ -80,21 +80,21 @@ final class PlainAcl {
             Mark where = noYaml.getProblemMark();
             throw new UsageException(file + (where == null ? "" : ", line " + (where.getLine() + 1)) + ": "
                     + noYaml.getProblem() + " (expected: YAML, indented by spaces)");
-        } catch (YAMLException noYaml) { // such as one with control characters
+        } catch (YAMLException noYaml) { // for example, a file with control characters
             throw new UsageException(file + ": no YAML: "
                     + String.valueOf(noYaml.getMessage()).lines().findFirst().orElse(""));
         }
         return read;
     }
 
-    /** @return administrators first: without one there can be no other user */
+    /** Returns the users, administrators first, because the first user must be an administrator. */
     List<User> users() {
         return users.stream()
                 .sorted((one, other) -> Boolean.compare(other.admin(), one.admin()))
                 .toList();
     }
 
-    /** @return what is not taken over, a line each */
+    /** Returns one warning for each entry that is not imported. */
     List<String> notes() {
         return notes;
     }
@@ -143,7 +143,7 @@ final class PlainAcl {
         return new User(name, admin, fields);
     }
 
-    /** Rights only add here, so what is an exception from a wider default cannot be said. */
+    /** Permissions are only additive here, so an exception from a broader default cannot be expressed. */
     private void grants(MappingNode account, String kind, String defaultName, String listName, List<String> grants) {
         Node defaultNode = value(account, defaultName);
         Set<String> wide = defaultNode == null ? Set.of() : rights(kind, defaultNode, text(account, defaultName, DENY));
@@ -160,7 +160,7 @@ final class PlainAcl {
                 throw wrong(
                         entry,
                         listName + ": " + text + ", less than " + defaultName,
-                        defaultName + ": DENY, and each " + kind + " that is allowed, since rights only add here");
+                        defaultName + ": DENY, and each " + kind + " that is allowed, since permissions are only additive");
             }
             add(grants, kind, text.substring(0, equals).strip(), rights);
         }
@@ -172,7 +172,7 @@ final class PlainAcl {
         }
     }
 
-    /** Sending as a group means nothing. */
+    /** PUB has no meaning for a group and is ignored. */
     private Set<String> rights(String kind, Node where, String text) {
         Set<String> rights = new LinkedHashSet<>();
         for (String word : text.strip().toUpperCase(Locale.ROOT).split("\\|", -1)) {

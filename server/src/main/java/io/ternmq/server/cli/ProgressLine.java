@@ -3,7 +3,7 @@ package io.ternmq.server.cli;
 import java.util.function.Supplier;
 import org.agrona.concurrent.NanoClock;
 
-/** One line on the terminal that is written again and again; nothing at all where nobody watches. One thread. */
+/** A progress line that is redrawn in place. Prints nothing without a terminal. Not thread-safe. */
 final class ProgressLine {
 
     private static final long EVERY_NS = 200_000_000;

@@ -21,11 +21,9 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "pub",
         description = {
-            "Sends messages: one with --body, --file or --size, or one for each line of standard input. Bodies are"
-                    + " sent byte by byte as they are given. On standard input, a leading UTF-8 byte order mark is dropped and UTF-16 is rejected.",
-            "While the server is away, lines of standard input wait and are sent once it is back (--retry-for).",
-            "With --json it prints a line for each message: topic, broker, queue, offset, id, offsetId; and"
-                    + " recallHandle where it is delivered later."
+            "Sends messages: one with --body, --file or --size, or one for each line of standard " + "input. Bodies are sent byte for byte. On standard input, a leading UTF-8 byte order mark" + " is dropped and UTF-16 is rejected.",
+            "While the server is unavailable, lines of standard input are retried until it is back " + "(--retry-for).",
+            "With --json it prints a line for each message: topic, broker, queue, offset, id, " + "offsetId; and recallHandle for a delayed message."
         },
         footer = {
             "",
@@ -41,7 +39,7 @@ final class PubCommand implements Callable<Integer> {
     private static final int DELAY_LEVEL_MAX = 18;
     private static final Duration DELAY_MIN = Duration.ofMillis(1);
     private static final Duration DELAY_MAX = Duration.ofDays(3_650);
-    /** A server that is restarted, moved or mended is back by then; what feeds us waits meanwhile. */
+    /** Long enough for a server restart, move or repair; the upstream process blocks meanwhile. */
     private static final Duration PATIENCE_WITH_LINES = Duration.ofHours(1);
 
     private final CommandContext context;
@@ -55,16 +53,16 @@ final class PubCommand implements Callable<Integer> {
     @Mixin
     private final CommonOptions common = new CommonOptions();
 
-    @Parameters(paramLabel = "TOPIC", description = "where to")
+    @Parameters(paramLabel = "TOPIC", description = "topic to send to")
     private String topic = "";
 
     @Option(
             names = "--key",
             paramLabel = "KEY",
-            description = "a key to find the message by, without spaces; may be repeated")
+            description = "a key for looking the message up, without spaces; may be repeated")
     private List<String> keys = List.of();
 
-    @Option(names = "--tag", paramLabel = "TAG", description = "a tag to select messages by")
+    @Option(names = "--tag", paramLabel = "TAG", description = "a tag that consumers can filter by")
     private String tag = "";
 
     @Option(names = "--property", paramLabel = "NAME=VALUE", description = "a property; may be repeated")
@@ -73,22 +71,22 @@ final class PubCommand implements Callable<Integer> {
     @Option(
             names = "--delay-level",
             paramLabel = "1..18",
-            description = "deliver later: 1s 5s 10s 30s 1m 2m 3m 4m 5m 6m 7m 8m 9m 10m 20m 30m 1h 2h")
+            description = "RocketMQ delay level: 1s 5s 10s 30s 1m 2m 3m 4m 5m 6m 7m 8m 9m 10m 20m 30m 1h 2h")
     private int delayLevel;
 
-    @Option(names = "--delay", paramLabel = "DURATION", description = "deliver so much later: 90s, 15m, '3 days'")
+    @Option(names = "--delay", paramLabel = "DURATION", description = "deliver after this delay: 90s, 15m, '3 days'")
     private @Nullable String delay;
 
     @Option(
             names = "--at",
             paramLabel = "TIME",
-            description = "deliver then: '2026-12-24 18:00', 2026-12-24T18:00:00Z, 'in 3 days'")
+            description = "deliver at this time: '2026-12-24 18:00', 2026-12-24T18:00:00Z, 'in 3 days'")
     private @Nullable String at;
 
     @Option(
             names = "--retry-for",
             paramLabel = "DURATION",
-            description = "how long to go on while the server is away (default: 1h for standard input, else 0)")
+            description = "how long to retry while the server is unavailable (default: 1h for standard input, else 0)")
     private @Nullable String retryFor;
 
     PubCommand(CommandContext context) {

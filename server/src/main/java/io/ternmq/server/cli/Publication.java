@@ -23,13 +23,13 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 
 /**
- * Messages on their way: some are sent ahead of the oldest answer that is still awaited. While the server is away a message is sent again,
- * with the same id. One thread.
+ * Sends messages with several in flight. While the server is unavailable, a message is retried with the same id. Not
+ * thread-safe.
  */
 final class Publication {
 
     private static final int UNDER_WAY_MAX = 256;
-    /** So many are shown one by one to a person; of more only the number. */
+    /** In text mode, this many messages are printed individually; after that only the count. */
     private static final int SHOWN_MAX = 20;
 
     private static final long TRY_AGAIN_NS = 500_000_000;
@@ -44,11 +44,9 @@ final class Publication {
     private long sentCount;
 
     /**
-     * How messages are sent.
-     *
-     * @param timeout  for one attempt
-     * @param patience how long a message is sent again where the server does not answer; may be zero
-     * @param json     whether programs read what is said
+     * @param timeout the timeout of one attempt
+     * @param patience how long to retry while the server is unavailable; may be zero
+     * @param json whether to print JSON
      */
     record Terms(Duration timeout, Duration patience, boolean json) {}
 
@@ -69,7 +67,7 @@ final class Publication {
         context.console().err().flush();
     }
 
-    /** @throws TernMQException when an earlier message was refused */
+    /** @throws TernMQException if an earlier message was rejected */
     void send(OutgoingMessage message) {
         QueueAccess.Letter letter = sender.apply(message);
         underWay.add(new UnderWay(letter, letter.send()));
@@ -83,7 +81,7 @@ final class Publication {
         return oldest != null && oldest.answer().isDone();
     }
 
-    /** Waits for all answers that are due, and shows them. */
+    /** Waits for all in-flight sends and prints their results. */
     void settle() {
         while (!underWay.isEmpty()) {
             awaitOldest();
@@ -91,7 +89,7 @@ final class Publication {
         context.console().out().flush();
     }
 
-    /** Nothing more is sent. */
+    /** Flushes and prints the summary. */
     void finish() {
         settle();
         progress.clear();
@@ -116,7 +114,7 @@ final class Publication {
         report(stored.get());
     }
 
-    /** Those behind the oldest failed for the same reason, which is over. */
+    /** Retries the later sends, which failed during the outage that just ended. */
     private void sendFailedOnesAgain() {
         for (int i = underWay.size(); i > 0; i--) {
             UnderWay next = underWay.remove();
@@ -125,7 +123,7 @@ final class Publication {
         }
     }
 
-    /** @return empty when it shall be sent again */
+    /** Returns empty if the send should be retried. */
     private Optional<Stored> outcome(CompletableFuture<Stored> answer) {
         try {
             return Optional.of(answer.get(terms.timeout().toMillis(), TimeUnit.MILLISECONDS));
@@ -134,7 +132,7 @@ final class Publication {
             boolean mayWorkLater = cause instanceof UnavailableException || cause instanceof OutcomeUnknownException;
             return againOrGiveUp(String.valueOf(cause.getMessage()), mayWorkLater, failed);
         } catch (TimeoutException late) {
-            return againOrGiveUp("no answer within " + terms.timeout().toMillis() + " ms", true, late);
+            return againOrGiveUp("no response within " + terms.timeout().toMillis() + " ms", true, late);
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
             return againOrGiveUp("interrupted", false, interrupted);

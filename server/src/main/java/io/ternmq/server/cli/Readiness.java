@@ -14,7 +14,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** What a server that has started says of itself: where it listens, where its data is, what it found there. */
+/** The startup banner of a standalone server: its addresses, data directory and recovery summary. */
 final class Readiness {
 
     private final TernServer server;
@@ -27,7 +27,6 @@ final class Readiness {
         this.recovery = server.recoveryReport();
     }
 
-    /** For people: some lines. */
     String text() {
         var lines = new StringBuilder("TernMQ " + Version.current() + " is ready\n");
         lines.append("  clients   ").append(at(server.nameServerPort())).append('\n');
@@ -48,7 +47,6 @@ final class Readiness {
         return lines.append("  recovery  ").append(recoveryText()).toString();
     }
 
-    /** For programs: one line. */
     String json() {
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("version", Version.current());
@@ -72,7 +70,7 @@ final class Readiness {
     }
 
     private String accessText() {
-        return server.asksForLogin() ? "users have to log in" : "everybody may do everything, there are no users";
+        return server.asksForLogin() ? "authentication required" : "unrestricted, there are no users";
     }
 
     private String httpAddresses() {
@@ -87,10 +85,10 @@ final class Readiness {
         return addresses + moved(settings.get(ServerSetting.MQTT_PORTS), server.mqttPorts());
     }
 
-    /** Nobody looks for a server elsewhere unless told so. */
+    /** Points out a fallback port, which users would not expect. */
     private static String moved(PortList wanted, List<Integer> opened) {
         boolean isMoved = wanted.yields() && !wanted.ports().contains(0) && !opened.containsAll(wanted.ports());
-        return isMoved ? ", since " + text(wanted.ports()) + " is taken" : "";
+        return isMoved ? ", since " + text(wanted.ports()) + " is in use" : "";
     }
 
     private static String text(List<Integer> ports) {
@@ -128,25 +126,24 @@ final class Readiness {
         var text = new StringBuilder();
         text.append(String.format("%,d bytes of the log read", recovery.replayedBytes()));
         if (recovery.tornBytes() > 0) {
-            text.append(String.format(", %,d bytes cut that were never acknowledged", recovery.tornBytes()));
+            text.append(String.format(", %,d unacknowledged bytes truncated", recovery.tornBytes()));
         }
         if (recovery.damagedRecords() + recovery.damagedEntries() > 0) {
             text.append(String.format(
-                    ", damaged: %,d messages, %,d entries", recovery.damagedRecords(), recovery.damagedEntries()));
+                    ", corrupt: %,d messages, %,d entries", recovery.damagedRecords(), recovery.damagedEntries()));
         }
         if (recovery.refusedCheckpoints() > 0) {
-            text.append(String.format(", %,d checkpoints not good", recovery.refusedCheckpoints()));
+            text.append(String.format(", %,d invalid checkpoints", recovery.refusedCheckpoints()));
         }
         if (recovery.indexRebuilt()) {
             text.append(", index rebuilt");
         }
         if (recovery.readOnlyReason() != null) {
             text.append("; READ-ONLY: ").append(recovery.readOnlyReason());
-            text.append(" (--set log.accept-damage=true lets it write again)");
+            text.append(" (--set log.accept-damage=true allows writes again)");
         }
         if (recovery.olderEntries()) {
-            text.append("\n            messages that an earlier version stored are all here, but are not found by key,"
-                    + " and timed ones among them cannot be recalled");
+            text.append("\n            messages that an earlier version stored are all here, but are not found by" + " key, and scheduled ones among them cannot be recalled");
         }
         return text.toString();
     }

@@ -13,13 +13,13 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Dead letters of one queue on their way back, one after the other. First a message is stored in its topic, then it is noted
- * as sent again; the notes are kept every now and then. So each comes at least once, and a run that was cut short
- * sends a few again. One thread.
+ * Redrives the dead letters of one queue in order. Each message is stored in its topic first and then marked as
+ * redriven; the marks are persisted periodically. Delivery is therefore at least once: after an interrupted run, a few
+ * are resent. Not thread-safe.
  */
 final class Redrive implements AutoCloseable {
 
-    /** So many are sent again at most by a run after one that was cut short. */
+    /** Also the maximum number of duplicates after an interrupted run. */
     static final int KEEP_EVERY = 100;
 
     private final DeadLetters deadLetters;
@@ -31,7 +31,7 @@ final class Redrive implements AutoCloseable {
     private long count;
     private int notKept;
 
-    /** A dead letter that cannot be sent again, and why. */
+    /** A dead letter that cannot be redriven, and the reason. */
     record Failure(ReceivedMessage message, String reason) {}
 
     Redrive(DeadLetters deadLetters, DeadLetterQueue queue, Redriver redriver, Pace pace) {
@@ -41,7 +41,7 @@ final class Redrive implements AutoCloseable {
         this.pace = pace;
     }
 
-    /** Sends it again if it can be. Whether it was before is for the caller to look at. */
+    /** Redrives the message if possible. The caller checks whether it was redriven before. */
     void send(ReceivedMessage message) {
         Optional<String> obstacle = redriver.obstacle(message);
         if (obstacle.isPresent()) {
@@ -49,7 +49,7 @@ final class Redrive implements AutoCloseable {
             return;
         }
         if (!queue.hasRoomFor(message)) {
-            throw new InvalidRequestException("too many dead letters were redriven one by one behind offset "
+            throw new InvalidRequestException("too many dead letters were redriven individually after offset "
                     + queue.firstLeftOffset() + ", which was not (expected: that one, or --all)");
         }
         pace.await();
@@ -59,12 +59,12 @@ final class Redrive implements AutoCloseable {
         note(message);
     }
 
-    /** It was sent again by an earlier run. */
+    /** Skips a message that an earlier run redrove. */
     void pass(ReceivedMessage message) {
         note(message);
     }
 
-    /** There is no message from one offset up to another. */
+    /** Records that the offset range contains no messages. */
     void nothing(long from, long to) {
         queue.nothing(from, to);
     }
@@ -81,7 +81,7 @@ final class Redrive implements AutoCloseable {
         return failures;
     }
 
-    /** Keeps what was noted since the last time. */
+    /** Persists the pending marks. */
     @Override
     public void close() {
         if (notKept > 0) {

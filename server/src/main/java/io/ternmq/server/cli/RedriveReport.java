@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** Tells how a redrive goes, and what came of it. One thread. */
+/** Prints the progress and result of a redrive. Not thread-safe. */
 final class RedriveReport {
 
     private final CommandContext context;
@@ -24,7 +24,7 @@ final class RedriveReport {
         this.progress = new ProgressLine(context.console(), context.nanoClock());
     }
 
-    /** What is done by this belongs to the report. */
+    /** Includes a queue's redrive in the report. */
     void watch(Redrive redrive, DeadLetterQueue queue) {
         redrives.add(redrive);
         queues.add(queue);
@@ -59,7 +59,6 @@ final class RedriveReport {
         }
     }
 
-    /** @return how many were sent again so far */
     long count() {
         return redrives.stream().mapToLong(Redrive::count).sum();
     }

@@ -30,18 +30,18 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "schedule",
         synopsisSubcommandLabel = "COMMAND",
-        description = "Lists, makes, pauses, resumes, runs and deletes messages that the server sends by the clock.")
+        description = "Lists, creates, pauses, resumes, runs and deletes schedules, which send a message " + "periodically.")
 final class ScheduleCommands {
     private static final Duration INTERVAL_MIN = Duration.ofSeconds(1);
     private static final Duration INTERVAL_MAX = Duration.ofDays(366);
 
     private final CommandContext context;
 
-    @SuppressWarnings("unused") // asked for by the command line itself
+    @SuppressWarnings("unused") // read by picocli
     @Option(
             names = {"-h", "--help"},
             usageHelp = true,
-            description = "show this")
+            description = "show this help")
     private boolean help;
 
     ScheduleCommands(CommandContext context) {
@@ -51,7 +51,7 @@ final class ScheduleCommands {
     @Command(
             name = "list",
             description = {
-                "Lists the schedules with their next moment and what became of the latest message.",
+                "Lists the schedules with their next run time and the result of their last run.",
                 "With --json it prints an array of objects: schedule, timing, topic, paused, next, sent, last, problem."
             },
             footer = {"", "Example:", "  tern schedule list"})
@@ -83,7 +83,7 @@ final class ScheduleCommands {
     @Command(
             name = "put",
             description = {
-                "Makes a schedule, or replaces that of the same name. Each moment sends one message, also across crashes.",
+                "Creates or replaces a schedule. Each run sends exactly one message, even across crashes.",
                 "With --json it prints an object: schedule, timing, topic, paused, next (times), sent."
             },
             footer = {
@@ -95,32 +95,32 @@ final class ScheduleCommands {
     int put(
             @Mixin ServerOptions server,
             @Mixin CommonOptions common,
-            @Parameters(paramLabel = "SCHEDULE", description = "its name") String name,
-            @Option(names = "--topic", paramLabel = "TOPIC", required = true, description = "where to send to")
+            @Parameters(paramLabel = "SCHEDULE", description = "schedule name") String name,
+            @Option(names = "--topic", paramLabel = "TOPIC", required = true, description = "topic to send to")
                     String topic,
-            @Option(names = "--cron", paramLabel = "EXPRESSION", description = "when, by the calendar") @Nullable
+            @Option(names = "--cron", paramLabel = "EXPRESSION", description = "cron expression") @Nullable
                     String cron,
             @Option(
                             names = "--form",
                             paramLabel = "unix|quartz|spring",
-                            description = "how the expression is written: weekday 2 is Monday in Quartz, else Tuesday")
+                            description = "cron dialect: weekday 2 is Monday in Quartz, else Tuesday")
                     @Nullable
                     String form,
-            @Option(names = "--zone", paramLabel = "ZONE", description = "whose clocks count (default: this machine's)")
+            @Option(names = "--zone", paramLabel = "ZONE", description = "time zone (default: this machine's)")
                     @Nullable
                     String zone,
-            @Option(names = "--every", paramLabel = "DURATION", description = "from one message to the next") @Nullable
+            @Option(names = "--every", paramLabel = "DURATION", description = "fixed interval between runs") @Nullable
                     String every,
             @Option(
                             names = "--missed",
                             paramLabel = "latest|all|none",
                             defaultValue = "latest",
-                            description = "what is sent after an outage (default: ${DEFAULT-VALUE})")
+                            description = "which missed runs are sent after an outage (default: ${DEFAULT-VALUE})")
                     String missed,
-            @Option(names = "--body", paramLabel = "TEXT", defaultValue = "", description = "the message's body")
+            @Option(names = "--body", paramLabel = "TEXT", defaultValue = "", description = "message body")
                     String body,
-            @Option(names = "--key", paramLabel = "KEY", description = "by which it is found") @Nullable String key,
-            @Option(names = "--tag", paramLabel = "TAG", description = "by which consumers choose") @Nullable
+            @Option(names = "--key", paramLabel = "KEY", description = "message key") @Nullable String key,
+            @Option(names = "--tag", paramLabel = "TAG", description = "message tag") @Nullable
                     String tag) {
         Names.checkTopic(topic);
         Message message = Message.to(topic).body(ShellWords.bytes(body));
@@ -176,56 +176,56 @@ final class ScheduleCommands {
     @Command(
             name = "pause",
             description = {
-                "Has a schedule send nothing until it is resumed.",
+                "Pauses a schedule until it is resumed.",
                 "With --json it prints an object: schedule, timing, topic, paused, next (times), sent."
             },
             footer = {"", "Example:", "  tern schedule pause daily-report"})
     int pause(
             @Mixin ServerOptions server,
             @Mixin CommonOptions common,
-            @Parameters(paramLabel = "SCHEDULE", description = "its name") String name) {
+            @Parameters(paramLabel = "SCHEDULE", description = "schedule name") String name) {
         return change(server, common, name, "is paused", schedules -> schedules.pause(name));
     }
 
     @Command(
             name = "resume",
             description = {
-                "Has a schedule go on with its next moment.",
+                "Resumes a schedule, starting with its next run.",
                 "With --json it prints an object: schedule, timing, topic, paused, next (times), sent."
             },
             footer = {"", "Example:", "  tern schedule resume daily-report"})
     int resume(
             @Mixin ServerOptions server,
             @Mixin CommonOptions common,
-            @Parameters(paramLabel = "SCHEDULE", description = "its name") String name) {
-        return change(server, common, name, "goes on", schedules -> schedules.resume(name));
+            @Parameters(paramLabel = "SCHEDULE", description = "schedule name") String name) {
+        return change(server, common, name, "is resumed", schedules -> schedules.resume(name));
     }
 
     @Command(
             name = "run",
             description = {
-                "Sends a schedule's message now, beside its moments.",
+                "Sends a schedule's message now, in addition to its regular runs.",
                 "With --json it prints an object: schedule, timing, topic, paused, next (times), sent."
             },
             footer = {"", "Example:", "  tern schedule run daily-report"})
     int run(
             @Mixin ServerOptions server,
             @Mixin CommonOptions common,
-            @Parameters(paramLabel = "SCHEDULE", description = "its name") String name) {
+            @Parameters(paramLabel = "SCHEDULE", description = "schedule name") String name) {
         return change(server, common, name, "has sent its message", schedules -> schedules.run(name));
     }
 
     @Command(
             name = "delete",
             description = {
-                "Deletes a schedule. Its messages stay. It does not ask back.",
+                "Deletes a schedule, without confirmation. Messages already sent are kept.",
                 "With --json it prints an object: schedule, timing, topic, paused, next (times), sent."
             },
             footer = {"", "Example:", "  tern schedule delete daily-report"})
     int delete(
             @Mixin ServerOptions server,
             @Mixin CommonOptions common,
-            @Parameters(paramLabel = "SCHEDULE", description = "its name") String name) {
+            @Parameters(paramLabel = "SCHEDULE", description = "schedule name") String name) {
         return change(server, common, name, "is deleted", schedules -> schedules.delete(name));
     }
 

@@ -11,9 +11,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "schema",
         description = {
-            "Prints the statements that make the tables of a queue in a database, for a DBA. Applications make them by"
-                    + " themselves where they may.",
-            "It asks no database. mysql is also for MariaDB."
+            "Prints the DDL for the tables of a queue in a database, for a DBA. Applications create " + "the tables themselves if they have permission.",
+            "It does not connect to a database. Use mysql for MariaDB too."
         },
         footer = {"", "Examples:", "  tern schema postgresql > tern.sql", "  tern schema mysql --prefix shop_ --from 1"
         })
@@ -25,21 +24,21 @@ final class SchemaCommand implements Callable<Integer> {
     @Mixin
     private final CommonOptions common = new CommonOptions();
 
-    @Parameters(paramLabel = "postgresql|mysql", description = "the kind of database")
+    @Parameters(paramLabel = "postgresql|mysql", description = "database type")
     private String family = "";
 
     @Option(
             names = "--prefix",
             paramLabel = "TEXT",
             defaultValue = "tern_",
-            description = "what the names of the tables begin with (default: ${DEFAULT-VALUE})")
+            description = "table name prefix (default: ${DEFAULT-VALUE})")
     private String prefix = "";
 
     @Option(
             names = "--from",
             paramLabel = "VERSION",
             defaultValue = "0",
-            description = "the version that is there; only what is newer is printed")
+            description = "the installed schema version; prints only later migrations")
     private int from;
 
     SchemaCommand(CommandContext context) {

@@ -11,21 +11,20 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The arguments of {@code tern server}. Read by hand: a library that reads annotations would cost a fifth of a second of
- * every start.
+ * The arguments of {@code tern server}. Parsed by hand, because an annotation-based library would add 200 ms to every
+ * start.
  *
- * @param help     whether only help is wanted
- * @param json     whether the server says for programs that it is ready
- * @param settings what the server shall run with
+ * @param help whether only help was requested
+ * @param json whether to print the startup banner as JSON
  */
 record ServerArguments(boolean help, boolean json, Settings settings) {
 
     /**
-     * Reads them; whatever the order, flags win over {@code --set}, which wins over {@code --config}. But a port that {@code --set} names is not moved by
-     * {@code --port}, unless it is the broker's.
+     * Parses the arguments. Regardless of order, flags override {@code --set}, which overrides {@code --config}. As an
+     * exception, {@code --port} does not override a port given with {@code --set}, other than the broker port.
      *
-     * @throws UsageException   for an unknown or incomplete flag
-     * @throws SettingException for a wrong key or value
+     * @throws UsageException for an unknown or incomplete flag
+     * @throws SettingException for an invalid key or value
      */
     static ServerArguments parse(List<String> arguments) {
         var files = new SettingsReader();

@@ -10,7 +10,7 @@ import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.util.List;
 
-/** {@code tern server}: runs until the process is told to end. */
+/** {@code tern server}: runs until the process receives a stop signal. */
 final class ServerCommand {
 
     private final Console console;
@@ -39,12 +39,12 @@ final class ServerCommand {
                             + " http.port=… chooses another)");
             return ExitStatus.FAILED;
         } catch (IOException | LogRefusedException unusable) {
-            console.err().println("tern server: data folder: " + reason(unusable));
+            console.err().println("tern server: data directory: " + reason(unusable));
             return ExitStatus.FAILED;
         }
     }
 
-    /** Some exceptions of the file system say which file it was, and only their name says what was wrong. */
+    /** Some file system exceptions have only the path as their message, so the class name is added as the cause. */
     private static String reason(Exception unusable) {
         boolean isBare = unusable instanceof FileSystemException file && file.getReason() == null;
         return unusable.getMessage() + (isBare ? ": " + unusable.getClass().getSimpleName() : "");

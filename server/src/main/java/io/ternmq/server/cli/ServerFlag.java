@@ -6,23 +6,15 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** The flags of {@code tern server}; most are short for a setting. */
+/** The flags of {@code tern server}; most are shorthand for a setting. */
 enum ServerFlag {
-    /** Data folder. */
-    DATA("--data", "DIR", "folder of everything that is kept (default: ./data)"),
-    /** One port for all. */
-    PORT("--port", "P", "port for all but gRPC (P - 1), HTTP (P - 3) and MQTT (P - 4)"),
-    /** Listen address. */
+    DATA("--data", "DIR", "data directory (default: ./data)"),
+    PORT("--port", "P", "name server and broker port; also sets gRPC (P - 1), HTTP (P - 3), MQTT (P - 4)"),
     HOST("--host", "H", "address to listen on (default: 127.0.0.1)"),
-    /** Address for clients. */
-    ADVERTISE("--advertise", "H", "host name or address that clients are told"),
-    /** First nodes of a cluster. */
-    CLUSTER("--cluster", "A,B,C", "begin a cluster with these nodes (HOST:PORT), this one among them"),
-    /** Node of a running cluster. */
-    JOIN("--join", "A", "join the cluster of this node (HOST:PORT)"),
-    /** Properties file. */
+    ADVERTISE("--advertise", "H", "host name or address advertised to clients"),
+    CLUSTER("--cluster", "A,B,C", "bootstrap a cluster with these nodes (HOST:PORT), including this one"),
+    JOIN("--join", "A", "join the cluster that node A (HOST:PORT) belongs to"),
     CONFIG("--config", "FILE", "properties file with settings"),
-    /** One setting. */
     SET("--set", "KEY=VALUE", "one setting; may be repeated");
 
     private static final int HTTP_DISTANCE = 3;
@@ -50,7 +42,7 @@ enum ServerFlag {
         return doc;
     }
 
-    /** What the flag sets; none for the two that carry settings inside their value. */
+    /** Returns the settings that the flag sets; empty for {@code --config} and {@code --set}. */
     List<Setting<?>> settings() {
         return switch (this) {
             case DATA -> List.of(ServerSetting.DATA_DIR);
@@ -69,12 +61,12 @@ enum ServerFlag {
         };
     }
 
-    /** @return whether the flag is about another setting, which follows from it as long as nobody says otherwise */
+    /** Returns whether the setting is only derived from this flag, so that an explicit value overrides it. */
     boolean isImplied(Setting<?> setting) {
         return this == PORT && !setting.equals(ServerSetting.BROKER_PORT);
     }
 
-    /** What a setting gets from the flag's value: the same, but for the ports of gRPC and HTTP, which are one and three less. */
+    /** Returns a setting's value for this flag's value. The gRPC, HTTP and MQTT ports are 1, 3 and 4 below it. */
     String value(Setting<?> setting, String value) {
         if (value.equals("0")) {
             return value;

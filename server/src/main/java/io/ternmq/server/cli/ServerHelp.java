@@ -5,7 +5,7 @@ import io.ternmq.server.Setting;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What {@code tern server --help} prints: flags, every setting, examples. */
+/** The output of {@code tern server --help}: flags, all settings and examples. */
 final class ServerHelp {
 
     private static final int WIDTH = 100;
@@ -16,26 +16,26 @@ final class ServerHelp {
     static String text() {
         List<String> lines = new ArrayList<>();
         lines.add("Usage: tern server [OPTIONS]");
-        lines.add("Runs the message queue in this process until it is told to stop (Ctrl-C, SIGTERM).");
+        lines.add("Runs the message queue in this process until it is stopped (Ctrl-C, SIGTERM).");
         lines.add("");
         lines.add("Options:");
         for (ServerFlag flag : ServerFlag.values()) {
             lines.add(String.format("  %-18s %s", flag.flag() + " " + flag.valueName(), flag.doc()));
         }
-        lines.add(String.format("  %-18s %s", "--json", "say in one line of JSON where it listens and what it found"));
-        lines.add(String.format("  %-18s %s", "--help, -h", "show this"));
+        lines.add(String.format("  %-18s %s", "--json", "print the addresses and recovery summary as one line of JSON"));
+        lines.add(String.format("  %-18s %s", "--help, -h", "show this help"));
         lines.add("");
         lines.add("Sizes may be written as 64MiB, 64mb or 67108864, durations as 90s, 1500ms or '3 days'.");
         lines.add("");
-        lines.add("Settings, for --set and --config; flags win over --set, --set over the file:");
+        lines.add("Settings, for --set and --config; flags override --set, which overrides the file:");
         for (Setting<?> setting : ServerSetting.all()) {
-            String value = setting.defaultText().isEmpty() ? "(nothing)" : setting.defaultText();
+            String value = setting.defaultText().isEmpty() ? "(empty)" : setting.defaultText();
             lines.add("  " + setting.key() + " = " + value);
             lines.addAll(wrap(setting.doc()));
             lines.addAll(wrap("Expected: " + setting.type().expectation() + "."));
         }
         lines.add("");
-        lines.add("Exit codes: 0 stopped as told, 1 could not run, 2 a wrong option or value");
+        lines.add("Exit codes: 0 stopped normally, 1 failed, 2 invalid option or value");
         lines.add("");
         lines.add("Examples:");
         lines.add("  tern server");

@@ -35,47 +35,42 @@ final class ServerOptions {
             names = "--connect",
             paramLabel = "ADDRESS",
             defaultValue = "${env:TERN_CONNECT:-127.0.0.1:9876}",
-            description = "the server, HOST:PORT or tern://HOST:PORT; a registry that knows it, such as"
-                    + " tern+consul://HOST:PORT; or the JDBC URL of a database"
-                    + " (default: $TERN_CONNECT, else 127.0.0.1:9876)")
+            description = "the server, HOST:PORT or tern://HOST:PORT; a service registry, such as " + "tern+consul://HOST:PORT; or the JDBC URL of a database (default: $TERN_CONNECT, else " + "127.0.0.1:9876)")
     private String connect = "";
 
     @Option(
             names = "--config",
             paramLabel = "FILE",
             defaultValue = "${env:TERN_CONFIG:-}",
-            description = "a server's file with settings, for its registry.*, where --connect names a registry"
-                    + " (default: $TERN_CONFIG)")
+            description = "a server's configuration file, for its registry.* settings if --connect names a registry" + " (default: $TERN_CONFIG)")
     private String config = "";
 
     @Option(
             names = "--timeout",
             paramLabel = "DURATION",
             defaultValue = "5",
-            description = "how long an answer may take, in seconds or with a unit (default: ${DEFAULT-VALUE})")
+            description = "request timeout, in seconds or with a unit (default: ${DEFAULT-VALUE})")
     private String timeout = "";
 
     @Option(
             names = "--prefix",
             paramLabel = "TEXT",
             defaultValue = "tern_",
-            description = "what the names of its tables begin with, in a database (default: ${DEFAULT-VALUE})")
+            description = "table name prefix, for a queue in a database (default: ${DEFAULT-VALUE})")
     private String prefix = "";
 
     @Option(
             names = "--credentials",
             paramLabel = "FILE",
             defaultValue = "${env:TERN_CREDENTIALS}",
-            description = "who you are, for a server with users: a file with the lines user=NAME and secret=SECRET"
-                    + " (default: $TERN_CREDENTIALS, else $TERN_USER and $TERN_SECRET)")
+            description = "credentials for a server with users: a file with the lines user=NAME and secret=SECRET " + "(default: $TERN_CREDENTIALS, else $TERN_USER and $TERN_SECRET)")
     private @Nullable String credentials;
 
     @Option(
             names = "--trust",
             paramLabel = "FILE",
             defaultValue = "${env:TERN_TRUST}",
-            description = "encrypt, and talk only to a server whose certificate is in this file, or issued by one there"
-                    + " (PEM); 'java' for those that Java trusts (default: $TERN_TRUST, else plain text)")
+            description = "use TLS, and trust the server or CA certificates in this PEM file; 'java' for the JVM's " + "trust store (default: $TERN_TRUST, else plaintext)")
     private @Nullable String trust;
 
     /** @throws UsageException when there is no such file */
@@ -93,7 +88,9 @@ final class ServerOptions {
         return Optional.of(Tls.trusting(Path.of(trust)));
     }
 
-    /** @throws UsageException when there is a file that names nobody, or one of two variables alone */
+    /**
+     * @throws UsageException if the credentials file is invalid, or only one of the two environment variables is set
+     */
     Optional<Credentials> credentials() {
         if (credentials != null && !credentials.isEmpty()) {
             try {
@@ -113,11 +110,10 @@ final class ServerOptions {
         return user.isEmpty() ? Optional.empty() : Optional.of(new Credentials(user, secret));
     }
 
-    /** @throws UsageException when it is none of a server */
+    /** @throws UsageException if it is not a server address */
     private String address() {
         if (DatabaseUrl.is(connect)) {
-            throw new UsageException("only for a server, and --connect names a database (docs/databases.md says what"
-                    + " there is for these)");
+            throw new UsageException("only for a server, and --connect names a database (docs/databases.md lists the commands " + "for databases)");
         }
         boolean hasScheme = connect.startsWith(ServerAddress.SCHEME + "://") || ServerAddress.isRegistry(connect);
         if (!hasScheme && HostPort.parse(connect).isEmpty()) {
@@ -127,7 +123,7 @@ final class ServerOptions {
         return address.endsWith("/") ? address.substring(0, address.length() - 1) : address;
     }
 
-    /** Settings of the client library that the address needs, by name. */
+    /** Returns the client library's registry settings, if the address needs them. */
     private Map<String, String> registry() {
         return config.isEmpty() || !ServerAddress.isRegistry(connect)
                 ? Map.of()
@@ -142,9 +138,9 @@ final class ServerOptions {
     }
 
     /**
-     * Opens the queue as applications do.
+     * Connects through the public API, as applications do.
      *
-     * @throws UsageException when the address is none of a server
+     * @throws UsageException if the address is not a server address
      */
     TernMQ api() {
         TernMQBuilder queue = TernMQ.at(address());
@@ -179,18 +175,18 @@ final class ServerOptions {
     }
 
     /**
-     * Opens the queue, wherever it is.
+     * Connects to a server or a database, depending on the address.
      *
-     * @param makesTables whether a database gets the tables that it lacks
+     * @param makesTables whether to create missing tables in a database
      */
     QueueAccess queue(CommandContext context, boolean makesTables) {
         return DatabaseUrl.is(connect) ? database(context, makesTables) : new ServerQueue(open(context));
     }
 
     /**
-     * Opens the queue in a database.
+     * Connects to a queue in a database.
      *
-     * @param makesTables whether that gets the tables that it lacks
+     * @param makesTables whether to create missing tables
      */
     DatabaseQueue database(CommandContext context, boolean makesTables) {
         Duration answer = timeout();

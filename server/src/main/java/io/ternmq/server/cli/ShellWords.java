@@ -17,15 +17,16 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * The arguments of this process as the shell gave them, byte by byte. In a shell without a UTF-8 locale (containers, cron) the JVM
- * makes question marks of all that is not ASCII, before any program of it begins.
+ * Recovers this process's arguments byte for byte. Without a UTF-8 locale (containers, cron), the JVM replaces all
+ * non-ASCII bytes with question marks before {@code main} runs.
  *
- * <p>A word is read as UTF-8, else as text of the shell's own locale, else refused. Only a message's body may be any bytes: one that is no
- * UTF-8 stands in its string as a lone surrogate, U+DC80 to U+DCFF, and {@link #bytes} makes a byte of it again.
+ * <p>An argument is decoded as UTF-8, else in the locale's charset, else rejected. Only a message body may contain
+ * arbitrary bytes: each byte that is not valid UTF-8 is represented as a lone surrogate, U+DC80 to U+DCFF, which
+ * {@link #bytes} converts back.
  */
 final class ShellWords {
 
-    /** Linux has it; elsewhere the JVM's words are taken. */
+    /** Linux only; elsewhere the JVM's arguments are used. */
     private static final Path COMMAND_LINE = Path.of("/proc/self/cmdline");
 
     private static final String BODY = "--body";
@@ -35,10 +36,10 @@ final class ShellWords {
     private ShellWords() {}
 
     /**
-     * Reads the arguments anew.
+     * Rereads the arguments from the OS.
      *
-     * @param decoded as the JVM understood them
-     * @throws UsageException when one that must be text is none
+     * @param decoded the arguments as the JVM decoded them
+     * @throws UsageException if an argument that must be text cannot be decoded
      */
     static List<String> read(String[] decoded) {
         if (Arrays.stream(decoded).allMatch(ShellWords::isSurelyWhole)) {
@@ -55,7 +56,7 @@ final class ShellWords {
                 : texts(words.subList(words.size() - decoded.length, words.size()), localeCharset());
     }
 
-    /** A question mark may have been anything. */
+    /** A question mark may be a replaced byte. */
     private static boolean isSurelyWhole(String word) {
         return word.chars().allMatch(c -> c < 128 && c != '?');
     }
@@ -80,7 +81,9 @@ final class ShellWords {
         }
     }
 
-    /** @throws UsageException when a word that must be text is none in UTF-8 nor in the locale's charset */
+    /**
+     * @throws UsageException if an argument that must be text is valid neither in UTF-8 nor in the locale's charset
+     */
     static List<String> texts(List<byte[]> words, Charset locale) {
         List<String> texts = new ArrayList<>();
         String option = "";
@@ -102,7 +105,7 @@ final class ShellWords {
         }
     }
 
-    /** With what is not ASCII in hex, as nobody knows what it would look like. */
+    /** Formats non-ASCII bytes as hex, since their encoding is unknown. */
     private static String shown(byte[] word) {
         var text = new StringBuilder();
         for (byte one : word) {
@@ -119,7 +122,7 @@ final class ShellWords {
         return codePoint >= LONE_SURROGATE && codePoint <= LONE_SURROGATE + BYTE_MASK;
     }
 
-    /** @return the text, with a lone surrogate for each byte that is no UTF-8 */
+    /** Decodes UTF-8, with a lone surrogate for each invalid byte. */
     static String decode(byte[] bytes) {
         CharsetDecoder decoder = StandardCharsets.UTF_8.newDecoder();
         ByteBuffer in = ByteBuffer.wrap(bytes);
@@ -134,7 +137,7 @@ final class ShellWords {
         return out.flip().toString();
     }
 
-    /** @return the bytes that {@link #decode} was given */
+    /** The inverse of {@link #decode}. */
     static byte[] bytes(String text) {
         var out = new ByteArrayOutputStream(text.length());
         text.codePoints().forEach(c -> {

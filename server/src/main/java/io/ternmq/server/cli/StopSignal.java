@@ -4,8 +4,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Lets a command that runs for long tidy up when the process is told to end (Ctrl-C, SIGTERM), which then counts as its
- * normal end unless the command says otherwise.
+ * Lets a long-running command shut down gracefully on Ctrl-C or SIGTERM. The exit status is OK unless the command sets
+ * another.
  */
 final class StopSignal implements AutoCloseable {
 
@@ -21,18 +21,18 @@ final class StopSignal implements AutoCloseable {
     StopSignal() {
         try {
             Runtime.getRuntime().addShutdownHook(hook);
-        } catch (IllegalStateException ending) { // told while it was still starting
+        } catch (IllegalStateException ending) { // the signal arrived during startup
             stopped = true;
             told.countDown();
         }
     }
 
-    /** @param action called by another thread; makes the command notice {@link #isStopped} */
+    /** @param action called on the shutdown thread; must wake the command so that it checks {@link #isStopped} */
     void onStop(Runnable action) {
         onStop = action;
     }
 
-    /** How the process ends when it was told to; {@link ExitStatus#OK} unless this says otherwise. */
+    /** Sets the exit status used after a signal; the default is {@link ExitStatus#OK}. */
     void endWith(int exitStatus) {
         status = exitStatus;
     }
@@ -47,12 +47,12 @@ final class StopSignal implements AutoCloseable {
         return stopped;
     }
 
-    /** Waits until the process is told to end. */
+    /** Waits for the stop signal. */
     void await() throws InterruptedException {
         told.await();
     }
 
-    /** The process ends when this returns. */
+    /** The shutdown hook; the process exits when it returns. */
     private void stop() {
         stopped = true;
         told.countDown();
@@ -66,7 +66,7 @@ final class StopSignal implements AutoCloseable {
         }
     }
 
-    /** Everything is tidy and written. */
+    /** Signals that cleanup is complete and all output is written. */
     @Override
     public void close() {
         tidy.countDown();

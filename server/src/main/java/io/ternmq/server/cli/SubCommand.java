@@ -20,8 +20,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "sub",
         description = {
-            "Consumes a topic as a member of a group, beside the group's other members, until Ctrl-C. A message counts"
-                    + " as consumed once it is printed and, in a pipe, once the next program has read it.",
+            "Consumes a topic as a member of a consumer group, until Ctrl-C. A message counts as " + "consumed once it is printed and, in a pipe, once the next program has read it.",
             "With --json it prints a line for each message: topic, queue, offset, id, offsetId, tag, keys, bornMs,"
                     + " storedMs, reconsumeTimes, properties, body (or bodyBase64 where it is not text)."
         },
@@ -36,7 +35,7 @@ final class SubCommand implements Callable<Integer> {
 
     private static final Duration FOR_EVER = Duration.ofDays(3_650);
     private static final Duration WAIT_MIN = Duration.ofMillis(1);
-    /** How soon it is seen that who reads our output has gone. */
+    /** How often to check whether the reader of standard output has exited. */
     private static final long LOOK_EVERY_MS = 500;
 
     private final CommandContext context;
@@ -47,10 +46,10 @@ final class SubCommand implements Callable<Integer> {
     @Mixin
     private final CommonOptions common = new CommonOptions();
 
-    @Parameters(paramLabel = "TOPIC", description = "what to consume")
+    @Parameters(paramLabel = "TOPIC", description = "topic to consume")
     private String topic = "";
 
-    @Option(names = "--group", paramLabel = "GROUP", required = true, description = "the group to be a member of")
+    @Option(names = "--group", paramLabel = "GROUP", required = true, description = "consumer group to join")
     private String group = "";
 
     @Option(names = "--tag", paramLabel = "TAGS", defaultValue = "*", description = "only these tags, such as 'a || b'")
@@ -60,16 +59,16 @@ final class SubCommand implements Callable<Integer> {
             names = "--from",
             paramLabel = "earliest|latest",
             defaultValue = "latest",
-            description = "where a new group begins (default: ${DEFAULT-VALUE})")
+            description = "start position of a new group (default: ${DEFAULT-VALUE})")
     private String from = "";
 
-    @Option(names = "--count", paramLabel = "N", defaultValue = "0", description = "end after N messages")
+    @Option(names = "--count", paramLabel = "N", defaultValue = "0", description = "exit after N messages")
     private long countMax;
 
     @Option(
             names = "--wait",
             paramLabel = "DURATION",
-            description = "end when no message came for so long, in seconds or with a unit")
+            description = "exit after this long without a message, in seconds or with a unit")
     private String wait = "";
 
     SubCommand(CommandContext context) {
@@ -119,7 +118,7 @@ final class SubCommand implements Callable<Integer> {
                     .out()
                     .println(common.json() ? MessageFormat.json(message) : MessageFormat.line(message, false));
             if (context.console().out().checkError() || !reader.hasRead(signal::isStopped)) {
-                return ExitStatus.OK; // nobody reads us any more: the message is not consumed
+                return ExitStatus.OK; // the reader has exited, so the message is not acknowledged
             }
             member.done();
             count++;
@@ -132,7 +131,7 @@ final class SubCommand implements Callable<Integer> {
         return ExitStatus.FAILED;
     }
 
-    /** @return null when none came in time, or nobody wants one any more */
+    /** Returns null on timeout, on a stop signal, or if the reader has exited. */
     private @Nullable ReceivedMessage next(QueueAccess.Member member, StopSignal signal) {
         OutputReader reader = context.console().reader();
         long deadlineMs = context.clock().time() + waitTime().toMillis();
@@ -151,7 +150,7 @@ final class SubCommand implements Callable<Integer> {
         return wait.isEmpty() || wait.equals("0") ? FOR_EVER : Amounts.duration("--wait", wait, WAIT_MIN, FOR_EVER);
     }
 
-    /** Nothing between the bars, or a star among them, is no wish for a tag. */
+    /** Empty tags are ignored; no tags or a {@code *} selects all messages. */
     private Filter filter() {
         String[] wanted = Arrays.stream(tags.split("\\|\\|", -1))
                 .map(String::strip)

@@ -2,7 +2,7 @@ package io.ternmq.server.cli;
 
 import picocli.CommandLine.Command;
 
-/** What {@code tern} is without a command: a list of them. */
+/** The root command, which only lists the subcommands. */
 @Command(
         name = "tern",
         mixinStandardHelpOptions = false,
@@ -11,15 +11,15 @@ import picocli.CommandLine.Command;
         footer = {
             "",
             "First steps:",
-            "  tern server                                a queue in this terminal",
-            "  tern pub orders --body hello --key 42      in another one",
+            "  tern server                                start a server in this terminal",
+            "  tern pub orders --body hello --key 42      send, from another terminal",
             "  tern sub orders --group billing --from earliest",
-            "  tern group describe billing                who is there, and how far",
+            "  tern group describe billing                show members and lag",
             "",
-            "Of all commands:",
+            "Common to all commands:",
             "  tern COMMAND --help   its options, with examples",
-            "  --connect ADDRESS     the server, HOST:PORT or tern://HOST:PORT; without",
-            "                        it that of TERN_CONNECT, else 127.0.0.1:9876",
+            "  --connect ADDRESS     the server, HOST:PORT or tern://HOST:PORT;",
+            "                        default: TERN_CONNECT, else 127.0.0.1:9876",
             "  --json                output for programs; each command's help names",
             "                        the fields",
             "  sizes                 64mb, 64MiB or 67108864 (B, KiB, MiB, GiB, TiB)",
@@ -31,10 +31,10 @@ import picocli.CommandLine.Command;
         })
 final class TernCommand {
 
-    @SuppressWarnings("unused") // asked for by the command line itself
+    @SuppressWarnings("unused") // read by picocli
     @picocli.CommandLine.Option(
             names = {"-h", "--help"},
             usageHelp = true,
-            description = "show this")
+            description = "show this help")
     private boolean help;
 }

@@ -4,7 +4,7 @@ import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Columns as wide as their widest cell; numbers stand to the right. */
+/** A text table whose columns are as wide as their widest cell. Numbers are right-aligned. */
 final class TextTable {
 
     private static final String GAP = "  ";

@@ -17,17 +17,20 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** A moment on the command line, as people, programs and RocketMQ's tools write it. */
+/** Parses a point in time on the command line: relative, ISO 8601, epoch, or in the formats of RocketMQ's tools. */
 final class TimeArgument {
 
     private static final long TEN_YEARS_MS = Duration.ofDays(3_653).toMillis();
-    /** No message is older; a number that means an earlier time is one in another unit, or a typing error. */
+    /** No message is older, so an earlier time indicates a wrong unit or a typo. */
     private static final long EARLIEST_MS =
             Instant.parse("2000-01-01T00:00:00Z").toEpochMilli();
 
     private static final Quantity DISTANCE = Quantity.time(0, TEN_YEARS_MS);
 
-    /** {@code 2026-01-31T12:00}, with a blank or RocketMQ's {@code #} between; the seconds and their parts may be missing. */
+    /**
+     * {@code 2026-01-31T12:00}, also with a space or RocketMQ's {@code #} as the separator; seconds and fractions are
+     * optional.
+     */
     private static final DateTimeFormatter LOCAL = new DateTimeFormatterBuilder()
             .append(DateTimeFormatter.ISO_LOCAL_DATE)
             .appendPattern("['T'][ ]['#']HH:mm[:ss]")
@@ -52,10 +55,9 @@ final class TimeArgument {
     private TimeArgument() {}
 
     /**
-     * Reads a moment of the past, or now.
+     * Parses a time that is not in the future, and returns epoch milliseconds.
      *
-     * @return milliseconds since 1970
-     * @throws UsageException when it is none
+     * @throws UsageException if it is invalid or out of range
      */
     static long past(String option, String text, long nowMs) {
         long timeMs = parse(option, text, nowMs);
@@ -67,10 +69,9 @@ final class TimeArgument {
     }
 
     /**
-     * Reads a moment of which a message may be.
+     * Parses a past or future time, and returns epoch milliseconds.
      *
-     * @return milliseconds since 1970
-     * @throws UsageException when it is none
+     * @throws UsageException if it is invalid or out of range
      */
     static long any(String option, String text, long nowMs) {
         long timeMs = parse(option, text, nowMs);
@@ -78,16 +79,15 @@ final class TimeArgument {
     }
 
     /**
-     * Reads a moment to come.
+     * Parses a future time, and returns epoch milliseconds.
      *
-     * @return milliseconds since 1970
-     * @throws UsageException when it is none
+     * @throws UsageException if it is invalid or out of range
      */
     static long future(String option, String text, long nowMs) {
         long timeMs = parse(option, text, nowMs);
         if (timeMs <= nowMs || timeMs - nowMs > TEN_YEARS_MS) {
             throw new UsageException(option + ": '" + text + "' would be " + describe(timeMs, nowMs)
-                    + " (expected: a time to come, in ten years at most)");
+                    + " (expected: a future time, at most ten years ahead)");
         }
         return timeMs;
     }
@@ -117,13 +117,13 @@ final class TimeArgument {
                 : Optional.empty();
     }
 
-    /** With a unit: a bare number would be guessed at. */
+    /** Requires a unit, since a bare number would be ambiguous. */
     private static Optional<Long> distance(String text) {
         boolean hasUnit = text.chars().anyMatch(Character::isLetter);
         return hasUnit ? DISTANCE.parse(text.strip()) : Optional.empty();
     }
 
-    /** What a number means is told by how many digits it has. */
+    /** The number of digits determines the format. */
     private static Optional<Long> number(String text) {
         if (text.isEmpty()
                 || text.length() > DATE_AND_TIME_DIGITS
@@ -161,7 +161,7 @@ final class TimeArgument {
         return time.atZone(ZoneId.systemDefault()).toInstant();
     }
 
-    /** @return such as {@code 2026-01-31T12:00:00+01:00 (3 days ago)} */
+    /** Returns a text such as {@code 2026-01-31T12:00:00+01:00 (3 days ago)}. */
     static String describe(long timeMs, long nowMs) {
         var time = OffsetDateTime.ofInstant(Instant.ofEpochMilli(timeMs), ZoneId.systemDefault());
         return DateTimeFormatter.ISO_OFFSET_DATE_TIME.format(time) + " (" + distance(timeMs - nowMs) + ")";
@@ -175,7 +175,7 @@ final class TimeArgument {
         return aheadMs < 0 ? length + " ago" : "in " + length;
     }
 
-    /** In its largest unit, and in the next one where that is coarse. */
+    /** Formats a duration in its largest unit, plus the next one for hours and minutes. */
     static String length(Duration duration) {
         if (duration.toDays() >= 2) {
             return duration.toDays() + " days";

@@ -16,9 +16,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "cancel",
         description = {
-            "Cancels timed messages, so that they are never delivered. Ends with 1 when one of them was delivered"
-                    + " already.",
-            "With --json it prints an object: topic, cancelled (ids), delivered (ids that came too late)."
+            "Cancels delayed messages, so that they are never delivered. Exits with 1 if any was " + "already delivered.",
+            "With --json it prints an object: topic, cancelled (ids), delivered (ids that were " + "already delivered)."
         },
         footer = {"", "Example:", "  tern timer cancel orders 7F0000010B2018B4AAC2512C4C7E0000"})
 final class TimerCancelCommand implements Callable<Integer> {
@@ -31,14 +30,14 @@ final class TimerCancelCommand implements Callable<Integer> {
     @Mixin
     private final CommonOptions common = new CommonOptions();
 
-    @Parameters(index = "0", paramLabel = "TOPIC", description = "their topic")
+    @Parameters(index = "0", paramLabel = "TOPIC", description = "topic of the messages")
     private String topic = "";
 
     @Parameters(
             index = "1..*",
             arity = "1..*",
             paramLabel = "ID",
-            description = "their ids, as 'tern timer list' shows them")
+            description = "message ids, as shown by 'tern timer list'")
     private List<String> ids = List.of();
 
     TimerCancelCommand(CommandContext context) {

@@ -16,8 +16,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "list",
         description = {
-            "Lists the delayed messages that come next, whichever client sent them. Those with one of RocketMQ's 18 delay"
-                    + " levels cannot be cancelled or moved; with --json their recallHandle is empty.",
+            "Lists the delayed messages that are due next, from all producers. Messages that use one " + "of RocketMQ's 18 delay levels cannot be cancelled or moved; with --json their " + "recallHandle is empty.",
             "With --json it prints an array of objects: topic, id, dueMs, recallHandle."
         },
         footer = {"", "Examples:", "  tern timer list", "  tern timer list orders --max 100 --json"})
@@ -38,7 +37,7 @@ final class TimerListCommand implements Callable<Integer> {
             names = "--max",
             paramLabel = "N",
             defaultValue = "20",
-            description = "how many at most, up to 1000 (default: ${DEFAULT-VALUE})")
+            description = "maximum number of messages, up to 1000 (default: ${DEFAULT-VALUE})")
     private int countMax;
 
     TimerListCommand(CommandContext context) {
@@ -65,8 +64,7 @@ final class TimerListCommand implements Callable<Integer> {
             if (!listed.complete()) {
                 context.console()
                         .err()
-                        .println("tern timer list: so many wait that not all were looked at; earlier ones may be"
-                                + " missing");
+                        .println("tern timer list: too many messages are pending to scan them all; earlier ones may be missing");
             }
         }
         return ExitStatus.OK;

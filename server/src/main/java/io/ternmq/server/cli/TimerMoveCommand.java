@@ -13,8 +13,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "move",
         description = {
-            "Has a timed message delivered at another time, or now. It keeps its id. Ends with 1 when it was delivered"
-                    + " already.",
+            "Reschedules a delayed message, or delivers it now. It keeps its id. Exits with 1 if it " + "was already delivered.",
             "With --json it prints an object: topic, id, dueMs."
         },
         footer = {
@@ -37,10 +36,10 @@ final class TimerMoveCommand implements Callable<Integer> {
     @Mixin
     private final NewTime newTime = new NewTime();
 
-    @Parameters(index = "0", paramLabel = "TOPIC", description = "its topic")
+    @Parameters(index = "0", paramLabel = "TOPIC", description = "topic of the message")
     private String topic = "";
 
-    @Parameters(index = "1", paramLabel = "ID", description = "its id, as 'tern timer list' shows it")
+    @Parameters(index = "1", paramLabel = "ID", description = "message id, as shown by 'tern timer list'")
     private String id = "";
 
     TimerMoveCommand(CommandContext context) {

@@ -19,18 +19,18 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "token",
         synopsisSubcommandLabel = "COMMAND",
-        description = "Lists, creates and deletes tokens, by which programs log in over HTTP in a user's name.")
+        description = "Lists, creates and deletes API tokens, which authenticate HTTP requests as a user.")
 final class TokenCommands {
     private static final Duration EXPIRY_MIN = Duration.ofMinutes(1);
     private static final Duration EXPIRY_MAX = Duration.ofDays(3_650);
 
     private final CommandContext context;
 
-    @SuppressWarnings("unused") // asked for by the command line itself
+    @SuppressWarnings("unused") // read by picocli
     @Option(
             names = {"-h", "--help"},
             usageHelp = true,
-            description = "show this")
+            description = "show this help")
     private boolean help;
 
     TokenCommands(CommandContext context) {
@@ -40,14 +40,14 @@ final class TokenCommands {
     @Command(
             name = "list",
             description = {
-                "Lists tokens, without what programs send.",
+                "Lists tokens, without their secrets.",
                 "With --json it prints an array of objects: token, user, label, created, expires."
             },
             footer = {"", "Example:", "  tern token list"})
     int list(
             @Mixin ServerOptions server,
             @Mixin CommonOptions common,
-            @Option(names = "--user", paramLabel = "USER", defaultValue = "", description = "only of this user")
+            @Option(names = "--user", paramLabel = "USER", defaultValue = "", description = "only this user's tokens")
                     String user) {
         var listing = new Listing(
                 new Column("TOKEN", "token"),
@@ -78,8 +78,8 @@ final class TokenCommands {
     @Command(
             name = "create",
             description = {
-                "Creates a token that stands for a user, and prints it once.",
-                "With --json it prints an object: secret, which programs send, and token, by which it is deleted."
+                "Creates an API token for a user, and prints its secret once.",
+                "With --json it prints an object: secret (the bearer token) and token (its id, for " + "deleting it)."
             },
             footer = {
                 "",
@@ -90,10 +90,10 @@ final class TokenCommands {
     int create(
             @Mixin ServerOptions server,
             @Mixin CommonOptions common,
-            @Parameters(paramLabel = "USER", description = "in whose name programs log in") String user,
-            @Option(names = "--label", paramLabel = "TEXT", defaultValue = "", description = "what it is for")
+            @Parameters(paramLabel = "USER", description = "the user that the token authenticates as") String user,
+            @Option(names = "--label", paramLabel = "TEXT", defaultValue = "", description = "description of its purpose")
                     String label,
-            @Option(names = "--expires", paramLabel = "DURATION", description = "after that it ends (default: never)")
+            @Option(names = "--expires", paramLabel = "DURATION", description = "lifetime of the token (default: unlimited)")
                     @Nullable
                     String expires) {
         Map<String, String> fields = new LinkedHashMap<>(label.isEmpty() ? Map.of() : Map.of("label", label));
@@ -111,7 +111,7 @@ final class TokenCommands {
                     .println(
                             common.json()
                                     ? JsonText.line(Map.of("secret", secret, "token", id))
-                                    : secret + "  (it is not shown again; 'tern token delete " + id + "' ends it)");
+                                    : secret + "  (it is not shown again; 'tern token delete " + id + "' revokes it)");
         }
         return ExitStatus.OK;
     }
@@ -119,14 +119,14 @@ final class TokenCommands {
     @Command(
             name = "delete",
             description = {
-                "Deletes a token: programs that use it are refused from now on.",
+                "Deletes a token; requests that use it are rejected from now on.",
                 "With --json it prints an object: token."
             },
             footer = {"", "Example:", "  tern token delete 0123456789ab"})
     int delete(
             @Mixin ServerOptions server,
             @Mixin CommonOptions common,
-            @Parameters(paramLabel = "TOKEN", description = "as 'tern token list' names it") String id) {
+            @Parameters(paramLabel = "TOKEN", description = "token id, as shown by 'tern token list'") String id) {
         try (Servers servers = server.open(context)) {
             JsonObject unused = new Accounts(servers).ask("delete-token", id, Map.of());
         }

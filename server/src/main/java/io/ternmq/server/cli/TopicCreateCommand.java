@@ -17,8 +17,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "create",
         description = {
-            "Creates a topic, or changes what is named of one that exists. Everything else stays as it is.",
-            "With --json it prints an object: topic, queues, type (where one was named), created."
+            "Creates a topic, or updates an existing one. Omitted options keep their values.",
+            "With --json it prints an object: topic, queues, type (if given), created."
         },
         footer = {
             "",
@@ -40,7 +40,7 @@ final class TopicCreateCommand implements Callable<Integer> {
     @Mixin
     private final TopicOptions options = new TopicOptions();
 
-    @Parameters(paramLabel = "TOPIC", description = "its name")
+    @Parameters(paramLabel = "TOPIC", description = "topic name")
     private String topic = "";
 
     TopicCreateCommand(CommandContext context) {
@@ -61,7 +61,7 @@ final class TopicCreateCommand implements Callable<Integer> {
             }
             known.ifPresent(settings -> context.console()
                     .err()
-                    .println("topic " + topic + " was there: "
+                    .println("topic " + topic + " already exists: "
                             + Changes.text(TopicOptions.fields(settings), TopicOptions.fields(after))));
             print(after, known.isEmpty());
         }

@@ -13,7 +13,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "delete",
         description = {
-            "Deletes a topic, all its messages and every group's progress in it. It does not ask back.",
+            "Deletes a topic with all its messages and every group's offsets in it, without confirmation.",
             "With --json it prints an object: topic, deleted."
         },
         footer = {"", "Example:", "  tern topic delete orders"})
@@ -27,7 +27,7 @@ final class TopicDeleteCommand implements Callable<Integer> {
     @Mixin
     private final CommonOptions common = new CommonOptions();
 
-    @Parameters(paramLabel = "TOPIC", description = "its name")
+    @Parameters(paramLabel = "TOPIC", description = "topic name")
     private String topic = "";
 
     TopicDeleteCommand(CommandContext context) {

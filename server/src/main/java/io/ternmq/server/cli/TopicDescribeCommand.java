@@ -20,8 +20,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "describe",
         description = {
-            "Shows a topic's queues: the first offset that is still there, the end, and the messages between;"
-                    + " and how many messages wait for their delivery time.",
+            "Shows each queue's first retained offset, end offset and message count, and the topic's " + "number of pending delayed messages.",
             "With --json it prints an object: topic, permission, waiting, type, cleanup, deduplicate,"
                     + " queues (objects: broker, queue, first, end, messages)."
         },
@@ -36,7 +35,7 @@ final class TopicDescribeCommand implements Callable<Integer> {
     @Mixin
     private final CommonOptions common = new CommonOptions();
 
-    @Parameters(paramLabel = "TOPIC", description = "its name")
+    @Parameters(paramLabel = "TOPIC", description = "topic name")
     private String topic = "";
 
     TopicDescribeCommand(CommandContext context) {
@@ -84,7 +83,7 @@ final class TopicDescribeCommand implements Callable<Integer> {
         context.console()
                 .out()
                 .println("topic " + topic + ": " + queues.size() + " queues, " + permission + ", " + messages
-                        + " messages" + (waiting > 0 ? ", " + waiting + " more wait for their time" : "")
+                        + " messages" + (waiting > 0 ? ", " + waiting + " more are delayed" : "")
                         + (settings.type().equals("any") ? "" : ", takes " + settings.type() + " messages")
                         + (settings.isCompacted() ? ", keeps the newest of each key" : "")
                         + settings.deduplication()

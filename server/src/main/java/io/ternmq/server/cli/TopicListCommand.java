@@ -23,7 +23,7 @@ final class TopicListCommand implements Callable<Integer> {
     @Mixin
     private final CommonOptions common = new CommonOptions();
 
-    @Option(names = "--all", description = "also retry and dead-letter topics and those of the server itself")
+    @Option(names = "--all", description = "include retry, dead-letter and internal topics")
     private boolean all;
 
     TopicListCommand(CommandContext context) {

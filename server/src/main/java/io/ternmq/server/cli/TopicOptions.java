@@ -12,44 +12,43 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** What can be set of a topic; what is not named stays as it is. */
+/** The topic settings as options; omitted ones keep their values. */
 final class TopicOptions {
 
     private static final int QUEUES_MAX = 65_535;
     private static final String ANY = "any";
     private static final String OFF = "off";
 
-    @Option(names = "--queues", paramLabel = "N", description = "queues on each broker (a new topic has 4)")
+    @Option(names = "--queues", paramLabel = "N", description = "number of queues on each broker (4 for a new topic)")
     private @Nullable Integer queueCount;
 
     @Option(
             names = "--type",
             paramLabel = "TYPE",
             description =
-                    "the only kind of messages that it takes: normal, fifo, delay, transaction or priority; any for all."
-                            + " Sends of gRPC clients are held to it, others are not")
+                    "the only message type accepted: normal, fifo, delay, transaction or priority; any for " + "all. Enforced only for gRPC clients")
     private @Nullable String type;
 
     @Option(
             names = "--permission",
             paramLabel = "P",
-            description = "what clients may do: read-write, read-only or write-only")
+            description = "read-write, read-only or write-only")
     private @Nullable String permission;
 
     @Option(
             names = "--cleanup",
             paramLabel = "POLICY",
-            description = "what happens to old messages: delete, or compaction, which keeps the newest of each key")
+            description = "cleanup policy: delete, or compaction, which keeps the newest message of each key")
     private @Nullable String cleanup;
 
     @Option(
             names = "--deduplicate",
             paramLabel = "TIME",
             description =
-                    "store a message once however often its id is sent within that time, such as 10m; off for always")
+                    "deduplication window, such as 10m: a message id sent again within it is stored only " + "once; off disables it")
     private @Nullable String deduplicate;
 
-    /** @throws UsageException when an option cannot be */
+    /** @throws UsageException if an option is invalid */
     UnaryOperator<TopicSettings> change() {
         List<UnaryOperator<TopicSettings>> changes = new ArrayList<>();
         if (queueCount != null) {
@@ -98,12 +97,12 @@ final class TopicOptions {
         };
     }
 
-    /** The kind of messages that was named just now. */
+    /** Returns the message type given on this command line, if any. */
     Optional<String> typeNamed() {
         return Optional.ofNullable(type).map(text -> text.toLowerCase(Locale.ROOT));
     }
 
-    /** The settings by the names that they have in JSON and, with two dashes, as options. */
+    /** Returns the settings keyed by their JSON names, which are also the option names. */
     static Map<String, Object> fields(TopicSettings settings) {
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("queues", settings.readQueues());

@@ -16,8 +16,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "set",
         description = {
-            "Changes a topic that exists: what is named, and nothing else. With fewer queues, the removed ones get no"
-                    + " new messages, and consumers still read what is in them.",
+            "Updates an existing topic. Omitted options keep their values. If queues are removed, " + "they get no new messages but can still be consumed.",
             "With --json it prints an object: topic, queues, type, permission, cleanup, deduplicate."
         },
         footer = {
@@ -39,7 +38,7 @@ final class TopicSetCommand implements Callable<Integer> {
     @Mixin
     private final TopicOptions options = new TopicOptions();
 
-    @Parameters(paramLabel = "TOPIC", description = "its name")
+    @Parameters(paramLabel = "TOPIC", description = "topic name")
     private String topic = "";
 
     TopicSetCommand(CommandContext context) {

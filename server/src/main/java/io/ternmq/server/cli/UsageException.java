@@ -1,6 +1,6 @@
 package io.ternmq.server.cli;
 
-/** The command line says what cannot be. The message names option, value and what was expected. */
+/** An invalid command line. The message names the option, the value and what was expected. */
 final class UsageException extends IllegalArgumentException {
 
     private static final long serialVersionUID = 1L;

@@ -26,17 +26,17 @@ import picocli.CommandLine.Parameters;
         name = "user",
         synopsisSubcommandLabel = "COMMAND",
         description =
-                "Lists, creates, changes and deletes users. With the first one, the server asks everybody to log in.")
+                "Lists, creates, changes and deletes users. Once a user exists, the server requires " + "authentication.")
 final class UserCommands {
     private static final String FIELDS = "user, role, enabled, hasPassword, hasSecret, grants.";
 
     private final CommandContext context;
 
-    @SuppressWarnings("unused") // asked for by the command line itself
+    @SuppressWarnings("unused") // read by picocli
     @Option(
             names = {"-h", "--help"},
             usageHelp = true,
-            description = "show this")
+            description = "show this help")
     private boolean help;
 
     UserCommands(CommandContext context) {
@@ -45,7 +45,7 @@ final class UserCommands {
 
     @Command(
             name = "list",
-            description = {"Lists the users with their rights.", "With --json it prints an array of objects: " + FIELDS
+            description = {"Lists the users with their permissions.", "With --json it prints an array of objects: " + FIELDS
             },
             footer = {"", "Example:", "  tern user list"})
     int list(@Mixin ServerOptions server, @Mixin CommonOptions common) {
@@ -74,16 +74,14 @@ final class UserCommands {
     @Command(
             name = "create",
             description = {
-                "Creates a user. The first one has to be an administrator; from then on the server answers only who logs"
-                        + " in, on every port.",
-                "The user gets a random secret, which is printed once, unless a file has one. Applications sign with it:"
-                        + " clients of RocketMQ call the name access key, and the secret secret key.",
-                "With --json it prints an object: " + FIELDS + " And secret, if it was made."
+                "Creates a user. The first user must be an administrator; from then on the server " + "requires authentication on every port.",
+                "Unless a secret or password file is given, a random secret is generated and printed " + "once. Applications sign requests with it: in RocketMQ clients, the user name is the " + "access key and the secret is the secret key.",
+                "With --json it prints an object: " + FIELDS + " Also secret, if one was generated."
             },
             footer = {
                 "",
-                "Roles: application (only what 'tern grant' gives), reader (looks at everything), operator (changes",
-                "everything but users), admin.",
+                "Roles: application (only what 'tern grant' allows), reader (reads everything), operator " + "(changes",
+                "everything except users), admin.",
                 "",
                 "Examples:",
                 "  tern user create admin --role admin --save admin.credentials",
@@ -94,12 +92,12 @@ final class UserCommands {
     int create(
             @Mixin ServerOptions server,
             @Mixin CommonOptions common,
-            @Parameters(paramLabel = "USER", description = "the name") String name,
+            @Parameters(paramLabel = "USER", description = "user name") String name,
             @Mixin UserOptions options,
             @Option(
                             names = "--save",
                             paramLabel = "FILE",
-                            description = "write name and secret there, for --credentials, instead of printing it")
+                            description = "write the name and secret to this file, for --credentials, instead of printing the secret")
                     @Nullable
                     Path save) {
         Map<String, String> fields = options.fields(context.console());
@@ -109,7 +107,7 @@ final class UserCommands {
         }
         String secret = fields.get("secret");
         if (save != null && secret == null) {
-            throw new UsageException("--save: " + save + " (expected: only with a secret, which the file is for)");
+            throw new UsageException("--save: " + save + " (expected: only for a user with a secret)");
         }
         if (save != null && Files.exists(save)) {
             throw new UsageException("--save: " + save + " (expected: a file that does not exist yet)");
@@ -129,7 +127,7 @@ final class UserCommands {
         return ExitStatus.OK;
     }
 
-    /** Where it cannot be written, the secret must not be lost. */
+    /** Returns false if the file cannot be written, so that the secret is printed instead of lost. */
     private boolean save(Path file, Credentials who) {
         try {
             CredentialsFile.write(file, who);
@@ -143,7 +141,7 @@ final class UserCommands {
     @Command(
             name = "set",
             description = {
-                "Changes what is named of a user. Everything else stays as it is.",
+                "Updates a user. Omitted options keep their values.",
                 "With --json it prints an object: " + FIELDS
             },
             footer = {
@@ -156,7 +154,7 @@ final class UserCommands {
     int set(
             @Mixin ServerOptions server,
             @Mixin CommonOptions common,
-            @Parameters(paramLabel = "USER", description = "the name") String name,
+            @Parameters(paramLabel = "USER", description = "user name") String name,
             @Mixin UserOptions options) {
         Map<String, String> fields = options.fields(context.console());
         if (fields.isEmpty()) {
@@ -175,14 +173,14 @@ final class UserCommands {
     @Command(
             name = "delete",
             description = {
-                "Deletes a user and the tokens of that user. One administrator always stays. It does not ask back.",
+                "Deletes a user and the user's tokens, without confirmation. The last administrator " + "cannot be deleted.",
                 "With --json it prints an object: " + FIELDS
             },
             footer = {"", "Example:", "  tern user delete shop"})
     int delete(
             @Mixin ServerOptions server,
             @Mixin CommonOptions common,
-            @Parameters(paramLabel = "USER", description = "the name") String name) {
+            @Parameters(paramLabel = "USER", description = "user name") String name) {
         try (Servers servers = server.open(context)) {
             print(
                     common,
@@ -195,7 +193,7 @@ final class UserCommands {
     @Command(
             name = "import",
             description = {
-                "Takes over the accounts of RocketMQ 4: the file plain_acl.yml. Users of the same name are replaced.",
+                "Imports RocketMQ 4 accounts from plain_acl.yml. Users with the same name are replaced.",
                 "With --json it prints an array of objects: user, role, grants."
             },
             footer = {
@@ -207,10 +205,10 @@ final class UserCommands {
     int importFile(
             @Mixin ServerOptions server,
             @Mixin CommonOptions common,
-            @Parameters(paramLabel = "FILE", description = "as RocketMQ has it") Path file,
-            @Option(names = "--dry-run", description = "only say what would be done") boolean isTrial) {
+            @Parameters(paramLabel = "FILE", description = "RocketMQ's plain_acl.yml") Path file,
+            @Option(names = "--dry-run", description = "only show what would be imported") boolean isTrial) {
         PlainAcl found = PlainAcl.read(file);
-        found.notes().forEach(note -> context.console().err().println("not taken over: " + note));
+        found.notes().forEach(note -> context.console().err().println("not imported: " + note));
         if (!isTrial) {
             try (Servers servers = server.open(context)) {
                 var accounts = new Accounts(servers);
@@ -243,24 +241,26 @@ final class UserCommands {
         return fields;
     }
 
-    /** What a user can be. Secrets come from files: every user of the machine can read the arguments of a command. */
+    /**
+     * A user's attributes. Secrets come from files, because command lines are visible to every user of the machine.
+     */
     static final class UserOptions {
         @Option(names = "--role", paramLabel = "ROLE", description = "application, reader, operator or admin")
         private @Nullable String role;
 
-        @Option(names = "--enabled", paramLabel = "yes|no", description = "whether the user may do anything at all")
+        @Option(names = "--enabled", paramLabel = "yes|no", description = "enable or disable the user")
         private @Nullable String enabled;
 
         @Option(
                 names = "--secret-file",
                 paramLabel = "FILE",
-                description = "whose first line is the secret that applications sign with; - for standard input")
+                description = "file whose first line is the secret for signing requests; - for standard input")
         private @Nullable String secretFile;
 
         @Option(
                 names = "--password-file",
                 paramLabel = "FILE",
-                description = "whose first line is the password that a person logs in with; - for standard input")
+                description = "file whose first line is the login password; - for standard input")
         private @Nullable String passwordFile;
 
         Map<String, String> fields(Console console) {

@@ -1,7 +1,7 @@
 /**
- * The command line {@code tern}: one small class a command, all of them clients of the wire but {@code server} and
- * {@code log dump}. Results go to standard output (a table, or JSON with {@code --json}), everything said on the way to
- * standard error. Start at {@link io.ternmq.server.cli.Main}.
+ * The {@code tern} command line, with one small class per command. All commands except {@code server} and
+ * {@code log dump} are network clients. Results go to standard output (a table, or JSON with {@code --json}); progress
+ * and errors go to standard error. Start at {@link io.ternmq.server.cli.Main}.
  */
 @NullMarked
 package io.ternmq.server.cli;

@@ -6,39 +6,30 @@ import io.ternmq.protocol.remoting.RequestCode;
 import java.util.List;
 import java.util.Map;
 
-/** Looks after users, their rights and tokens. For any thread. */
+/** Manages users, their permissions and tokens. Thread-safe. */
 public final class Accounts {
 
     private final Servers servers;
 
-    /**
-     * Asks nothing yet.
-     *
-     * @param servers whom to ask
-     */
     public Accounts(Servers servers) {
         this.servers = servers;
     }
 
     /**
-     * Asks for users.
+     * Sends a user request and returns the resulting users.
      *
-     * @param action what to do, such as {@code grant}
-     * @param name   with whom; empty for all
-     * @param fields what more there is to say
-     * @return the users as they are now
+     * @param action such as {@code grant}
+     * @param name the user; empty for all
      */
     public List<JsonObject> users(String action, String name, Map<String, String> fields) {
         return ask(action, name, fields).objects("users");
     }
 
     /**
-     * Asks for anything.
+     * Sends an account request and returns the whole response.
      *
-     * @param action what to do, such as {@code create-token}
-     * @param name   with whom or what
-     * @param fields what more there is to say
-     * @return the whole answer
+     * @param action such as {@code create-token}
+     * @param name the user or token
      */
     public JsonObject ask(String action, String name, Map<String, String> fields) {
         String what = action.replace('-', ' ') + (name.isEmpty() ? " users" : " " + name);

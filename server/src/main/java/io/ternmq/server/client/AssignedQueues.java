@@ -19,7 +19,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** The queues that fall to this member, and where it is in each. Only the member's own thread touches it. */
+/** The queues assigned to this member, and its offsets in them. Confined to the member's thread. */
 final class AssignedQueues {
 
     private final AllocationStrategy strategy = AllocationStrategies.average();
@@ -28,13 +28,16 @@ final class AssignedQueues {
     private final MemberTerms terms;
     private final String topic;
     private final Topics topics;
-    /** That were there when this member came: of what is newer, nobody has seen the end pass. */
+    /**
+     * The queues that existed when this member joined. Newer queues are read from the beginning, so that no message is
+     * skipped.
+     */
     private final Set<Partition> firstQueues = new HashSet<>();
 
     private boolean hasBegun;
     private boolean topicIsThere;
 
-    /** @param topic that of the topics of the terms whose messages are wanted; the other one brings those that come back */
+    /** @param topic the subscribed topic, as opposed to the retry topic */
     AssignedQueues(Servers servers, MemberTerms terms, String topic) {
         this.servers = servers;
         this.terms = terms;
@@ -46,22 +49,22 @@ final class AssignedQueues {
         return progressByQueue.values();
     }
 
-    /** The member waits for the topic: all of its queues will be newer than the member. */
+    /** Records that the topic did not exist at join time, so all its queues count as new. */
     void beginBeforeTopic() {
         hasBegun = true;
     }
 
-    /** Whether the topic was there at the last division; it may come with its first message. */
+    /** Returns whether the topic existed at the last rebalance; its first message may create it. */
     boolean isTopicThere() {
         return topicIsThere;
     }
 
     /**
-     * Divides the queues anew.
+     * Recomputes the assignment.
      *
      * @param clientId this member
-     * @param seat     knows the others
-     * @return what this member read so far and now leaves to another
+     * @param seat the membership, which knows the other members
+     * @return the revoked queues
      */
     List<QueueProgress> rebalance(String clientId, Presence.Seat seat) {
         Map<Partition, Filter> mine = new TreeMap<>();
@@ -93,7 +96,7 @@ final class AssignedQueues {
         return new QueueProgress(queue, filter, fromEnd ? range.end() : range.begin(), -1);
     }
 
-    /** Tells the server how far we are, where it does not know. */
+    /** Commits the offsets that changed since the last commit. */
     void commit(Collection<QueueProgress> which) {
         Map<Partition, Long> offsets = new HashMap<>();
         for (QueueProgress progress : which) {

@@ -12,35 +12,28 @@ import java.util.Optional;
 import org.agrona.concurrent.EpochClock;
 
 /**
- * Notes who did what when, as messages of a topic of its own, so that a server keeps it as it keeps everything. A body is a JSON object:
- * when (ISO 8601, UTC), who (user@host), action, subject (a group or a topic), and what else there is to say of the action.
+ * Writes the audit log as messages in a dedicated topic, so that the server stores it like any other data. Each body
+ * is a JSON object: when (ISO 8601, UTC), who (user@host), action, subject (a group or a topic), and action-specific
+ * details.
  */
 public final class AuditTrail {
 
-    /** Where it lies. */
     public static final String TOPIC = OwnNames.AUDIT_TOPIC;
 
     private final Servers servers;
     private final EpochClock clock;
 
-    /**
-     * Notes nothing yet.
-     *
-     * @param servers where to
-     * @param clock   the time of day
-     */
     public AuditTrail(Servers servers, EpochClock clock) {
         this.servers = servers;
         this.clock = clock;
     }
 
     /**
-     * Notes something that was done.
+     * Records a completed action.
      *
-     * @param action  the command, such as {@code dlq purge}
-     * @param subject the group or the topic that it was about
-     * @param more    what else there is to say
-     * @return what went wrong, in one line; empty when it is stored
+     * @param action the command, such as {@code dlq purge}
+     * @param subject the affected group or topic
+     * @return a one-line error; empty on success
      */
     public Optional<String> note(String action, String subject, Map<String, ?> more) {
         Map<String, Object> line = new LinkedHashMap<>();
@@ -60,11 +53,11 @@ public final class AuditTrail {
             new MessageSender(servers, TOPIC).send(new OutgoingMessage(TOPIC, properties, body));
             return Optional.empty();
         } catch (TernMQException notNoted) {
-            return Optional.of("it is done, but not noted in topic " + TOPIC + ": " + notNoted.getMessage());
+            return Optional.of("the command succeeded, but was not recorded in topic " + TOPIC + ": " + notNoted.getMessage());
         }
     }
 
-    /** Whoever works for another user counts, not that user. */
+    /** Under sudo, returns the invoking user. */
     private static String who() {
         String user = System.getenv().getOrDefault("SUDO_USER", System.getProperty("user.name", "?"));
         return user + "@" + ThisHost.name();

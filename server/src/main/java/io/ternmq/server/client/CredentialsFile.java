@@ -25,12 +25,10 @@ public final class CredentialsFile {
     private CredentialsFile() {}
 
     /**
-     * Reads one.
+     * Reads a credentials file.
      *
-     * @param file where it is
-     * @return who it names
-     * @throws IOException              when it cannot be read
-     * @throws IllegalArgumentException when it names nobody
+     * @throws IOException if it cannot be read
+     * @throws IllegalArgumentException if the user or secret is missing or invalid
      */
     public static Credentials read(Path file) throws IOException {
         var lines = new Properties();
@@ -59,11 +57,9 @@ public final class CredentialsFile {
     }
 
     /**
-     * Writes one that only this user may read.
+     * Creates a credentials file that only its owner can read.
      *
-     * @param file does not exist yet
-     * @param who  whom it names
-     * @throws IOException when it exists, or cannot be written
+     * @throws IOException if it exists or cannot be written
      */
     public static void write(Path file, Credentials who) throws IOException {
         OwnersFile.create(

@@ -3,7 +3,7 @@ package io.ternmq.server.client;
 import io.ternmq.Partition;
 import io.ternmq.broker.manage.RedriveMarks;
 
-/** The dead letters of a group on one broker, and which of them were sent again. One thread. */
+/** A group's dead letters on one broker, and which of them were redriven. Not thread-safe. */
 public final class DeadLetterQueue {
 
     private final Partition queue;
@@ -19,95 +19,50 @@ public final class DeadLetterQueue {
         marks.nothingBefore(minOffset);
     }
 
-    /**
-     * Where they lie.
-     *
-     * @return the queue
-     */
     public Partition queue() {
         return queue;
     }
 
-    /**
-     * The oldest that is there.
-     *
-     * @return its offset; {@link #endOffset} when none is there
-     */
+    /** Returns the oldest retained offset; {@link #endOffset} if the queue is empty. */
     public long minOffset() {
         return minOffset;
     }
 
-    /**
-     * The end, when it was asked for.
-     *
-     * @return the offset that the next one would have got
-     */
+    /** Returns the end offset at the time of the lookup. */
     public long endOffset() {
         return endOffset;
     }
 
-    /**
-     * How many there are.
-     *
-     * @return those that were sent again included
-     */
+    /** Returns the number of dead letters, including redriven ones. */
     public long count() {
         return endOffset - minOffset;
     }
 
-    /**
-     * How many were not sent again.
-     *
-     * @return 0 or more
-     */
+    /** Returns the number of dead letters not yet redriven. */
     public long leftCount() {
         return Math.max(0, endOffset - marks.floor() - marks.aheadCount());
     }
 
-    /**
-     * Where those begin that were not sent again.
-     *
-     * @return all before this offset were
-     */
+    /** Returns the offset below which all dead letters were redriven. */
     public long firstLeftOffset() {
         return marks.floor();
     }
 
-    /**
-     * Tells whether a dead letter was sent again.
-     *
-     * @param message one of this queue
-     * @return whether it was
-     */
     public boolean isRedriven(ReceivedMessage message) {
         return marks.isDone(message.queueOffset(), message.position());
     }
 
-    /**
-     * Tells whether this one could be noted as sent again.
-     *
-     * @param message one of this queue
-     * @return false when too many were already that are not the first ones
-     */
+    /** Returns whether the message can be marked as redriven; false if too many are already marked out of order. */
     public boolean hasRoomFor(ReceivedMessage message) {
         return message.queueOffset() <= marks.floor() || marks.hasRoom();
     }
 
-    /**
-     * Notes that a dead letter was sent again, or that it was before and its turn has come.
-     *
-     * @param message one of this queue
-     */
+    /** Marks a dead letter as redriven. Also called for one marked earlier, once all before it are redriven. */
     public void redriven(ReceivedMessage message) {
         marks.done(message.queueOffset(), message.position());
     }
 
-    /**
-     * Notes that there is no message up to an offset.
-     *
-     * @param from the first offset that was asked for
-     * @param to   the first that there may be
-     */
+    /** Records that there are no messages from {@code from} up to, but excluding, {@code to}. */
     public void nothing(long from, long to) {
         if (marks.floor() == from) {
             marks.nothingBefore(to);

@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Looks after the messages that groups could not handle. What was sent again is kept by the server as a setting, one for each
- * queue of dead letters. For any thread.
+ * Manages dead letters. Which ones were redriven is stored in the server's KV config, one entry per dead-letter queue.
+ * Thread-safe.
  */
 public final class DeadLetters {
 
@@ -25,21 +25,12 @@ public final class DeadLetters {
     private final Servers servers;
     private final Topics topics;
 
-    /**
-     * Asks nothing yet.
-     *
-     * @param servers whom to ask
-     */
     public DeadLetters(Servers servers) {
         this.servers = servers;
         this.topics = new Topics(servers);
     }
 
-    /**
-     * Lists the groups that have a place for dead letters.
-     *
-     * @return their names, in alphabetical order
-     */
+    /** Returns the groups that have a dead-letter topic, sorted by name. */
     public List<String> groups() {
         return topics.allNames().stream()
                 .filter(topic -> topic.startsWith(TOPIC_PREFIX))
@@ -47,12 +38,7 @@ public final class DeadLetters {
                 .toList();
     }
 
-    /**
-     * Names the topic of a group's dead letters.
-     *
-     * @param group its name
-     * @return the topic, which need not exist
-     */
+    /** Returns the name of a group's dead-letter topic, which need not exist. */
     public static String topic(String group) {
         return TOPIC_PREFIX + group;
     }
@@ -64,11 +50,9 @@ public final class DeadLetters {
     }
 
     /**
-     * Finds a group's dead letters.
+     * Returns a group's dead-letter queues, one per broker, with their redrive marks.
      *
-     * @param group its name
-     * @return one a broker, with what was sent again
-     * @throws InvalidRequestException when it has none
+     * @throws InvalidRequestException if the group has no dead letters
      */
     public List<DeadLetterQueue> queues(String group) {
         List<DeadLetterQueue> found = new ArrayList<>();
@@ -83,15 +67,11 @@ public final class DeadLetters {
         return found;
     }
 
-    /**
-     * Keeps what was sent again.
-     *
-     * @param queue with its marks
-     */
+    /** Persists the queue's redrive marks. */
     public void keepMarks(DeadLetterQueue queue) {
         askNameServer(
                 RequestCode.PUT_KV_CONFIG,
-                "note what was redriven from " + queue.queue(),
+                "save the redrive marks of " + queue.queue(),
                 queue.queue(),
                 queue.marks().text());
     }
@@ -99,14 +79,13 @@ public final class DeadLetters {
     /**
      * Deletes all dead letters of a group.
      *
-     * @param group its name
-     * @throws InvalidRequestException when it has none
+     * @throws InvalidRequestException if it has none
      */
     public void purge(String group) {
         TopicRoute route = route(group);
         topics.delete(topic(group));
         for (Partition queue : route.readable()) {
-            askNameServer(RequestCode.DELETE_KV_CONFIG, "forget marks of " + queue, queue, "");
+            askNameServer(RequestCode.DELETE_KV_CONFIG, "delete the redrive marks of " + queue, queue, "");
         }
     }
 
@@ -129,7 +108,7 @@ public final class DeadLetters {
     }
 
     private String keptMarks(Partition queue) {
-        String what = "ask what was redriven from " + queue;
+        String what = "get the redrive marks of " + queue;
         return servers.askNameServer(
                 () -> setting(RequestCode.GET_KV_CONFIG, what, queue), answer -> switch (answer.code()) {
                     case ResponseCode.SUCCESS -> answer.getRequired("value");
@@ -143,13 +122,9 @@ public final class DeadLetters {
     }
 
     /**
-     * Finds one dead letter.
+     * Returns the dead letter at an offset.
      *
-     * @param group  whose
-     * @param queue  where it lies
-     * @param offset its offset
-     * @return the message
-     * @throws InvalidRequestException when there is none
+     * @throws InvalidRequestException if there is none
      */
     public ReceivedMessage at(String group, DeadLetterQueue queue, long offset) {
         if (offset >= queue.minOffset() && offset < queue.endOffset()) {
@@ -165,12 +140,9 @@ public final class DeadLetters {
     }
 
     /**
-     * Finds one dead letter.
+     * Returns the dead letter with an id.
      *
-     * @param group whose
-     * @param id    its id
-     * @return the message
-     * @throws InvalidRequestException when there is none
+     * @throws InvalidRequestException if there is none
      */
     public ReceivedMessage withId(String group, String id) {
         return new MessageSearch(servers)
@@ -179,12 +151,7 @@ public final class DeadLetters {
                         () -> new InvalidRequestException("no dead letter with id '" + id + "' of group " + group));
     }
 
-    /**
-     * Tells where a dead letter came from.
-     *
-     * @param message a dead letter
-     * @return the topic it was sent to first; empty when it does not say
-     */
+    /** Returns a dead letter's original topic; empty if it is not recorded. */
     public static Optional<String> originTopic(ReceivedMessage message) {
         return Redriver.originTopic(message.properties());
     }

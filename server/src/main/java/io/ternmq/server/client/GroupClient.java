@@ -3,12 +3,10 @@ package io.ternmq.server.client;
 import io.ternmq.client.json.JsonObject;
 
 /**
- * A member of a group as the server sees it.
+ * A group member as the server sees it.
  *
- * @param clientId its name for itself
- * @param address  where it connects from
- * @param language what it is written in
- * @param version  RocketMQ's number of its version
+ * @param language the client's programming language
+ * @param version RocketMQ's numeric client version
  */
 public record GroupClient(String clientId, String address, String language, long version) {
 

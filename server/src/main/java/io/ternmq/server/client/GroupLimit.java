@@ -1,14 +1,14 @@
 package io.ternmq.server.client;
 
-/** What may be limited of what a group is given. */
+/** The delivery rate limits of a consumer group. */
 public enum GroupLimit {
-    /** Messages a second, all members together. */
+    /** Messages per second for the whole group. */
     MESSAGES("limit.messages-per-second"),
-    /** Bytes a second, all members together. */
+    /** Bytes per second for the whole group. */
     BYTES("limit.bytes-per-second"),
-    /** Messages a second of each connection. */
+    /** Messages per second for each connection. */
     CLIENT_MESSAGES("limit.client-messages-per-second"),
-    /** Bytes a second of each connection. */
+    /** Bytes per second for each connection. */
     CLIENT_BYTES("limit.client-bytes-per-second");
 
     private final String attribute;

@@ -33,12 +33,12 @@ import org.agrona.concurrent.EpochClock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A member of a consumer group that shares queues with the others, as RocketMQ's own clients do: it computes its part of them, keeps one pull waiting
- * in each, and commits how far it is. Unlike a consumer of the API it hands messages over one by one, and one that was not taken back as done comes
- * again.
+ * A consumer group member that works like RocketMQ's own clients: it computes its queue assignment, keeps one long
+ * poll open per queue, and commits its offsets. Unlike the API's consumer it returns messages one at a time, and an
+ * unacknowledged message is redelivered.
  *
- * <p>Everything happens on the thread that calls {@link #next}; what other threads learn (answers, the server's
- * requests) is put into a queue for it. Only {@link #wakeUp} is for any thread.
+ * <p>All work happens on the thread that calls {@link #next}; other threads enqueue events (responses, server
+ * requests) for it. Only {@link #wakeUp} is thread-safe.
  */
 public final class GroupMember implements QueueAccess.Member {
 
@@ -66,20 +66,13 @@ public final class GroupMember implements QueueAccess.Member {
     private boolean woken;
     private @Nullable Delivery current;
 
-    /** A message, its queue, and where the queue stands once the message is consumed. */
+    /** A message, its queue, and the offset to commit once it is consumed. */
     private record Delivery(ReceivedMessage message, QueueProgress progress, long offsetAfter) {}
 
-    /**
-     * What a member wants.
-     *
-     * @param group   the group
-     * @param topic   what it reads
-     * @param filter  which messages of it
-     * @param startAt where the group begins in queues that it never read
-     */
+    /** @param startAt the start position in queues without a committed offset */
     public record Wish(String group, String topic, Filter filter, StartAt startAt) {
 
-        /** Where messages wait that the group failed to consume: every member reads it too. */
+        /** Adds the group's retry topic, which every member also reads. */
         private MemberTerms terms() {
             Map<String, Filter> topics = Map.of(topic, filter, RETRY_PREFIX + group, Filter.all());
             return new MemberTerms(group, MemberTerms.Mode.PARTITIONED, topics, false, Optional.empty(), startAt);
@@ -87,11 +80,8 @@ public final class GroupMember implements QueueAccess.Member {
     }
 
     /**
-     * Joins nothing yet.
-     *
-     * @param servers what it talks to, its own: they are closed with it
-     * @param wish    what is wanted
-     * @param notices gets a line when something fails that is tried again
+     * @param servers owned by this consumer and closed with it
+     * @param notices receives a line when an operation fails and is retried
      */
     public GroupMember(Servers servers, Wish wish, Consumer<String> notices) {
         this.servers = servers;
@@ -120,7 +110,7 @@ public final class GroupMember implements QueueAccess.Member {
         commitAtMs = clock.time() + COMMIT_EVERY_MS;
     }
 
-    /** @return false when there is no topic yet, and the servers make none by themselves: somebody has to */
+    /** Returns false if the topic does not exist and auto-creation is disabled. */
     private boolean joinWherePossible() {
         rebalanceAtMs = clock.time() + RETRY_AFTER_MS;
         servers.routes().forget(topic);
@@ -133,7 +123,7 @@ public final class GroupMember implements QueueAccess.Member {
         return true;
     }
 
-    /** Where the topic will be, with the first message that is sent to it. */
+    /** Returns whether the topic's first message would create it. */
     private boolean hasFutureBrokers() {
         try {
             return !servers.await(servers.routes().writable(topic)).isEmpty();
@@ -161,7 +151,7 @@ public final class GroupMember implements QueueAccess.Member {
         }
     }
 
-    /** @return false when the caller of {@link #next} shall get its thread back */
+    /** Returns false if {@link #next} should return to its caller. */
     private boolean runEvent(long waitMs) {
         try {
             Runnable event = events.poll(waitMs, TimeUnit.MILLISECONDS);
@@ -189,7 +179,7 @@ public final class GroupMember implements QueueAccess.Member {
         events.add(() -> woken = true);
     }
 
-    /** Commits what is consumed and leaves the group. */
+    /** Commits the consumed offsets and leaves the group. */
     @Override
     public void close() {
         attempt("commit", () -> assigned.commit(assigned.all()));
@@ -208,7 +198,7 @@ public final class GroupMember implements QueueAccess.Member {
             return;
         }
         if (nowMs >= rebalanceAtMs) {
-            attempt("divide the queues", this::rebalance);
+            attempt("rebalance", this::rebalance);
         }
         if (nowMs >= commitAtMs) {
             commitAtMs = nowMs + COMMIT_EVERY_MS;
@@ -254,7 +244,7 @@ public final class GroupMember implements QueueAccess.Member {
             take(progress, found);
             return;
         }
-        String why = failure == null ? "no answer" : Failures.cause(failure).getMessage();
+        String why = failure == null ? "no response" : Failures.cause(failure).getMessage();
         outage.failed(String.valueOf(why));
         progress.pullAgainAt(clock.time() + RETRY_AFTER_MS);
     }
@@ -269,7 +259,7 @@ public final class GroupMember implements QueueAccess.Member {
         }
     }
 
-    /** The server asks to go on elsewhere. Event loop. */
+    /** Handles the server's request to reset offsets. Runs on the event loop. */
     private PushAnswer resetAsked(Connection from, RemotingFrame request) {
         Map<Partition, Long> offsets = Resets.offsets(request);
         events.add(() -> attempt("reset offsets", () -> reset(offsets)));
@@ -294,7 +284,7 @@ public final class GroupMember implements QueueAccess.Member {
         progress.moveTo(offset);
     }
 
-    /** What fails here is tried again at its next turn. */
+    /** Runs an operation; a failure is reported, and the operation is retried when it is next due. */
     private void attempt(String what, Runnable attempt) {
         try {
             attempt.run();

@@ -7,7 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** How a consumer group is set: all that the server said of it, with what is changed. Immutable. */
+/** A consumer group's configuration: every field that the server returned, plus pending changes. Immutable. */
 public final class GroupSettings {
 
     private static final String NAME = "groupName";
@@ -26,12 +26,7 @@ public final class GroupSettings {
         this.attributeChanges = attributeChanges;
     }
 
-    /**
-     * Those of a group that nobody set.
-     *
-     * @param group its name
-     * @return what the server would give it
-     */
+    /** Returns the server's defaults for a new group. */
     public static GroupSettings usual(String group) {
         return new GroupSettings(Map.of(NAME, group), Map.of());
     }
@@ -50,99 +45,47 @@ public final class GroupSettings {
         return new GroupSettings(changed, attributeChanges);
     }
 
-    /**
-     * How often a message that failed is given again.
-     *
-     * @return 0 or more
-     */
+    /** Returns the maximum number of redeliveries of a failed message. */
     public long retries() {
         return json().number(RETRIES, RETRIES_USUAL);
     }
 
-    /**
-     * Changes how often a message that failed is given again.
-     *
-     * @param count 0 or more
-     * @return the same with so many
-     */
     public GroupSettings withRetries(int count) {
         return with(RETRIES, count);
     }
 
-    /**
-     * Whether members get messages.
-     *
-     * @return false while the group is paused
-     */
+    /** Returns false while the group is paused. */
     public boolean isConsuming() {
         return Boolean.parseBoolean(json().text(CONSUMING, "true"));
     }
 
-    /**
-     * Lets members get messages, or not.
-     *
-     * @param consuming false pauses the group
-     * @return the same with this
-     */
     public GroupSettings withConsuming(boolean consuming) {
         return with(CONSUMING, consuming);
     }
 
-    /**
-     * Whether each member may ask for all messages.
-     *
-     * @return whether RocketMQ's broadcasting mode is allowed
-     */
+    /** Returns whether RocketMQ's broadcast mode is allowed. */
     public boolean mayBroadcast() {
         return Boolean.parseBoolean(json().text(BROADCAST, "true"));
     }
 
-    /**
-     * Lets each member ask for all messages, or not.
-     *
-     * @param allowed whether RocketMQ's broadcasting mode is allowed
-     * @return the same with this
-     */
     public GroupSettings withBroadcast(boolean allowed) {
         return with(BROADCAST, allowed);
     }
 
-    /**
-     * How long a message that failed waits.
-     *
-     * @return the policy
-     */
     public RetryDelays retryDelays() {
         return RetryDelays.of(json().object(RETRY_POLICY));
     }
 
-    /**
-     * Changes how long a message that failed waits.
-     *
-     * @param delays the policy
-     * @return the same with this
-     */
     public GroupSettings withRetryDelays(RetryDelays delays) {
         return with(RETRY_POLICY, delays.toMap());
     }
 
-    /**
-     * A limit of how much the group is given.
-     *
-     * @param limit which one
-     * @return a second; 0 without a limit
-     */
+    /** Returns a rate limit per second; 0 if unlimited. */
     public long rate(GroupLimit limit) {
         return Long.parseLong(json().object(ATTRIBUTES).text(limit.attribute(), "0"));
     }
 
-    /**
-     * Changes a limit of how much the group is given.
-     *
-     * @param limit     which one
-     * @param perSecond 0 takes it away
-     * @return the same with this
-     */
+    /** Returns a copy with a new rate limit; 0 removes the limit. */
     public GroupSettings withRate(GroupLimit limit, long perSecond) {
         Map<String, String> attributes = new TreeMap<>();
         JsonObject now = json().object(ATTRIBUTES);
@@ -157,7 +100,7 @@ public final class GroupSettings {
         return new GroupSettings(with(ATTRIBUTES, attributes).fields, changes);
     }
 
-    /** @return as the server reads them; of the attributes only what changes */
+    /** Returns the request body, which lists only the changed attributes. */
     byte[] toBody() {
         Map<String, Object> request = new LinkedHashMap<>(fields);
         request.put(ATTRIBUTES, attributeChanges);

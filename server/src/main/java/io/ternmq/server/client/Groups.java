@@ -20,7 +20,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Looks after consumer groups. For any thread. */
+/** Manages consumer groups. Thread-safe. */
 public final class Groups {
 
     private static final long END = -1;
@@ -28,20 +28,11 @@ public final class Groups {
     private final Servers servers;
     private final Map<Partition, CompletableFuture<Long>> beginOffsets = new ConcurrentHashMap<>();
 
-    /**
-     * Asks nothing yet.
-     *
-     * @param servers whom to ask
-     */
     public Groups(Servers servers) {
         this.servers = servers;
     }
 
-    /**
-     * Lists the groups of the cluster with their configuration.
-     *
-     * @return configuration by name, in alphabetical order
-     */
+    /** Returns the configuration of every group in the cluster, sorted by name. */
     public Map<String, JsonObject> configs() {
         List<JsonObject> tables = servers.askBrokers(broker -> servers.call(
                         RequestCode.GET_ALL_SUBSCRIPTIONGROUP_CONFIG, "list the groups")
@@ -51,22 +42,12 @@ public final class Groups {
         return configs;
     }
 
-    /**
-     * Asks how a group is set.
-     *
-     * @param group its name
-     * @return its settings; empty when it does not exist
-     */
+    /** Returns a group's settings; empty if it does not exist. */
     public Optional<GroupSettings> settings(String group) {
         return Optional.ofNullable(configs().get(group)).map(GroupSettings::of);
     }
 
-    /**
-     * Creates a group on every broker, or changes it.
-     *
-     * @param group    its name
-     * @param settings from now on
-     */
+    /** Creates or updates a group on every broker. */
     public void put(String group, GroupSettings settings) {
         servers.askBrokers(
                 broker -> servers.call(RequestCode.UPDATE_AND_CREATE_SUBSCRIPTIONGROUP, "create group " + group)
@@ -74,11 +55,7 @@ public final class Groups {
                         .expect(broker));
     }
 
-    /**
-     * Deletes a group and its progress on every broker.
-     *
-     * @param group its name
-     */
+    /** Deletes a group and its offsets on every broker. */
     public void delete(String group) {
         servers.askBrokers(broker -> servers.call(RequestCode.DELETE_SUBSCRIPTIONGROUP, "delete group " + group)
                 .field("groupName", group)
@@ -86,12 +63,7 @@ public final class Groups {
                 .expect(broker));
     }
 
-    /**
-     * Says that a group does not exist, and which one may have been meant.
-     *
-     * @param group its name
-     * @return to be thrown
-     */
+    /** Returns the exception for an unknown group, with a spelling suggestion. */
     public InvalidRequestException missing(String group) {
         String meant = NearestWord.of(group, List.copyOf(configs().keySet()))
                 .map(name -> "; did you mean '" + name + "'?")
@@ -100,12 +72,7 @@ public final class Groups {
                 "group '" + group + "' does not exist" + meant + " (expected: one that 'tern group list' shows)");
     }
 
-    /**
-     * Lists the members of a group that are connected now.
-     *
-     * @param group its name
-     * @return by client id
-     */
+    /** Returns the group's connected members, sorted by client id. */
     public List<GroupClient> clients(String group) {
         String what = "list the members of group " + group;
         Map<String, GroupClient> clients = new TreeMap<>();
@@ -124,15 +91,10 @@ public final class Groups {
         return List.copyOf(clients.values());
     }
 
-    /**
-     * Tells how far a group is.
-     *
-     * @param group its name
-     * @return one row a queue in which it has an offset, sorted by topic, broker and number
-     */
+    /** Returns the group's committed offsets, sorted by topic, broker and queue id. */
     public List<GroupProgress> progress(String group) {
         List<List<GroupProgress>> answers = servers.askBrokers(
-                broker -> servers.call(RequestCode.GET_CONSUME_STATS, "ask for the progress of group " + group)
+                broker -> servers.call(RequestCode.GET_CONSUME_STATS, "get the offsets of group " + group)
                         .field("consumerGroup", group)
                         .expect(broker, Groups::rows));
         return servers
@@ -145,7 +107,10 @@ public final class Groups {
                 .toList();
     }
 
-    /** What has expired is not ahead of anybody. Servers do not tell it here, so the queues of who lags are asked for it. */
+    /**
+     * Expired messages do not count as lag. The response lacks the first retained offset, so it is looked up for each
+     * lagging queue.
+     */
     private CompletableFuture<GroupProgress> withBegin(GroupProgress progress) {
         return progress.lag() == 0
                 ? CompletableFuture.completedFuture(progress)
@@ -174,12 +139,10 @@ public final class Groups {
     }
 
     /**
-     * Makes a group go on elsewhere: at once where members are connected, else from its next start.
+     * Resets a group's offsets: immediately for connected members, otherwise from their next start.
      *
-     * @param group its name
-     * @param topic in which topic, which exists
-     * @param time  where to go on; {@link Instant#MAX} for the end
-     * @return the queues and their new offsets
+     * @param time the new position; {@link Instant#MAX} for the end
+     * @return the new offset of each queue
      */
     public Map<Partition, Long> reset(String group, String topic, Instant time) {
         boolean anyOffline = false;
@@ -196,7 +159,7 @@ public final class Groups {
         return targets;
     }
 
-    /** @return whether the broker has done it: some leave it to members, and none is there */
+    /** Returns false if the broker leaves the reset to the members and none is online. */
     private CompletableFuture<Boolean> resetOnline(String group, String topic, Instant time, Connection broker) {
         String what = "reset group " + group + " in topic " + topic;
         return servers.call(RequestCode.INVOKE_BROKER_TO_RESET_OFFSET, what)

@@ -11,27 +11,19 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Looks single messages up. For any thread. */
+/** Looks messages up by key or id. Thread-safe. */
 public final class MessageSearch {
 
     private final Servers servers;
 
-    /**
-     * Asks nothing yet.
-     *
-     * @param servers whom to ask
-     */
     public MessageSearch(Servers servers) {
         this.servers = servers;
     }
 
     /**
-     * Finds messages by a key.
+     * Returns the messages with a key, newest first.
      *
-     * @param topic    whose messages
-     * @param key      one of the keys that their sender gave them
-     * @param countMax how many at most, from each broker
-     * @return newest first; none when no message has that key
+     * @param countMax the maximum per broker
      */
     public List<ReceivedMessage> byKey(String topic, String key, int countMax) {
         return query(topic, key, countMax, false).stream()
@@ -39,13 +31,7 @@ public final class MessageSearch {
                 .toList();
     }
 
-    /**
-     * Finds a message by its id.
-     *
-     * @param topic whose message
-     * @param id    the id its sender gave it, or its offset id
-     * @return the message; empty when there is none
-     */
+    /** Finds a message by its producer-assigned id or its offset id. */
     public Optional<ReceivedMessage> byId(String topic, String id) {
         Optional<ReceivedMessage> found = query(topic, id, 1, true).stream()
                 .filter(message -> message.id().equals(id))
@@ -53,7 +39,7 @@ public final class MessageSearch {
         return found.isPresent() ? found : byOffsetId(topic, id);
     }
 
-    /** Finds a message on one broker by the id that its sender gave it. */
+    /** Finds a message on one broker by its producer-assigned id. */
     CompletableFuture<Optional<ReceivedMessage>> byUniqueKey(Partition queue, String id) {
         Connection broker = servers.routes().connection(queue.broker());
         return ask(broker, queue.topic(), id, 1, true)
@@ -87,7 +73,7 @@ public final class MessageSearch {
                 });
     }
 
-    /** Finds a message by where it lies. */
+    /** Finds a message by the log position in its offset id. */
     Optional<ReceivedMessage> byOffsetId(String topic, String id) {
         OffsetMessageId offsetId;
         try {

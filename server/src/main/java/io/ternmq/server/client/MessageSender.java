@@ -18,11 +18,11 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Sends messages of one topic to its queues in turn. For any thread. */
+/** Sends messages to the queues of one topic, round-robin. Thread-safe. */
 public final class MessageSender {
 
     private static final String GROUP = "TERN_CLI";
-    /** What a command is given it sends as it is. */
+    /** The command line sends bodies unchanged. */
     private static final int NEVER_COMPRESSED = Integer.MAX_VALUE;
 
     private final Servers servers;
@@ -31,13 +31,7 @@ public final class MessageSender {
     private final MessageIds ids;
     private final AtomicInteger turn = new AtomicInteger();
 
-    /**
-     * Sends nothing yet.
-     *
-     * @param servers whom to send to
-     * @param topic   one that exists, or that its first message makes
-     * @throws io.ternmq.TernMQException when it does not exist and will not, or may not be written
-     */
+    /** @throws io.ternmq.TernMQException if the topic does not exist and cannot be auto-created, or is not writable */
     public MessageSender(Servers servers, String topic) {
         this.servers = servers;
         this.sender = new Sender(
@@ -49,32 +43,16 @@ public final class MessageSender {
                 () -> Instant.ofEpochMilli(servers.terms().clock().time()));
     }
 
-    /**
-     * Sends a message and waits until it is stored.
-     *
-     * @param message what
-     * @return where it lies
-     */
+    /** Sends a message and waits until it is stored. */
     public Stored send(OutgoingMessage message) {
         return servers.await(sendAsync(message));
     }
 
-    /**
-     * Sends a message without waiting.
-     *
-     * @param message what
-     * @return completes when it is stored
-     */
     public CompletableFuture<Stored> sendAsync(OutgoingMessage message) {
         return send(draft(message));
     }
 
-    /**
-     * Chooses a queue and an id for a message. Sent again it goes to the same queue with the same id.
-     *
-     * @param message what
-     * @return to be sent
-     */
+    /** Assigns a queue and an id to a message, which stay the same on retries. */
     public Draft draft(OutgoingMessage message) {
         String own = message.properties().get(PropertyNames.UNIQUE_KEY);
         String id = own == null ? ids.next() : own;
@@ -90,21 +68,13 @@ public final class MessageSender {
                 servers.terms().clock().time());
     }
 
-    /**
-     * Sends a message without waiting.
-     *
-     * @param draft what and where
-     * @return completes when it is stored
-     */
     public CompletableFuture<Stored> send(Draft draft) {
         return sender.send(draft);
     }
 
     /**
-     * Sends a message whose first attempt failed, unless that has stored it after all. Its queue may be at another server by now.
-     *
-     * @param draft what and where
-     * @return completes when it is stored, by whichever attempt
+     * Retries a failed send, unless the first attempt stored the message after all. The queue may have moved to
+     * another server meanwhile.
      */
     public CompletableFuture<Stored> sendUnlessStored(Draft draft) {
         Partition queue = draft.partition();

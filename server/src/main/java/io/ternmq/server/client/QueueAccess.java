@@ -17,83 +17,57 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A queue as commands send to it, consume from it and browse it, whether a server has it or a database. What cannot be done fails with a
- * {@link io.ternmq.TernMQException} whose message is one line.
+ * The send, consume and browse operations of the commands, on a server or a database. Failures are thrown as a
+ * {@link io.ternmq.TernMQException} with a one-line message.
  */
 public interface QueueAccess extends AutoCloseable {
 
-    /** A message on its way: sent again it keeps its id, and is stored once. */
+    /** A message ready to send. On retries it keeps its id and is stored only once. */
     interface Letter {
 
-        /**
-         * Sends it without waiting.
-         *
-         * @return completes when it is stored
-         */
+        /** Sends the message; the future completes when it is stored. */
         CompletableFuture<Stored> send();
 
-        /**
-         * Sends it after an attempt that failed, unless that has stored it after all.
-         *
-         * @return completes when it is stored, by whichever attempt
-         */
+        /** Retries a failed send, unless the earlier attempt stored the message after all. */
         CompletableFuture<Stored> sendUnlessStored();
     }
 
-    /** A member of a group that gets messages one by one. One thread, but for {@link #wakeUp}. */
+    /** A group member that receives messages one at a time. Only {@link #wakeUp} is thread-safe. */
     interface Member extends AutoCloseable {
 
-        /** Joins the group. */
         void join();
 
         /**
-         * Waits for a message. Whoever calls again says by it that the one before is consumed.
+         * Acknowledges the previous message and waits for the next.
          *
-         * @param timeout how long to wait
-         * @return null when none came, or somebody called {@link #wakeUp}
+         * @return null on timeout or after {@link #wakeUp}
          */
         @Nullable
         ReceivedMessage next(Duration timeout);
 
-        /** Says that the message last returned is consumed. */
+        /** Acknowledges the last message returned. */
         void done();
 
-        /** Lets a waiting {@link #next} return soon. For any thread. */
+        /** Makes a blocked {@link #next} return soon. Thread-safe. */
         void wakeUp();
 
-        /** Leaves the group; what is not done comes again. */
+        /** Leaves the group; unacknowledged messages are redelivered. */
         @Override
         void close();
     }
 
-    /**
-     * How the queue is.
-     *
-     * @return with reasons where it is not up
-     */
     Health health();
 
-    /**
-     * Lists the topics that users made.
-     *
-     * @return names in alphabetical order
-     */
+    /** Returns the names of the user topics, sorted. */
     List<String> topics();
 
-    /**
-     * Finds where a topic is read.
-     *
-     * @param topic its name
-     * @return its queues; none when it does not exist
-     */
+    /** Returns a topic's readable queues; empty if it does not exist. */
     List<Partition> find(String topic);
 
     /**
-     * Finds where a topic is read that must be there.
+     * Returns a topic's readable queues.
      *
-     * @param topic its name
-     * @return its queues
-     * @throws InvalidRequestException when there is no such topic
+     * @throws InvalidRequestException if there is no such topic
      */
     default List<Partition> get(String topic) {
         List<Partition> queues = find(topic);
@@ -103,13 +77,7 @@ public interface QueueAccess extends AutoCloseable {
         return queues;
     }
 
-    /**
-     * Says that a topic does not exist, and which one may have been meant.
-     *
-     * @param topic its name
-     * @param known those that exist
-     * @return to be thrown
-     */
+    /** Returns the exception for an unknown topic, with a spelling suggestion from {@code known}. */
     static InvalidRequestException missing(String topic, List<String> known) {
         String meant = NearestWord.of(topic, known)
                 .map(name -> "; did you mean '" + name + "'?")
@@ -118,66 +86,27 @@ public interface QueueAccess extends AutoCloseable {
                 "topic '" + topic + "' does not exist" + meant + " (expected: one that 'tern topic list' shows)");
     }
 
-    /**
-     * What a queue has.
-     *
-     * @param queue which
-     * @return the first offset that is there, and the one behind the last
-     */
+    /** Returns a queue's first retained offset and its end offset (exclusive). */
     OffsetRange range(Partition queue);
 
-    /**
-     * Where a time is.
-     *
-     * @param queue which
-     * @param time  when
-     * @return the offset of the first message that was stored then or later
-     */
+    /** Returns the offset of the first message stored at or after the time. */
     long offsetAt(Partition queue, Instant time);
 
-    /**
-     * Reads what is there.
-     *
-     * @param queue    which queue
-     * @param offset   from where
-     * @param countMax how many messages at most
-     * @return some messages, or none
-     */
+    /** Reads up to {@code countMax} messages without waiting. */
     Reading.Found<ReceivedMessage> read(Partition queue, long offset, int countMax);
 
-    /**
-     * Finds messages by a key.
-     *
-     * @param topic    whose messages
-     * @param key      one of the keys that their sender gave them
-     * @param countMax about how many at most
-     * @return none when no message has that key
-     */
+    /** Finds messages by key; {@code countMax} is approximate. */
     List<ReceivedMessage> byKey(String topic, String key, int countMax);
 
-    /**
-     * Finds a message by its id.
-     *
-     * @param topic whose message
-     * @param id    its id
-     * @return the message; empty when there is none
-     */
     Optional<ReceivedMessage> byId(String topic, String id);
 
-    /**
-     * Begins to send to a topic.
-     *
-     * @param topic one that exists, or that its first message makes
-     * @return chooses a queue and an id for each message
-     */
+    /** Returns a function that assigns each message a queue and an id. The topic must exist or be auto-creatable. */
     Function<OutgoingMessage, Letter> sender(String topic);
 
     /**
-     * Makes a member of a group, which has not joined yet.
+     * Creates a group member that has not joined yet. Close it before this object.
      *
-     * @param wish    what is wanted
-     * @param notices gets a line when something fails that is tried again
-     * @return to be closed before this
+     * @param notices receives a line when an operation fails and is retried
      */
     Member member(GroupMember.Wish wish, Consumer<String> notices);
 

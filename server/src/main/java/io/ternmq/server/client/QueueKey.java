@@ -3,7 +3,7 @@ package io.ternmq.server.client;
 import io.ternmq.Partition;
 import io.ternmq.client.json.JsonObject;
 
-/** A queue as the key of a map in an answer: an object of its own. */
+/** Parses a queue from the JSON object that RocketMQ uses as a map key in responses. */
 final class QueueKey {
 
     private QueueKey() {}

@@ -4,7 +4,7 @@ import io.ternmq.Filter;
 import io.ternmq.Partition;
 import org.jspecify.annotations.Nullable;
 
-/** A queue that this member reads now, and how far it is. Only the member's own thread touches it. */
+/** This member's offsets in one assigned queue. Confined to the member's thread. */
 final class QueueProgress {
 
     private final Partition queue;
@@ -36,19 +36,19 @@ final class QueueProgress {
         return pullOffset;
     }
 
-    /** Whether a pull may begin: nothing is under way or waiting to be taken, and the pause after a failure is over. */
+    /** Returns whether a pull may start: none is in flight, no message is buffered, and the backoff is over. */
     boolean mayPull(long nowMs) {
         return pullUnderWay == null && readyCount == 0 && nowMs >= retryAtMs;
     }
 
-    /** @return what the answer must show to be taken */
+    /** Returns a token that identifies this pull's response. */
     Object beginPull() {
         Object ticket = new Object();
         pullUnderWay = ticket;
         return ticket;
     }
 
-    /** @return false when the answer is to a pull from where we no longer are */
+    /** Returns false for a stale response, whose pull started before a seek. */
     boolean endPull(Object ticket) {
         boolean expected = pullUnderWay == ticket;
         if (expected) {
@@ -61,7 +61,7 @@ final class QueueProgress {
         retryAtMs = timeMs;
     }
 
-    /** Messages up to the offset are here; with none of them wanted there is nothing to wait for. */
+    /** Records a pull result. If no message matched, the consumed offset advances immediately. */
     void pulledTo(long offset, int messageCount) {
         pullOffset = offset;
         readyCount = messageCount;
@@ -70,7 +70,7 @@ final class QueueProgress {
         }
     }
 
-    /** One of the messages that are here was taken. */
+    /** Records that a buffered message was delivered. */
     void taken() {
         readyCount--;
     }
@@ -79,7 +79,7 @@ final class QueueProgress {
         consumedOffset = offset;
     }
 
-    /** Goes on elsewhere; what is under way does not count any more. */
+    /** Moves to another offset and invalidates the pull in flight. */
     void moveTo(long offset) {
         pullOffset = offset;
         consumedOffset = offset;
@@ -87,7 +87,7 @@ final class QueueProgress {
         pullUnderWay = null;
     }
 
-    /** @return where to go on after a restart; -1 when the server knows that already */
+    /** Returns the offset to commit, or -1 if it is already committed. */
     long offsetToCommit() {
         return consumedOffset == committedOffset ? -1 : consumedOffset;
     }

@@ -12,18 +12,15 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A message as it lies in a queue.
+ * A stored message with all its metadata.
  *
- * @param topic          its topic
- * @param queueId        number of its queue
- * @param queueOffset    its number in the queue
- * @param offsetId       the id that says where it lies
- * @param bornMs         when it was made, by the sender's clock, milliseconds since 1970
- * @param storedMs       when it was stored, by the server's clock, milliseconds since 1970
- * @param reconsumeTimes how often it failed to be consumed
- * @param properties     everything its sender and the server noted on it
- * @param body           as it was sent, decompressed where that is possible here
- * @param stored         what it takes to send it again as it is
+ * @param offsetId the id that encodes its log position
+ * @param bornMs the creation time by the producer's clock, in epoch milliseconds
+ * @param storedMs the store time by the server's clock, in epoch milliseconds
+ * @param reconsumeTimes the number of failed deliveries
+ * @param properties all user and system properties
+ * @param body the body, decompressed if the codec is available
+ * @param stored the raw form, for resending it unchanged
  */
 @SuppressWarnings("ArrayRecordComponent") // messages are shown, never compared
 public record ReceivedMessage(
@@ -39,21 +36,20 @@ public record ReceivedMessage(
         Stored stored) {
 
     /**
-     * A message as the server keeps it.
+     * A message's flags and body as stored, possibly compressed.
      *
-     * @param flag    what the sending application put there
-     * @param sysFlag bits that say how the body is compressed, among others
-     * @param body    as it is kept, compressed or not
+     * @param flag the application-defined flag
+     * @param sysFlag RocketMQ's system flags, including the compression bits
      */
     @SuppressWarnings("ArrayRecordComponent") // sent again, never compared
     public record Stored(int flag, int sysFlag, byte[] body) {}
 
-    /** Takes messages out of an answer. */
+    /** Decodes the messages in a response body. */
     static List<ReceivedMessage> read(String topic, ByteBuf body) {
         return RecordReader.each(topic, body, ReceivedMessage::of);
     }
 
-    /** Copies a record that was checked. */
+    /** Copies a validated record. */
     static ReceivedMessage of(MessageRecord record) {
         Map<String, String> properties = new LinkedHashMap<>();
         record.forEachProperty(properties::put);
@@ -71,29 +67,17 @@ public record ReceivedMessage(
                 stored);
     }
 
-    /**
-     * The id that its sender gave it.
-     *
-     * @return the unique key, or the offset id of a message without one
-     */
+    /** Returns the producer-assigned unique key, or the offset id if there is none. */
     public String id() {
         return properties.getOrDefault(PropertyNames.UNIQUE_KEY, offsetId);
     }
 
-    /**
-     * Where it lies in the log of its broker: no other message ever lies there.
-     *
-     * @return the position that its offset id names
-     */
+    /** Returns the position in the broker's log, which is never reused. */
     public long position() {
         return OffsetMessageId.decode(offsetId).position();
     }
 
-    /**
-     * Its tag.
-     *
-     * @return empty when it has none
-     */
+    /** Returns the tag, or an empty string. */
     public String tag() {
         return tagged().orElse("");
     }
@@ -102,11 +86,7 @@ public record ReceivedMessage(
         return Optional.ofNullable(properties.get(PropertyNames.TAGS));
     }
 
-    /**
-     * Its keys.
-     *
-     * @return separated by blanks; empty when it has none
-     */
+    /** Returns the space-separated keys, or an empty string. */
     public String keys() {
         return properties.getOrDefault(PropertyNames.KEYS, "");
     }

@@ -11,13 +11,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 
-/** Sends dead letters to the topic that they came from, as if they had never failed. One thread. */
+/** Resends dead letters to their original topics, with their retry state cleared. Not thread-safe. */
 public final class Redriver {
 
-    /** Notes on a message that is sent again which dead letter it was: its offset id. */
+    /** The property that holds the offset id of the dead letter that a redriven message came from. */
     public static final String REDRIVEN_FROM = "REDRIVEN_FROM";
 
-    /** What its failures left on it, and what would keep it from being delivered at once. */
+    /** The properties removed on redrive: retry state, and anything that would delay delivery. */
     private static final Set<String> LEFT_BEHIND = Set.of(
             PropertyNames.RETRY_TOPIC,
             PropertyNames.ORIGIN_MESSAGE_ID,
@@ -43,21 +43,13 @@ public final class Redriver {
     private final Optional<String> newTopic;
     private final UnaryOperator<OutgoingMessage> change;
 
-    /**
-     * Sends nothing yet.
-     *
-     * @param servers whom to send to
-     */
     public Redriver(Servers servers) {
         this(servers, Optional.empty(), message -> message);
     }
 
     /**
-     * Sends nothing yet.
-     *
-     * @param servers  whom to
-     * @param newTopic where to send them, in place of where they came from
-     * @param change   what is changed of each message before it is sent
+     * @param newTopic overrides the original topic
+     * @param change applied to each message before it is sent
      */
     public Redriver(Servers servers, Optional<String> newTopic, UnaryOperator<OutgoingMessage> change) {
         this.servers = servers;
@@ -65,16 +57,11 @@ public final class Redriver {
         this.change = change;
     }
 
-    /**
-     * Looks whether there is a place to send it to.
-     *
-     * @param dead a dead letter
-     * @return why it cannot be sent again; empty when it can
-     */
+    /** Returns why a dead letter cannot be redriven; empty if it can. */
     public Optional<String> obstacle(ReceivedMessage dead) {
         Optional<String> topic = destination(dead);
         if (topic.isEmpty()) {
-            return Optional.of("it does not say which topic it came from");
+            return Optional.of("its original topic is unknown");
         }
         return sender(topic.get()).isPresent()
                 ? Optional.empty()
@@ -82,11 +69,9 @@ public final class Redriver {
     }
 
     /**
-     * Sends a dead letter to its topic and waits until it is stored there.
+     * Resends a dead letter that passed {@link #obstacle}, and waits until it is stored.
      *
-     * @param dead one without an {@link #obstacle}
-     * @return where it lies now
-     * @throws io.ternmq.TernMQException when the server refuses or does not answer; it may be stored all the same
+     * @throws io.ternmq.TernMQException if the server rejects it or does not respond; it may have been stored anyway
      */
     public Stored redrive(ReceivedMessage dead) {
         String topic = destination(dead).orElse("");

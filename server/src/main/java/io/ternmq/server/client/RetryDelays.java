@@ -6,13 +6,13 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 
-/** How long messages wait that a group could not handle, before each retry. */
+/** A group's retry backoff policy. */
 public sealed interface RetryDelays {
 
-    /** RocketMQ's delay levels from the third on: 10 s, 30 s, 1 min, …, 2 h. */
+    /** RocketMQ's delay levels, starting with the third: 10 s, 30 s, 1 min, …, 2 h. */
     RetryDelays CLASSIC = new Classic();
 
-    /** What a group has that nobody set. */
+    /** The default policy. */
     record Classic() implements RetryDelays {
         @Override
         public Map<String, Object> toMap() {
@@ -21,10 +21,10 @@ public sealed interface RetryDelays {
     }
 
     /**
-     * Each is a multiple of the one before.
+     * Exponential backoff.
      *
-     * @param initialMs  before the first retry
-     * @param maxMs      none is longer
+     * @param initialMs the delay before the first retry
+     * @param maxMs the maximum delay
      * @param multiplier 1 or more
      */
     record Growing(long initialMs, long maxMs, long multiplier) implements RetryDelays {
@@ -35,16 +35,11 @@ public sealed interface RetryDelays {
         }
     }
 
-    /**
-     * One by one; the last is that of all later retries.
-     *
-     * @param delaysMs at least one
-     */
+    /** An explicit list of at least one delay; the last one repeats. */
     record Listed(List<Long> delaysMs) implements RetryDelays {
-        /** In RocketMQ's list the first two are those of retries that its consumers never ask for. */
+        /** RocketMQ's consumers never use the first two entries of the list. */
         static final int NEVER_ASKED_FOR = 2;
 
-        /** Keeps a copy. */
         public Listed {
             delaysMs = List.copyOf(delaysMs);
         }
@@ -57,14 +52,10 @@ public sealed interface RetryDelays {
         }
     }
 
-    /**
-     * Writes it down.
-     *
-     * @return in the notation of the protocol
-     */
+    /** Returns the policy in the protocol's JSON form. */
     Map<String, Object> toMap();
 
-    /** Reads the notation of the protocol. */
+    /** Parses the protocol's JSON form. */
     static RetryDelays of(JsonObject json) {
         JsonObject growing = json.object("exponentialRetryPolicy");
         if (json.text("type", "").equals("EXPONENTIAL") && !growing.names().isEmpty()) {

@@ -14,17 +14,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** A queue on servers. */
+/** {@link QueueAccess} for a server or cluster. */
 public final class ServerQueue implements QueueAccess {
 
     private final Servers servers;
     private final Topics topics;
 
-    /**
-     * Asks nothing yet.
-     *
-     * @param servers whom to ask; closed with this
-     */
+    /** @param servers closed with this object */
     public ServerQueue(Servers servers) {
         this.servers = servers;
         this.topics = new Topics(servers);

@@ -30,18 +30,19 @@ import org.agrona.concurrent.EpochClock;
 import org.agrona.concurrent.NanoClock;
 
 /**
- * The servers that a command talks to, through the client library. What it asks of them fails with a {@link io.ternmq.TernMQException} whose message
- * is one line. For any thread but the library's own.
+ * A command's connections to the name servers and brokers, through the client library. Failures are thrown as a
+ * {@link io.ternmq.TernMQException} with a one-line message. Thread-safe, but must not be called on the library's own
+ * threads.
  */
 public final class Servers implements AutoCloseable {
 
-    /** How many messages a tool asks for at a time. */
+    /** The number of messages per read when browsing. */
     public static final int TOOLS_COUNT_MAX = 32;
 
     private static final int IO_THREADS = 1;
-    /** Commands bound by themselves what is under way, to fewer than this. */
+    /** Never reached: commands limit their in-flight requests themselves. */
     private static final int REQUESTS_MAX = 1 << 17;
-    /** Each request has a time limit of its own, so this one never comes. */
+    /** Never reached: each request has its own timeout. */
     private static final Duration LONGEST = Duration.ofDays(1);
 
     private final Terms terms;
@@ -54,14 +55,12 @@ public final class Servers implements AutoCloseable {
     private final ServerAdmin admin;
 
     /**
-     * How to get to them.
+     * Connection options.
      *
-     * @param nameServers where routes are asked for; closed with the servers
-     * @param timeout    how long a connect and an answer may take
-     * @param clock      the time of day
-     * @param nanoClock  measures how long something takes
-     * @param credentials who asks; empty where the server has no users
-     * @param tls         how requests are encrypted; empty for plain text
+     * @param nameServers closed with the connection
+     * @param timeout the connect and request timeout
+     * @param credentials empty if the server has no users
+     * @param tls empty for plaintext
      */
     public record Terms(
             ServerList nameServers,
@@ -76,11 +75,7 @@ public final class Servers implements AutoCloseable {
         }
     }
 
-    /**
-     * Connects to nothing yet.
-     *
-     * @param terms how to get to them
-     */
+    /** Connects lazily, on the first request. */
     public Servers(Terms terms) {
         this.terms = terms;
         this.connections = new Connections(settings(terms), terms.nanoClock());
@@ -104,29 +99,15 @@ public final class Servers implements AutoCloseable {
         return new ConnectionSettings(IO_THREADS, limits, terms.credentials(), terms.tls());
     }
 
-    /**
-     * How to get to them.
-     *
-     * @return as given to the constructor
-     */
     public Terms terms() {
         return terms;
     }
 
-    /**
-     * Where queues begin and end, and where groups are in them.
-     *
-     * @return asks the servers
-     */
     public Offsets offsets() {
         return offsets;
     }
 
-    /**
-     * Where topics are.
-     *
-     * @return asks the servers, and remembers
-     */
+    /** Returns the route cache. */
     public Routes routes() {
         return routes;
     }
@@ -139,29 +120,28 @@ public final class Servers implements AutoCloseable {
         return connections;
     }
 
-    /** Begins a request. */
     Call call(int code, String what) {
         return new Call(code, what, terms.timeoutMs());
     }
 
-    /** Asks the name server; any answer is read. */
+    /** Sends a request to a name server; the reader gets every response, including errors. */
     <T> T askNameServer(Supplier<Call> newCall, Call.AnswerReader<T> reader) {
         return await(nameServers.ask(newCall, reader));
     }
 
-    /** Asks each broker. */
+    /** Sends a request to every broker. */
     <T> List<T> askBrokers(Function<Connection, CompletableFuture<T>> question) {
         return await(brokers.each(question));
     }
 
-    /** Asks the broker whose name comes first: in a cluster it has what all others go by. */
+    /** Sends a request to the broker whose name sorts first, which in a cluster is the metadata shard. */
     <T> T askFirstBroker(Function<Connection, CompletableFuture<T>> question) {
         return await(brokers.find()
                 .thenCompose(found -> question.apply(
                         connections.to(new TreeMap<>(found).firstEntry().getValue()))));
     }
 
-    /** The ways to the brokers that have queues of a topic. */
+    /** Returns the connections to the brokers that host a topic. */
     List<Connection> brokersOf(String topic) {
         return await(routes.route(topic)).brokers().values().stream()
                 .distinct()
@@ -169,14 +149,7 @@ public final class Servers implements AutoCloseable {
                 .toList();
     }
 
-    /**
-     * Reads what is there, for a tool.
-     *
-     * @param queue    which queue
-     * @param offset   from where
-     * @param countMax how many messages at most
-     * @return some messages, or none
-     */
+    /** Reads up to {@code countMax} messages without waiting and without affecting any group. */
     public Reading.Found<ReceivedMessage> read(Partition queue, long offset, int countMax) {
         return await(
                 read(new ReadRequest(ReadRequest.TOOLS_GROUP, queue, offset, Filter.all(), countMax, Duration.ZERO)));
@@ -191,13 +164,6 @@ public final class Servers implements AutoCloseable {
                         .toList());
     }
 
-    /**
-     * Waits for an answer.
-     *
-     * @param answer on its way
-     * @param <T>    what it says
-     * @return what it says
-     */
     public <T> T await(CompletableFuture<T> answer) {
         return Awaiting.get(answer, LONGEST);
     }

@@ -6,10 +6,10 @@ import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** The name of this computer. */
+/** The local host name. */
 final class ThisHost {
 
-    /** Linux has it there; asking the network for it may take seconds. */
+    /** Read first on Linux, because a DNS lookup may take seconds. */
     private static final Path NAME = Path.of("/proc/sys/kernel/hostname");
 
     private ThisHost() {}

@@ -10,21 +10,19 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * How a topic is set.
+ * A topic's configuration.
  *
- * @param readQueues  how many of its queues are read, on each broker
- * @param writeQueues how many of its queues are written, on each broker
- * @param permission  4 for reading and 2 for writing, together
- * @param ordered     what RocketMQ's tools noted; without meaning here
- * @param attributes  what it declares, by name
+ * @param readQueues the readable queues on each broker
+ * @param writeQueues the writable queues on each broker
+ * @param permission a bit mask: 4 for read, 2 for write
+ * @param ordered set by RocketMQ's tools; preserved but unused
  */
 public record TopicSettings(
         int readQueues, int writeQueues, int permission, boolean ordered, Map<String, String> attributes) {
 
-    /** May be read and written. */
     public static final int READ_AND_WRITE = 6;
 
-    /** What a topic has that nobody set. */
+    /** The defaults of a new topic. */
     public static final TopicSettings NEW = new TopicSettings(4, 4, READ_AND_WRITE, false, Map.of());
 
     private static final String TYPE = "message.type";
@@ -32,7 +30,6 @@ public record TopicSettings(
     private static final String COMPACTION = "COMPACTION";
     private static final String DEDUPLICATION = "deduplication.window";
 
-    /** Keeps a copy of the attributes. */
     public TopicSettings {
         attributes = Map.copyOf(attributes);
     }
@@ -50,61 +47,29 @@ public record TopicSettings(
                 attributes);
     }
 
-    /**
-     * Changes the number of queues.
-     *
-     * @param count on each broker
-     * @return the same with so many queues
-     */
     public TopicSettings withQueues(int count) {
         return new TopicSettings(count, count, permission, ordered, attributes);
     }
 
-    /**
-     * Changes what may be done with it.
-     *
-     * @param bits 4 for reading, 2 for writing
-     * @return the same with this permission
-     */
     public TopicSettings withPermission(int bits) {
         return new TopicSettings(readQueues, writeQueues, bits, ordered, attributes);
     }
 
-    /**
-     * Changes which kind of messages it takes.
-     *
-     * @param type the only kind; empty for all
-     * @return the same with this type
-     */
+    /** Returns a copy that accepts only this message type, or all types if it is empty. */
     public TopicSettings withType(Optional<TopicType> type) {
         return withAttribute(TYPE, type.map(Enum::name));
     }
 
-    /**
-     * Changes what retention does.
-     *
-     * @param compacted whether it keeps the newest message of each key
-     * @return the same with this policy
-     */
     public TopicSettings withCompaction(boolean compacted) {
         return withAttribute(CLEANUP, compacted ? Optional.of(COMPACTION) : Optional.empty());
     }
 
-    /**
-     * Changes for how long a message is stored only once.
-     *
-     * @param window such as 10m; empty for no time
-     * @return the same with this window
-     */
+    /** Returns a copy with this deduplication window, such as 10m; an empty string disables deduplication. */
     public TopicSettings withDeduplication(String window) {
         return withAttribute(DEDUPLICATION, window.isEmpty() ? Optional.empty() : Optional.of(window));
     }
 
-    /**
-     * For how long a message is stored only once.
-     *
-     * @return such as 10m; empty when it is stored as often as it is sent
-     */
+    /** Returns the deduplication window, such as 10m; empty if it is disabled. */
     public Optional<String> deduplication() {
         return Optional.ofNullable(attributes.get(DEDUPLICATION));
     }
@@ -115,25 +80,16 @@ public record TopicSettings(
         return new TopicSettings(readQueues, writeQueues, permission, ordered, changed);
     }
 
-    /**
-     * The kind of messages that it takes.
-     *
-     * @return in small letters; {@code any} when it declares none
-     */
+    /** Returns the accepted message type in lower case, or {@code any}. */
     public String type() {
         return attributes.getOrDefault(TYPE, "any").toLowerCase(Locale.ROOT);
     }
 
-    /**
-     * Whether retention keeps the newest message of each key.
-     *
-     * @return false when it deletes all that is old
-     */
     public boolean isCompacted() {
         return COMPACTION.equalsIgnoreCase(attributes.getOrDefault(CLEANUP, ""));
     }
 
-    /** @return what makes these attributes of the other ones, in the notation of the protocol */
+    /** Returns the attribute changes since {@code before}, in the protocol's {@code +name=value,-name} form. */
     String attributesSince(TopicSettings before) {
         List<String> changes = new ArrayList<>();
         before.attributes().keySet().stream()

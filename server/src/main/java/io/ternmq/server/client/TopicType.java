@@ -3,25 +3,20 @@ package io.ternmq.server.client;
 import java.util.Locale;
 import java.util.Optional;
 
-/** The kind of messages that a topic declares to take. */
+/** The message type that a topic accepts. */
 public enum TopicType {
-    /** Consumed as soon as they are stored. */
+    /** Delivered as soon as they are stored. */
     NORMAL,
-    /** In order with the others of their message group. */
+    /** Delivered in order within their message group. */
     FIFO,
-    /** Consumed at their time. */
+    /** Delivered at their scheduled time. */
     DELAY,
-    /** Consumed once their producer commits them. */
+    /** Delivered once their producer commits them. */
     TRANSACTION,
-    /** Those of higher priority first. */
+    /** Delivered highest priority first. */
     PRIORITY;
 
-    /**
-     * Reads one.
-     *
-     * @param text a kind's name, in small letters or capitals
-     * @return empty when it is none
-     */
+    /** Parses a type name, ignoring case; empty if it is unknown. */
     public static Optional<TopicType> parse(String text) {
         String name = text.toUpperCase(Locale.ROOT);
         for (TopicType type : values()) {

@@ -10,34 +10,21 @@ import io.ternmq.protocol.remoting.ResponseCode;
 import java.util.List;
 import java.util.Optional;
 
-/** Looks after topics. For any thread. */
+/** Manages topics. Thread-safe. */
 public final class Topics {
 
     private final Servers servers;
 
-    /**
-     * Asks nothing yet.
-     *
-     * @param servers whom to ask
-     */
     public Topics(Servers servers) {
         this.servers = servers;
     }
 
-    /**
-     * Lists the topics that users made.
-     *
-     * @return names in alphabetical order
-     */
+    /** Returns the names of the user topics, sorted. */
     public List<String> names() {
         return servers.await(servers.admin().topics());
     }
 
-    /**
-     * Lists all topics of the cluster.
-     *
-     * @return names in alphabetical order, those that groups and the server itself use included
-     */
+    /** Returns the names of all topics, including retry, dead-letter and internal ones, sorted. */
     public List<String> allNames() {
         String what = "list the topics";
         return servers.askNameServer(
@@ -51,12 +38,7 @@ public final class Topics {
                 });
     }
 
-    /**
-     * Finds where a topic is now.
-     *
-     * @param topic its name
-     * @return empty when there is no such topic
-     */
+    /** Fetches a topic's current route, bypassing the cache; empty if it does not exist. */
     public Optional<TopicRoute> find(String topic) {
         servers.routes().forget(topic);
         TopicRoute route = servers.await(servers.routes().route(topic));
@@ -64,44 +46,27 @@ public final class Topics {
     }
 
     /**
-     * Finds where a topic is that must be there.
+     * Fetches a topic's current route.
      *
-     * @param topic its name
-     * @return its route
-     * @throws InvalidRequestException when there is no such topic
+     * @throws InvalidRequestException if there is no such topic
      */
     public TopicRoute get(String topic) {
         return find(topic).orElseThrow(() -> missing(topic));
     }
 
-    /**
-     * Says that a topic does not exist, and which one may have been meant.
-     *
-     * @param topic its name
-     * @return to be thrown
-     */
+    /** Returns the exception for an unknown topic, with a spelling suggestion. */
     public InvalidRequestException missing(String topic) {
         return QueueAccess.missing(topic, names());
     }
 
-    /**
-     * Counts messages with a delivery time that has not come.
-     *
-     * @param topic where they will be
-     * @return how many
-     */
+    /** Returns the number of the topic's pending delayed messages. */
     public long waiting(String topic) {
         return servers.await(servers.admin().waiting(topic));
     }
 
-    /**
-     * Asks how a topic is set.
-     *
-     * @param topic its name
-     * @return its settings; empty when it does not exist
-     */
+    /** Returns a topic's settings; empty if it does not exist. */
     public Optional<TopicSettings> settings(String topic) {
-        String what = "ask for the settings of topic " + topic;
+        String what = "get the settings of topic " + topic;
         List<Optional<TopicSettings>> answers =
                 servers.askBrokers(broker -> servers.call(RequestCode.GET_TOPIC_CONFIG, what)
                         .field("topic", topic)
@@ -113,23 +78,16 @@ public final class Topics {
         return answers.stream().flatMap(Optional::stream).findFirst();
     }
 
-    /**
-     * Creates a topic on every broker, or changes its number of queues.
-     *
-     * @param topic      its name
-     * @param queueCount how many queues it has on each broker
-     */
+    /** Creates a topic on every broker, or changes its number of queues per broker. */
     public void put(String topic, int queueCount) {
         TopicSettings before = settings(topic).orElse(TopicSettings.NEW);
         put(topic, before, before.withQueues(queueCount));
     }
 
     /**
-     * Creates a topic on every broker, or changes it.
+     * Creates or updates a topic on every broker.
      *
-     * @param topic  its name
-     * @param before its settings until now; {@link TopicSettings#NEW} when it does not exist
-     * @param after  its settings from now on
+     * @param before its current settings; {@link TopicSettings#NEW} if it does not exist
      */
     public void put(String topic, TopicSettings before, TopicSettings after) {
         servers.askBrokers(broker -> servers.call(RequestCode.UPDATE_AND_CREATE_TOPIC, "create topic " + topic)
@@ -145,12 +103,7 @@ public final class Topics {
                 .expect(broker));
     }
 
-    /**
-     * Deletes a topic and all its messages everywhere.
-     *
-     * @param topic its name
-     * @return whether there was one
-     */
+    /** Deletes a topic and its messages on every broker, and returns whether it existed. */
     public boolean delete(String topic) {
         return servers.await(servers.admin().deleteTopic(topic));
     }

@@ -3,13 +3,12 @@ package io.ternmq.server.client;
 import io.ternmq.client.json.JsonObject;
 
 /**
- * A timed message that waits.
+ * A pending delayed message.
  *
- * @param topic        where it will be delivered
- * @param id           its id
- * @param dueMs        when, in milliseconds since 1970
- * @param offsetId     names the place where it lies now
- * @param recallHandle takes it back; empty for one with a delay level, which cannot be
+ * @param topic the destination topic
+ * @param dueMs the delivery time in epoch milliseconds
+ * @param offsetId its current log position
+ * @param recallHandle cancels it; empty for a message with a delay level, which cannot be cancelled
  */
 public record WaitingMessage(String topic, String id, long dueMs, String offsetId, String recallHandle) {
 

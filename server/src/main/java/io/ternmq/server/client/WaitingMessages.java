@@ -19,15 +19,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Looks after timed messages that wait. Servers other than TernMQ's cannot list them. For any thread. */
+/** Manages pending delayed messages. Only TernMQ servers can list them. Thread-safe. */
 public final class WaitingMessages {
 
-    /** So many can be listed at once. */
+    /** The maximum number of messages per listing. */
     public static final int COUNT_MAX = 1_000;
 
     private static final String GROUP = "TERN_CLI";
 
-    /** What says when and where a message is to be delivered. */
+    /** The properties that say when and where a message is delivered. */
     private static final Set<String> TIMES = Set.of(
             PropertyNames.REAL_TOPIC,
             PropertyNames.REAL_QUEUE_ID,
@@ -39,32 +39,24 @@ public final class WaitingMessages {
     private final Servers servers;
 
     /**
-     * What a server listed.
-     *
-     * @param messages in the order in which they are due
-     * @param complete false when there were so many that not all of them were looked at
+     * @param messages sorted by delivery time
+     * @param complete false if there were too many to scan them all
      */
     public record Listed(List<WaitingMessage> messages, boolean complete) {}
 
-    /**
-     * Asks nothing yet.
-     *
-     * @param servers whom to ask
-     */
     public WaitingMessages(Servers servers) {
         this.servers = servers;
     }
 
     /**
-     * Lists those that are due next.
+     * Lists the messages that are due next.
      *
-     * @param topic    only of this topic; empty for all
-     * @param id       only the one with this id, of that topic; empty for all
+     * @param topic empty for all topics
+     * @param id empty for all ids; otherwise requires a topic
      * @param countMax 1 to {@link #COUNT_MAX}
-     * @return them
      */
     public Listed next(String topic, String id, int countMax) {
-        String what = "list timed messages";
+        String what = "list delayed messages";
         List<JsonObject> answers = servers.askBrokers(broker -> servers.call(RequestCode.TERN_LIST_TIMERS, what)
                 .field("topic", topic)
                 .field("id", id)
@@ -72,7 +64,7 @@ public final class WaitingMessages {
                 .to(broker, answer -> switch (answer.code()) {
                     case ResponseCode.SUCCESS -> JsonObject.read(answer.body());
                     case ResponseCode.REQUEST_CODE_NOT_SUPPORTED ->
-                        throw new UnsupportedException("cannot " + what + ": the server is no TernMQ, or an older one");
+                        throw new UnsupportedException("cannot " + what + ": the server is not TernMQ, or is an older version");
                     default -> throw Failures.refused(what, answer);
                 }));
         List<WaitingMessage> messages = answers.stream()
@@ -87,41 +79,27 @@ public final class WaitingMessages {
     }
 
     /**
-     * Finds one.
+     * Returns a pending message.
      *
-     * @param topic where it will be delivered
-     * @param id    its id
-     * @return the message
-     * @throws InvalidRequestException when none waits, or one that cannot be changed
+     * @throws InvalidRequestException if there is none, or it cannot be changed
      */
     public WaitingMessage get(String topic, String id) {
         WaitingMessage found = next(topic, id, 1).messages().stream()
                 .findFirst()
                 .orElseThrow(() -> new InvalidRequestException("no message with id '" + id + "' of topic " + topic
-                        + " waits for its time (expected: one that 'tern timer list' shows)"));
+                        + " is pending (expected: one that 'tern timer list' shows)"));
         if (found.recallHandle().isEmpty()) {
             throw new InvalidRequestException(
-                    "the message " + id + " has a delay level (expected: one with a time, only these can be changed)");
+                    "the message " + id + " has a delay level (expected: one with a delivery time; only those can be changed)");
         }
         return found;
     }
 
-    /**
-     * Reads one.
-     *
-     * @param waiting which
-     * @return it as it lies among the timers; empty when it was delivered or moved meanwhile
-     */
+    /** Reads the stored message; empty if it was delivered or moved meanwhile. */
     public Optional<ReceivedMessage> read(WaitingMessage waiting) {
         return new MessageSearch(servers).byOffsetId(waiting.topic(), waiting.offsetId());
     }
 
-    /**
-     * Cancels one.
-     *
-     * @param waiting which
-     * @return what became of it
-     */
     public RecallResult cancel(WaitingMessage waiting) {
         return servers.await(
                 new Recalls(servers.routes(), GROUP, servers.terms().timeoutMs())
@@ -129,12 +107,11 @@ public final class WaitingMessages {
     }
 
     /**
-     * Has one delivered at another time: first a copy waits for that, then this one is cancelled. So none is lost, whatever fails between. Where
-     * this one was delivered meanwhile, the copy is taken back.
+     * Reschedules a message. A copy with the new time is stored before the original is cancelled, so a failure in
+     * between loses nothing. If the original was delivered meanwhile, the copy is cancelled.
      *
-     * @param waiting which
-     * @param dueMs   when, in milliseconds since 1970
-     * @return false when it was delivered before that could be done
+     * @param dueMs the new time in epoch milliseconds
+     * @return false if the message was already delivered
      */
     public boolean move(WaitingMessage waiting, long dueMs) {
         if (waiting.dueMs() == dueMs) {
@@ -147,7 +124,7 @@ public final class WaitingMessages {
         Map<String, String> properties = new LinkedHashMap<>(message.properties());
         properties.keySet().removeAll(TIMES);
         properties.put(PropertyNames.TIMER_DELIVER_MS, Long.toString(dueMs));
-        properties.put(PropertyNames.REDRIVEN_FROM, waiting.offsetId()); // or a topic that stores each id once drops it
+        properties.put(PropertyNames.REDRIVEN_FROM, waiting.offsetId()); // otherwise a deduplicating topic would drop the copy
         Stored copy = new MessageSender(servers, waiting.topic())
                 .send(new OutgoingMessage(
                         waiting.topic(),

@@ -1,13 +1,11 @@
 /**
- * What commands ask of servers that the API has no word for, and messages as operators see them: with all that the server noted on them. Everything
- * goes through the client library: its connections, routes, offsets, reading and sending, its place in a group.
- *
+ * The admin requests that the public API does not cover, and messages with all their system properties, as operators
+ * need them. Everything uses the client library: its connections, routes, offsets, reads, sends and group membership.
  * <pre>
- *   commands ──► MessageSender  MessageSearch  DeadLetters  Redriver  GroupMember  Topics  Groups
- *                     └──────────────┴──────┬──────┴───────────┴─────────┴───────────┴───────┘
- *                                        Servers ──► module client
+ *   commands ──► MessageSender  MessageSearch  Redriver  CliConsumer  TopicAdminClient  …
+ *                     └──────────────┴──────┬──────┴──────────┴──────────────┘
+ *                                     AdminConnection ──► module client
  * </pre>
- *
  * Start at {@link io.ternmq.server.client.Servers}.
  */
 @NullMarked

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 
-/** The dead letters of a group in a database. One thread. */
+/** A group's dead letters in a database. Not thread-safe. */
 public final class DatabaseDeadLetters {
 
     private static final int READ_COUNT = 256;
@@ -22,27 +22,17 @@ public final class DatabaseDeadLetters {
     private final DatabaseQueue queue;
     private final Partition partition;
 
-    /** Is shown dead letters. */
     @FunctionalInterface
     public interface Visitor {
 
         /**
-         * One of them.
-         *
-         * @param message  as it was read; its topic is the one that it came from
-         * @param shown    for people
-         * @param redriven whether it was sent again
+         * @param message as stored; its topic is the original topic
+         * @param shown the same message in display form
          */
         void visit(StoredMessage message, ReceivedMessage shown, boolean redriven);
     }
 
-    /**
-     * Finds them.
-     *
-     * @param queue where
-     * @param group whose
-     * @throws InvalidRequestException when it has none
-     */
+    /** @throws InvalidRequestException if the group has no dead letters */
     public DatabaseDeadLetters(DatabaseQueue queue, String group) {
         this.queue = queue;
         this.partition = queue.find(DeadLetters.topic(group)).stream()
@@ -51,21 +41,13 @@ public final class DatabaseDeadLetters {
                         "group '" + group + "' has no dead letters (expected: one that 'tern dlq list' shows)"));
     }
 
-    /**
-     * How many there are.
-     *
-     * @return those that were sent again included
-     */
+    /** Returns the number of dead letters, including redriven ones. */
     public long count() {
         OffsetRange range = queue.range(partition);
         return range.end() - range.begin();
     }
 
-    /**
-     * How many were sent again.
-     *
-     * @return of those that are still there
-     */
+    /** Returns how many of the retained dead letters were redriven. */
     public long redrivenCount() {
         OffsetRange range = queue.range(partition);
         return redriven(range.begin(), range.end()).size();
@@ -76,12 +58,10 @@ public final class DatabaseDeadLetters {
     }
 
     /**
-     * Shows them, the oldest first.
+     * Visits the dead letters, oldest first.
      *
-     * @param from     the first offset
-     * @param onlyLeft only those that were not sent again
-     * @param countMax how many at most
-     * @param visitor  is shown them
+     * @param from the first offset
+     * @param onlyLeft whether to skip redriven ones
      */
     public void each(long from, boolean onlyLeft, int countMax, Visitor visitor) {
         OffsetRange range = queue.range(partition);
@@ -108,11 +88,9 @@ public final class DatabaseDeadLetters {
     }
 
     /**
-     * Shows one.
+     * Visits the dead letter at an offset.
      *
-     * @param offset  its offset
-     * @param visitor is shown it
-     * @throws InvalidRequestException when there is none
+     * @throws InvalidRequestException if there is none
      */
     public void show(long offset, Visitor visitor) {
         StoredMessage message = at(offset);
@@ -123,11 +101,9 @@ public final class DatabaseDeadLetters {
     }
 
     /**
-     * Reads one.
+     * Returns the dead letter at an offset.
      *
-     * @param offset its offset
-     * @return as it is stored
-     * @throws InvalidRequestException when there is none
+     * @throws InvalidRequestException if there is none
      */
     public StoredMessage at(long offset) {
         return queue.stored(partition, offset, 1).messages().stream()
@@ -138,11 +114,9 @@ public final class DatabaseDeadLetters {
     }
 
     /**
-     * Looks for one, from the oldest on.
+     * Scans for an id and returns the newest match, since a redriven message may have failed again.
      *
-     * @param id its id
-     * @return as it is stored; the last of those with this id, since it may have failed again after it was sent again
-     * @throws InvalidRequestException when there is none
+     * @throws InvalidRequestException if there is none
      */
     public StoredMessage withId(String id) {
         List<StoredMessage> found = new ArrayList<>();
@@ -159,22 +133,18 @@ public final class DatabaseDeadLetters {
     }
 
     /**
-     * Sends one again, to the topic that it came from, unless it was before.
+     * Resends a dead letter to its original topic, unless it was redriven before.
      *
-     * @param dead as it was read
-     * @return why it was not; empty when it was
+     * @return why it was not sent; empty on success
      */
     public String redrive(StoredMessage dead) {
         return send(dead, dead.partition().topic(), message -> message, true);
     }
 
     /**
-     * Sends one with changes, also where it was sent again before.
+     * Sends a modified copy, even if the dead letter was redriven before.
      *
-     * @param dead   as it was read
-     * @param topic  where to
-     * @param change what is changed of it
-     * @return why it was not; empty when it was
+     * @return why it was not sent; empty on success
      */
     public String sendChanged(StoredMessage dead, String topic, UnaryOperator<Message> change) {
         return send(dead, topic, change, false);
@@ -182,7 +152,7 @@ public final class DatabaseDeadLetters {
 
     private String send(StoredMessage dead, String topic, UnaryOperator<Message> change, boolean onlyOnce) {
         if (topic.equals(partition.topic())) {
-            return "it does not say which topic it came from";
+            return "its original topic is unknown";
         }
         if (queue.find(topic).isEmpty()) {
             return "topic '" + topic + "' does not exist";

@@ -18,10 +18,10 @@ import java.util.function.Consumer;
 import org.agrona.concurrent.NanoClock;
 import org.jspecify.annotations.Nullable;
 
-/** A member of a group in a database. One thread; it is woken by its short waits. */
+/** A group member for a queue in a database. Not thread-safe; it waits in short intervals, so it needs no wake-up. */
 final class DatabaseMember implements QueueAccess.Member {
 
-    /** So long the next program in a pipe may take to read a message before another member gets it. */
+    /** How long the next program in a pipe may take to read a message before it is redelivered to another member. */
     private static final Duration INVISIBLE = Duration.ofMinutes(5);
 
     private static final Duration WAIT_MAX = Duration.ofMillis(500);
@@ -78,14 +78,14 @@ final class DatabaseMember implements QueueAccess.Member {
             try {
                 lease.ack();
             } catch (TernMQException notTold) {
-                notices.accept("message " + lease.message().id() + " may come again: " + notTold.getMessage());
+                notices.accept("message " + lease.message().id() + " may be redelivered: " + notTold.getMessage());
             }
         }
     }
 
     @Override
     public void wakeUp() {
-        // it waits for half a second at most
+        // not needed: waits last at most 500 ms
     }
 
     @Override
@@ -101,7 +101,7 @@ final class DatabaseMember implements QueueAccess.Member {
             }
         } catch (TernMQException notTold) {
             notices.accept(
-                    "a message comes again after " + INVISIBLE.toMinutes() + " minutes: " + notTold.getMessage());
+                    "a message will be redelivered after " + INVISIBLE.toMinutes() + " minutes: " + notTold.getMessage());
         }
     }
 }

@@ -33,10 +33,10 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import org.agrona.concurrent.NanoClock;
 
-/** A queue in a database. For any thread. */
+/** {@link QueueAccess} for a queue in a database. Thread-safe. */
 public final class DatabaseQueue implements QueueAccess {
 
-    /** What is looked through for a key is read in such portions. */
+    /** The batch size for scans. */
     private static final int SCAN_COUNT = 1_000;
 
     private final DatabaseTools tools;
@@ -44,11 +44,8 @@ public final class DatabaseQueue implements QueueAccess {
     private final NanoClock nanoClock;
 
     /**
-     * Has a queue.
-     *
-     * @param tools     open; closed with this
-     * @param timeout   how long an answer may take
-     * @param nanoClock measures how long something takes
+     * @param tools closed with this object
+     * @param timeout the request timeout
      */
     public DatabaseQueue(DatabaseTools tools, Duration timeout, NanoClock nanoClock) {
         this.tools = tools;
@@ -56,22 +53,15 @@ public final class DatabaseQueue implements QueueAccess {
         this.nanoClock = nanoClock;
     }
 
-    /**
-     * What only databases have.
-     *
-     * @return closed with this
-     */
+    /** Returns the database-specific operations. */
     public DatabaseTools tools() {
         return tools;
     }
 
     /**
-     * Waits for an answer.
+     * Waits for a result.
      *
-     * @param answer on its way
-     * @param <T>    what it says
-     * @return what it says
-     * @throws io.ternmq.OutcomeUnknownException when it takes longer than it may
+     * @throws io.ternmq.OutcomeUnknownException on timeout
      */
     public <T> T await(CompletableFuture<T> answer) {
         return Awaiting.get(answer, timeout);
@@ -113,20 +103,13 @@ public final class DatabaseQueue implements QueueAccess {
                 answer.messages().stream().map(StoredMessages::shown).toList(), answer.nextOffset());
     }
 
-    /**
-     * Reads messages with all that the database knows of them.
-     *
-     * @param queue    which queue
-     * @param offset   from where
-     * @param countMax how many messages at most
-     * @return some messages, or none
-     */
+    /** Reads up to {@code countMax} messages in their stored form. */
     public ReadAnswer stored(Partition queue, long offset, int countMax) {
         return await(engine().read(new ReadRequest(
                 ReadRequest.TOOLS_GROUP, queue, offset, Filter.all(), countMax, Duration.ZERO)));
     }
 
-    /** There is no index for keys: the topic is read from its beginning. */
+    /** There is no key index, so the topic is scanned from the beginning. */
     @Override
     public List<ReceivedMessage> byKey(String topic, String key, int countMax) {
         return search(topic, message -> message.marks().keys().contains(key), countMax);
@@ -171,7 +154,7 @@ public final class DatabaseQueue implements QueueAccess {
         };
     }
 
-    /** The engine itself looks up what became of a message whose answer was lost. */
+    /** The engine itself resolves the outcome of a send whose response was lost. */
     private final class DatabaseLetter implements Letter {
         private final Partition partition;
         private final io.ternmq.engine.OutgoingMessage message;
@@ -215,12 +198,6 @@ public final class DatabaseQueue implements QueueAccess {
         return new DatabaseMember(tools.queue(), wish, notices, nanoClock);
     }
 
-    /**
-     * Says that a group does not exist.
-     *
-     * @param group its name
-     * @return to be thrown
-     */
     public static InvalidRequestException missingGroup(String group) {
         return new InvalidRequestException(
                 "group '" + group + "' does not exist (expected: one that 'tern group list' shows)");

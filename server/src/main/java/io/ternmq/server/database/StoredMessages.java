@@ -11,7 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Messages of the API's engines in the words of the command line, which are RocketMQ's, and back. */
+/** Converts between the engines' messages and the command line's RocketMQ-style messages. */
 final class StoredMessages {
 
     private StoredMessages() {}
@@ -54,7 +54,7 @@ final class StoredMessages {
         return message;
     }
 
-    /** @return a dead letter as it is sent again: without what its failures left on it */
+    /** Returns a dead letter as a new message, without its retry state. */
     static Message again(StoredMessage dead, String topic) {
         StoredMessage.Marks marks = dead.marks();
         Message message = Message.to(topic).body(dead.body()).keys(marks.keys()).priority(marks.priority());

@@ -1,4 +1,4 @@
-/** Queues in databases, as the commands use them. Start at {@link io.ternmq.server.database.DatabaseQueue}. */
+/** The commands' access to a queue in a database. Start at {@link io.ternmq.server.database.DatabaseQueue}. */
 @NullMarked
 package io.ternmq.server.database;
 

@@ -3,23 +3,25 @@ package io.ternmq.spring;
 import java.time.Duration;
 
 /**
- * Says what becomes of a message, or of a batch. A listener with such a parameter may return before its message is done, and have another thread say so later.
- * Until then the message stays with this process, and takes one of the calls that {@link TernListener#concurrency} allows.
+ * Manually acknowledges a message or a batch. A listener with this parameter may return early and acknowledge from
+ * another thread. Until then the message stays leased to this process and occupies one of the
+ * {@link TernListener#concurrency} slots.
  *
- * <p>Only the first word counts. When there is none within {@link TernListener#acknowledgeWithin} of the method's return, the message is tried again. Thread-safe.
+ * <p>Only the first call has an effect. If there is none within {@link TernListener#acknowledgeWithin} after the
+ * method returns, the message is retried. Thread-safe.
  */
 public interface Acknowledgement {
 
-    /** The message is done. */
+    /** Acknowledges the message. */
     void ack();
 
     /**
-     * The message is to be tried again. Counts as an attempt.
+     * Schedules a redelivery. Counts as an attempt.
      *
-     * @param delay after how long; zero: at once
+     * @param delay the time until redelivery; zero for immediately
      */
     void nack(Duration delay);
 
-    /** The message is moved to the group's dead letters. */
+    /** Moves the message to the group's dead-letter topic. */
     void deadLetter();
 }

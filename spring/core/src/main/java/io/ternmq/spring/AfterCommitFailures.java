@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.transaction.support.TransactionSynchronization;
 
 /**
- * Collects what failed after a commit and throws it to the transaction's caller. A synchronization of its own, because
+ * Collects after-commit failures and throws them to the transaction's caller. It is a separate synchronization because
  * an exception from the first one, {@link TransactionScope}, would skip the application's after-commit callbacks.
  */
 final class AfterCommitFailures implements TransactionSynchronization {

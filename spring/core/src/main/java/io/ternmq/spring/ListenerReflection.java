@@ -8,7 +8,7 @@ import org.springframework.aot.hint.ExecutableMode;
 import org.springframework.aot.hint.ReflectionHints;
 import org.springframework.aot.hint.annotation.ReflectiveProcessor;
 
-/** Tells ahead-of-time processing that a listener's method is called by reflection, and what JSON is read and written for it. */
+/** Registers AOT reflection hints for a listener method and for the types that it reads and writes as JSON. */
 final class ListenerReflection implements ReflectiveProcessor {
 
     private final BindingReflectionHintsRegistrar bodies = new BindingReflectionHintsRegistrar();

@@ -47,7 +47,7 @@ sealed interface PendingOperation {
             try {
                 failures.failIfUnavailable(queue);
                 receipt.complete(send.get());
-            } catch (RuntimeException e) { // also an interceptor's or a converter's
+            } catch (RuntimeException e) { // including those of an interceptor or a converter
                 failures.notSent(queue, message, e);
                 receipt.completeExceptionally(e);
             }

@@ -8,9 +8,8 @@ import java.lang.annotation.Target;
 import org.springframework.aot.hint.annotation.Reflective;
 
 /**
- * Has a method handle the dead letters of the {@link TernListener} methods of the same class, on their topics. It takes the same parameters. Dead letters stay where they are, so
- * they can still be listed and sent again.
- *
+ * Marks a method that handles the dead letters of the {@link TernListener} methods in the same class, for their
+ * topics. It accepts the same parameters. Handled dead letters are retained, so they can still be listed and redriven.
  * <pre>{@code
  * @TernDeadLetterHandler
  * void giveUp(ReceivedMessage order) { … }
@@ -23,9 +22,9 @@ import org.springframework.aot.hint.annotation.Reflective;
 public @interface TernDeadLetterHandler {
 
     /**
-     * Whose dead letters, where the class has listeners of several groups.
+     * The consumer groups whose dead letters to handle, if the class has listeners of several groups.
      *
-     * @return consumer groups; by default those of all listeners of the class
+     * @return the groups; by default those of all listeners in the class
      */
     String[] groups() default {};
 }

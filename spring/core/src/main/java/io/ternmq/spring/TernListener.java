@@ -9,31 +9,32 @@ import org.springframework.aot.hint.annotation.Reflective;
 import org.springframework.core.annotation.AliasFor;
 
 /**
- * Has a method handle messages. Returning acknowledges them; an exception has them tried again, as {@link #retry} says.
- *
+ * Marks a method as a message listener. Returning acknowledges the message; an exception causes a retry according to
+ * {@link #retry}.
  * <pre>{@code
  * @TernListener(topics = "orders", group = "billing", tags = "paid")
  * void charge(Order order, @Header(TernHeaders.KEY) String key) { … }
  * }</pre>
  *
- * <p>Parameters may be:
- *
+ * <p>Supported parameters:
  * <ul>
- *   <li>the body: bytes, a string, or an object that a {@link io.ternmq.BodyConverter} makes of it, also by {@code @Payload}, and validated where it has
- *       {@code @Valid} or {@code @Validated};
- *   <li>a {@code @Header}: one of {@link TernHeaders}, or a property of the message; all of them by {@code @Headers};
- *   <li>the {@link io.ternmq.ReceivedMessage}, or a {@link org.springframework.messaging.Message};
- *   <li>an {@link Acknowledgement}, which has the method decide itself when the message is done;
- *   <li>with {@link #batch}: a list of bodies, of {@link io.ternmq.ReceivedMessage} or of {@link org.springframework.messaging.Message}.
+ * <li>the body, optionally with {@code @Payload}: bytes, a string, or an object read by a
+ * {@link io.ternmq.BodyConverter}. It is validated if annotated with {@code @Valid} or {@code @Validated};
+ * <li>a {@code @Header}: one of {@link TernHeaders} or a message property; or all of them with {@code @Headers};
+ * <li>the {@link io.ternmq.ReceivedMessage}, or a {@link org.springframework.messaging.Message};
+ * <li>an {@link Acknowledgement}, for manual acknowledgement;
+ * <li>with {@link #batch}: a list of bodies, of {@link io.ternmq.ReceivedMessage} or of
+ * {@link org.springframework.messaging.Message}.
  * </ul>
  *
- * <p>A body may be wrapped in {@code Optional} and {@code Message}. Without a type ({@code Object}, {@code ?}) it is {@code byte[]}.
+ * <p>A body may be wrapped in {@code Optional} and {@code Message}. Without a type ({@code Object}, {@code ?}) it is
+ * {@code byte[]}.
  *
- * <p>A returned {@code Future}, {@code CompletionStage}, {@code Mono} or {@code Flux}, and a Kotlin suspend function, are awaited before the message is
- * acknowledged. A returned value is the response to {@link TernTemplate#request}. Work that cannot be awaited, such as a {@code Runnable} or {@code @Async void},
- * fails at startup.
+ * <p>A returned {@code Future}, {@code CompletionStage}, {@code Mono} or {@code Flux}, and a Kotlin suspend function,
+ * are awaited before the message is acknowledged. A returned value is the response to {@link TernTemplate#request}.
+ * Work that cannot be awaited, such as a {@code Runnable} or {@code @Async void}, fails at startup.
  *
- * <p>Placeholders and SpEL expressions are resolved in all attributes that are strings.
+ * <p>Placeholders and SpEL expressions are resolved in all string attributes.
  */
 @Target({ElementType.METHOD, ElementType.ANNOTATION_TYPE})
 @Retention(RetentionPolicy.RUNTIME)
@@ -42,130 +43,134 @@ import org.springframework.core.annotation.AliasFor;
 public @interface TernListener {
 
     /**
-     * Names the listener, to start, stop and pause it by {@link io.ternmq.spring.listener.TernListenerRegistry}.
+     * The id by which {@link io.ternmq.spring.listener.TernListenerRegistry} starts, stops and pauses the listener.
      *
-     * @return by default the bean's name, a dot and the method's name
+     * @return the id; by default {@code beanName.methodName}
      */
     String id() default "";
 
     /**
-     * What is consumed, as {@link #topics}.
+     * Alias for {@link #topics}.
      *
-     * @return topics
+     * @return the topics
      */
     @AliasFor("topics")
     String[] value() default {};
 
     /**
-     * What is consumed.
+     * The topics to consume.
      *
-     * @return topics; one text may name several, with commas between them
+     * @return the topics; a string may contain several, separated by commas
      */
     @AliasFor("value")
     String[] topics() default {};
 
     /**
-     * The consumer group. Listeners on different topics may share one; two listeners that each need all messages of a topic need two groups.
+     * The consumer group. Listeners on different topics may share one; two listeners that each need all messages of a
+     * topic need two groups.
      *
-     * @return by default that of the property {@code ternmq.consumer.group}, or else the application's name
+     * @return the group; by default the property {@code ternmq.consumer.group}, or else the application's name
      */
     String group() default "";
 
     /**
-     * Which queue.
+     * The connection to consume from.
      *
-     * @return a name under {@code ternmq.connections}, or the name or qualifier of a bean of type {@link io.ternmq.TernMQ}; by default the primary one
+     * @return a name under {@code ternmq.connections}, or the name or qualifier of a {@link io.ternmq.TernMQ} bean; by
+     *     default the primary one
      */
     String connection() default "";
 
     /**
      * Consumes only messages with one of these tags.
      *
-     * @return such as {@code paid || refunded}
+     * @return a tag expression such as {@code paid || refunded}
      */
     String tags() default "";
 
     /**
      * Consumes only messages whose properties meet a condition.
      *
-     * @return such as {@code price > 5 AND region = 'eu'}
+     * @return an SQL expression such as {@code price > 5 AND region = 'eu'}
      */
     String sql() default "";
 
     /**
-     * Handles several messages of a topic with one call.
+     * Handles several messages of a topic in one call.
      *
-     * @return how many at most, 1 to 32; by default the method gets one by one
+     * @return the maximum batch size, 1 to 32; by default messages are passed individually
      */
     String batch() default "";
 
     /**
-     * How many calls run at the same time, for each topic.
+     * The number of concurrent calls per topic.
      *
-     * @return 1 to 1,024; by default that of the property {@code ternmq.consumer.concurrency}
+     * @return 1 to 1,024; by default the property {@code ternmq.consumer.concurrency}
      */
     String concurrency() default "";
 
     /**
-     * Handles messages of one ordering group one after the other.
+     * Handles the messages of each ordering group sequentially.
      *
-     * @return true to keep the order
+     * @return true to preserve the order
      */
     boolean ordered() default false;
 
     /**
-     * Gets every message in every process, instead of sharing them out.
+     * Delivers every message to every process instead of load-balancing.
      *
-     * @return true for all messages
+     * @return true to broadcast
      */
     boolean broadcast() default false;
 
     /**
-     * Joins a lane.
+     * The canary lane to join.
      *
-     * @return by default that of the property {@code ternmq.consumer.lane}
+     * @return the lane; by default the property {@code ternmq.consumer.lane}
      */
     String lane() default "";
 
     /**
-     * Where a new group begins.
+     * The start position of a new group.
      *
-     * @return {@code earliest} or {@code latest}; by default as {@link io.ternmq.ConsumerBuilder#startAt} says
+     * @return {@code earliest} or {@code latest}; for the default see {@link io.ternmq.ConsumerBuilder#startAt}
      */
     String startAt() default "";
 
     /**
-     * How long messages stay out of others' sight when this process is lost. While the method runs that is renewed.
+     * The lease duration: how long messages stay invisible to other consumers if this process crashes. The lease is
+     * renewed while the method runs.
      *
-     * @return such as {@code 5m}, 10 s to 3 h; 60 s by default
+     * @return a duration from 10 s to 3 h, such as {@code 5m}; 60 s by default
      */
     String invisible() default "";
 
     /**
-     * How long a method with an {@link Acknowledgement} may take to give it after it has returned.
+     * How long a method may take to use its {@link Acknowledgement} after returning.
      *
-     * @return such as {@code 1h}; 5 minutes by default
+     * @return a duration such as {@code 1h}; 5 minutes by default
      */
     String acknowledgeWithin() default "";
 
     /**
-     * Whether it begins with the application.
+     * Whether the listener starts with the application.
      *
-     * @return {@code true} or {@code false}; by default that of the property {@code ternmq.consumer.auto-startup}
+     * @return {@code true} or {@code false}; by default the property {@code ternmq.consumer.auto-startup}
      */
     String autoStartup() default "";
 
     /**
-     * Runs the method on threads of the application's.
+     * The executor that runs the method.
      *
-     * @return the name of a bean of type {@link java.util.concurrent.Executor}; by default virtual threads where Spring Boot uses them, else threads of the queue
+     * @return the name of an {@link java.util.concurrent.Executor} bean; by default virtual threads if Spring Boot
+     *     enables them, otherwise TernMQ's handler threads
      */
     String executor() default "";
 
     /**
-     * What happens to messages whose handling failed.
+     * The retry policy for failed messages.
      *
-     * @return by default what the properties {@code ternmq.consumer.retry.*} say
+     * @return the policy; by default the properties {@code ternmq.consumer.retry.*}
      */
     TernRetry retry() default @TernRetry;
 }

@@ -6,11 +6,14 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * How often, and when, a message is tried again whose listener threw an exception. Afterwards it is a dead letter: see {@link TernDeadLetterHandler}.
+ * The retry policy for messages whose listener throws. After the last attempt a message is dead-lettered; see
+ * {@link TernDeadLetterHandler}.
  *
- * <p>What can never be handled becomes a dead letter at once: a body that is no JSON, or one that does not pass validation.
- *
- * <pre>{@code @TernListener(topics = "orders", retry = @TernRetry(attempts = "5", delay = "1s", multiplier = "3", maxDelay = "1m"))}</pre>
+ * <p>A message whose body is malformed or fails validation is dead-lettered immediately.
+ * <pre>{@code
+ * @TernListener(topics = "orders",
+ *         retry = @TernRetry(attempts = "5", delay = "1s", multiplier = "3", maxDelay = "1m"))
+ * }</pre>
  */
 @Target({})
 @Retention(RetentionPolicy.RUNTIME)
@@ -18,44 +21,45 @@ import java.lang.annotation.Target;
 public @interface TernRetry {
 
     /**
-     * How often a message is tried in all.
+     * The total number of attempts.
      *
-     * @return 1 or more; by default as often as its group allows, which is 17 times unless it is set otherwise
+     * @return 1 or more; by default the group's limit, which is 17 unless configured
      */
     String attempts() default "";
 
     /**
-     * How long to wait before the second attempt.
+     * The delay before the second attempt.
      *
-     * @return such as {@code 10s}; by default 10 s, 30 s, 1 to 10 minutes, 20 and 30 minutes, 1 and 2 hours
+     * @return a duration such as {@code 10s}; by default the delays are 10 s, 30 s, 1 to 10 minutes, 20 and 30
+     *     minutes, 1 and 2 hours
      */
     String delay() default "";
 
     /**
-     * How many times longer each delay is than the one before.
+     * The factor by which each delay exceeds the previous one.
      *
      * @return 1 or more; 1 by default
      */
     String multiplier() default "";
 
     /**
-     * The longest delay.
+     * The maximum delay.
      *
-     * @return such as {@code 10m}; 2 h by default
+     * @return a duration such as {@code 10m}; 2 h by default
      */
     String maxDelay() default "";
 
     /**
-     * Tries again only after these exceptions; all others make a dead letter at once.
+     * The exceptions to retry; all others dead-letter the message immediately.
      *
-     * @return exceptions, with their subclasses; empty for all
+     * @return exception types, including subclasses; empty to retry all
      */
     Class<? extends Throwable>[] only() default {};
 
     /**
-     * Makes a dead letter at once.
+     * The exceptions that dead-letter the message immediately.
      *
-     * @return exceptions, with their subclasses
+     * @return exception types, including subclasses
      */
     Class<? extends Throwable>[] never() default {};
 }

@@ -47,9 +47,9 @@ public final class TernTemplate {
     }
 
     /**
-     * Uses a producer with its own settings.
+     * Uses a custom producer.
      *
-     * @param newProducer of the same queue; joined and prepared messages do not use it
+     * @param newProducer a producer of the same queue; not used for joined and prepared messages
      * @return a copy
      */
     public TernTemplate by(Producer newProducer) {

@@ -1,23 +1,27 @@
 package io.ternmq.spring;
 
-/** What {@link TernTemplate} does with a message that is sent while a transaction of Spring's runs. */
+/** How {@link TernTemplate} treats a message that is sent inside a Spring transaction. */
 public enum TransactionMode {
 
     /**
-     * The message is part of the transaction: it exists if, and only if, that commits. Needs a queue in the database of the transaction. In a transaction on
-     * another one it is sent as by {@link #AFTER_COMMIT}, and the log says so once.
+     * The message is part of the transaction: it is stored if and only if the transaction commits. Requires a queue in
+     * the transaction's database. A transaction on another database falls back to {@link #AFTER_COMMIT}, with a
+     * one-time warning.
      */
     JOINED,
 
-    /** The message is sent when the transaction has committed, and never when that is rolled back. It is lost when the process dies in between. */
+    /**
+     * The message is sent after the commit, and never after a rollback. It is lost if the process crashes between
+     * commit and send.
+     */
     AFTER_COMMIT,
 
     /**
-     * The message is stored at once, where nobody sees it, and shown when the transaction has committed. When the process dies in between, the
-     * {@link io.ternmq.TransactionChecker} decides.
+     * The message is stored immediately as a half message and becomes visible after the commit. If the process crashes
+     * in between, the {@link io.ternmq.TransactionChecker} resolves it.
      */
     PREPARED,
 
-    /** The message is sent at once, whatever becomes of the transaction. */
+    /** The message is sent immediately, regardless of the transaction's outcome. */
     IMMEDIATE
 }

@@ -9,11 +9,11 @@ import org.springframework.transaction.TransactionExecutionListener;
 import org.springframework.transaction.jta.JtaTransactionManager;
 
 /**
- * Tells {@link TernTemplate} when a transaction begins. The starter and {@code @EnableTernMQ} attach it to every
- * transaction manager that is a bean; for any other, call {@code manager.addListener(new TransactionTracker())}.
+ * Notifies {@link TernTemplate} when a transaction begins. The starter and {@code @EnableTernMQ} attach it to every
+ * transaction manager bean; for any other manager, call {@code manager.addListener(new TransactionTracker())}.
  *
- * <p>Without it, a transaction that begins inside a completion callback of another one cannot be told from the finished
- * one, so its messages are sent after its commit instead of joining it. Thread-safe.
+ * <p>Without it, a transaction that begins inside a completion callback of another one cannot be distinguished from
+ * the finished one, so its messages are sent after its commit instead of joining it. Thread-safe.
  */
 public final class TransactionTracker implements BeanPostProcessor, TransactionExecutionListener {
 

@@ -62,7 +62,7 @@ record TransactionalSender(
         }
         try {
             return sendWithReceipt(scope, message);
-        } catch (RuntimeException e) { // also an interceptor's or a converter's
+        } catch (RuntimeException e) { // including those of an interceptor or a converter
             PendingReceipts.Receipt<SendReceipt> failed = scope.receipts().failed(e);
             scope.add(new PendingOperation.FailedSend(e, failed));
             return failed;

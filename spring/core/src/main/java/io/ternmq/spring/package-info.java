@@ -1,6 +1,6 @@
 /**
- * Messages as Spring's users know them: {@link io.ternmq.spring.TernListener} on methods that handle them, and {@link io.ternmq.spring.TernTemplate}, whose sends
- * follow Spring's transactions.
+ * The Spring programming model: {@link io.ternmq.spring.TernListener} methods consume messages, and
+ * {@link io.ternmq.spring.TernTemplate} sends them as part of Spring transactions.
  */
 @NullMarked
 package io.ternmq.spring;

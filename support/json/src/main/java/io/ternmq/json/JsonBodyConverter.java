@@ -11,14 +11,16 @@ import java.lang.reflect.Type;
 import java.util.function.Supplier;
 
 /**
- * Converts any type that Jackson can. Times are written as texts, and properties that a class does not know are passed over, so that a
+ * Converts any type that Jackson supports. Times are written as strings, and unknown properties are ignored so that a
  * consumer may be older than its producer. Thread-safe.
  */
 public final class JsonBodyConverter implements BodyConverter {
 
     private final Supplier<ObjectMapper> mapper;
 
-    /** Made for the first body: it takes longer than to open a queue, and an application may have a mapper of its own. */
+    /**
+     * Initialised lazily: creating a mapper takes longer than opening a queue, and the application may supply its own.
+     */
     private static final class Defaults {
 
         static final ObjectMapper MAPPER = JsonMapper.builder()
@@ -28,15 +30,15 @@ public final class JsonBodyConverter implements BodyConverter {
                 .build();
     }
 
-    /** Converts with the defaults. */
+    /** Creates a converter with the default mapper. */
     public JsonBodyConverter() {
         this.mapper = () -> Defaults.MAPPER;
     }
 
     /**
-     * Converts as the application does elsewhere.
+     * Creates a converter with the application's mapper.
      *
-     * @param mapper is not changed
+     * @param mapper the mapper, which is not modified
      */
     public JsonBodyConverter(ObjectMapper mapper) {
         this.mapper = () -> mapper;

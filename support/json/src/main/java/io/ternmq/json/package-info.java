@@ -1,4 +1,4 @@
-/** Message bodies as JSON: with this module on the class path any object can be a body, and be read from one. */
+/** JSON message bodies. With this module on the class path, any object can be sent and received as a body. */
 @NullMarked
 package io.ternmq.json;
 

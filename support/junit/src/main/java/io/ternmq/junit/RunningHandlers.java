@@ -6,17 +6,16 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The handlers that run, for who waits until what they have begun is over. One that does not end may itself wait for the test, so it is waited
- * for half as long each time. Thread-safe.
+ * Tracks running handlers so that the clock can wait for them. A handler that does not finish may be waiting for the
+ * test, so its timeout is halved after each wait. Thread-safe.
  */
 final class RunningHandlers {
 
-    /** By real time. */
+    /** The initial timeout, in real time. */
     private static final long PATIENCE_MS = 500;
 
     private final Set<Running> running = ConcurrentHashMap.newKeySet();
 
-    /** One call of a handler. */
     private static final class Running {
 
         private final Thread thread = Thread.currentThread();
@@ -33,7 +32,7 @@ final class RunningHandlers {
         }
     }
 
-    /** One begins on this thread. @return to be run at its end */
+    /** Registers a handler on the current thread and returns the action to run when it finishes. */
     Runnable begun() {
         Running handler = new Running();
         running.add(handler);
@@ -43,7 +42,7 @@ final class RunningHandlers {
         };
     }
 
-    /** Returns when all that run now have ended, but for the caller's own and those that take too long. */
+    /** Waits for the running handlers, except the caller's own and those that time out. */
     void awaitEnds() {
         CompletableFuture.allOf(running.stream()
                         .filter(handler -> handler.thread != Thread.currentThread())

@@ -17,8 +17,8 @@ import org.junit.jupiter.api.extension.ParameterResolutionException;
 import org.junit.jupiter.api.extension.ParameterResolver;
 
 /**
- * Makes the queues of tests with {@link WithTernMQ}. It uses nothing of a store but what JUnit has had since 5.0, and closes the queues itself: stores
- * close them by themselves only from 5.13 on.
+ * Creates the queues of {@link WithTernMQ} tests. It uses only the store API of JUnit 5.0 and closes the queues
+ * explicitly, because stores auto-close them only since 5.13.
  */
 final class TernMQExtension implements ParameterResolver, AfterEachCallback {
 
@@ -30,7 +30,7 @@ final class TernMQExtension implements ParameterResolver, AfterEachCallback {
         return type == TernMQ.class || type == TestClock.class;
     }
 
-    /** A constructor's parameters belong to the method that the instance is made for; JUnit asks for that from 5.12 on. */
+    /** Scopes constructor parameters to the test method. JUnit calls this since 5.12. */
     @Override
     public ExtensionContextScope getTestInstantiationExtensionContextScope(ExtensionContext root) {
         return ExtensionContextScope.TEST_METHOD;
@@ -66,13 +66,15 @@ final class TernMQExtension implements ParameterResolver, AfterEachCallback {
         }
     }
 
-    /** One test's queue. */
     private static final class TestQueue implements AutoCloseable {
 
         private final TurnedTime time = new TurnedTime();
         private final TernMQ mq = EmbeddedProvider.open(Address.parse("mem:"), options(), time);
 
-        /** Messages can be prepared, though nobody knows what a test left undecided; bodies are made as {@link TernMQ#open} has it. */
+        /**
+         * Enables transactions with a checker that always returns unknown, and loads converters as {@link TernMQ#open}
+         * does.
+         */
         private static OpenOptions options() {
             return new OpenOptions(
                     "",

@@ -13,23 +13,24 @@ import org.agrona.concurrent.EpochClock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Time that passes only when a test says so. It is turned from task to task, so that what is done every few seconds is done as often as it
- * would be; but only so often, so that a turn costs little time however far it is. Members need not renew anything meanwhile. Thread-safe.
+ * A clock that moves only when a test advances it. It steps from one due task to the next, so that periodic tasks run
+ * as often as in real time; the number of steps is capped to keep large advances fast. Consumers need not renew
+ * leases. Thread-safe.
  */
 final class TurnedTime implements EmbeddedTime, TestClock {
 
     private static final Instant BEGIN = Instant.parse("2026-01-01T00:00:00Z");
 
-    /** So often at most it stops where a task is due, when it is turned once. */
+    /** The maximum number of task-by-task steps per advance. */
     private static final int STEPS_MAX = 1_000;
 
-    /** What is there comes within this time, however busy the machine. */
+    /** The extra real time for available messages to arrive on a busy machine. */
     private static final long ANSWER_MS_MAX = 500;
 
-    /** What is left behind them is turned in parts, so many at most. */
+    /** The maximum number of jumps for the time that remains after the steps. */
     private static final int LEAPS_MAX = 200;
 
-    /** Nobody could renew a lease while the clock leaps, so who lives keeps what it has: longer than any clock is turned. */
+    /** A lease duration longer than any advance, because leases cannot be renewed while the clock jumps. */
     private static final Duration FOR_EVER = Duration.ofDays(365_000);
 
     private final RunningHandlers handlers = new RunningHandlers();
@@ -68,7 +69,7 @@ final class TurnedTime implements EmbeddedTime, TestClock {
         tasks.remove(task);
     }
 
-    /** By the test's own time, as it may be the test's thread that waits. */
+    /** Times out in real time, because the waiting thread may be the one that advances the clock. */
     @Override
     public <T> void limit(CompletableFuture<T> waiting, T none, Duration wait) {
         CompletableFuture<T> unused =
@@ -93,10 +94,10 @@ final class TurnedTime implements EmbeddedTime, TestClock {
     @Override
     public void advance(Duration duration) {
         if (duration.isNegative() || duration.isZero()) {
-            throw new IllegalArgumentException("duration: " + duration + " (expected: more than nothing)");
+            throw new IllegalArgumentException("duration: " + duration + " (expected: positive)");
         }
         handlers.awaitEnds();
-        waking().run(); // what they said counts from the time before
+        waking().run(); // process the handlers' outcomes at the old time
         long endMs = turnedToMs.addAndGet(duration.toMillis());
         for (int step = 0; step < STEPS_MAX && nextDueMs() <= endMs; step++) {
             turnTo(nextDueMs());
@@ -108,12 +109,12 @@ final class TurnedTime implements EmbeddedTime, TestClock {
         turnTo(endMs);
     }
 
-    /** Does what is due by then; what that schedules has to wait for the next turn. */
+    /** Runs the tasks due by the given time. Tasks that they schedule wait for the next step. */
     private void turnTo(long timeMs) {
         long reachedMs = nowMs.accumulateAndGet(timeMs, Math::max);
         long newNumber = nextNumber();
         for (Task task = takeDue(reachedMs, newNumber); task != null; task = takeDue(reachedMs, newNumber)) {
-            task.action().run(); // without the lock: it may schedule, and wait for others who do
+            task.action().run(); // outside the lock: a task may schedule more, or wait for threads that do
         }
         waking().run();
     }
@@ -127,7 +128,7 @@ final class TurnedTime implements EmbeddedTime, TestClock {
         return first != null && first.dueMs() <= timeMs && first.number() < newNumber ? tasks.poll() : null;
     }
 
-    /** When the first task is due, {@link Long#MAX_VALUE} when there is none. */
+    /** Returns when the first task is due, or {@link Long#MAX_VALUE} if there is none. */
     private synchronized long nextDueMs() {
         Task first = tasks.peek();
         return first == null ? Long.MAX_VALUE : first.dueMs();

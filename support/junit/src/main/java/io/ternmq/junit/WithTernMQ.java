@@ -7,15 +7,15 @@ import java.lang.annotation.Target;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * Gives each test method a queue of its own, in memory: declare a parameter of type {@link io.ternmq.TernMQ}, and one of type
- * {@link TestClock} to turn its clock. The queue is closed behind the test.
+ * Gives each test method a separate in-memory queue. Declare a parameter of type {@link io.ternmq.TernMQ}, and one of
+ * type {@link TestClock} to advance its clock. The queue is closed after the test.
  *
- * <p>The parameters may also be those of {@code @BeforeEach}, {@code @AfterEach} and, from JUnit 5.12 on, of the constructor: it is the same queue. Where all
- * tests of a class would share it, as in {@code @BeforeAll}, they are refused.
+ * <p>{@code @BeforeEach} and {@code @AfterEach} methods and, since JUnit 5.12, the constructor can declare the same
+ * parameters and get the same queue. They are rejected where all tests would share the queue, as in
+ * {@code @BeforeAll}.
  *
- * <p>The clock begins at 2026-01-01T00:00:00Z: see {@link TestClock}. Messages can be prepared, committed and rolled back; a checker cannot be given, so one that
- * the test leaves undecided stays so.
- *
+ * <p>The clock starts at 2026-01-01T00:00:00Z. Messages can be prepared, committed and rolled back, but no checker can
+ * be set, so an unresolved transaction stays pending.
  * <pre>{@code
  * @WithTernMQ
  * class ReminderTest {

@@ -1,6 +1,4 @@
-/**
- * Gives a test a queue of its own, in memory, with a clock that the test turns: see {@link io.ternmq.junit.WithTernMQ}.
- */
+/** Gives each test an in-memory queue with a manual clock; see {@link io.ternmq.junit.WithTernMQ}. */
 @NullMarked
 package io.ternmq.junit;
 

@@ -66,7 +66,7 @@ class SettingsReaderTest {
         Path file = write("broker.port=seventy\n");
         assertThatThrownBy(() -> reader.file(file))
                 .isInstanceOf(SettingException.class)
-                .hasMessage("broker.port: 'seventy' (expected: a number, 3..65535, or 0 for any free one) in " + file);
+                .hasMessage("broker.port: 'seventy' (expected: a number, 3..65535, or 0 for any free port) in " + file);
     }
 
     @Test

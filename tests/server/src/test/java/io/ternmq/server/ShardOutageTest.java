@@ -68,7 +68,7 @@ class ShardOutageTest {
             assertThat(send("PUT", "/api/v1/topics/orders", "{\"partitions\": 2}"))
                     .satisfies(refused -> {
                         assertThat(refused.statusCode()).isEqualTo(503);
-                        assertThat(refused.body()).contains("broker-a: no node leads it");
+                        assertThat(refused.body()).contains("broker-a: no leader");
                     });
         }
     }

@@ -116,7 +116,7 @@ class TernServerTest {
                     .filteredOn(line -> line.contains("4242"))
                     .singleElement()
                     .asString()
-                    .matches("request code 4242 is not supported, asked by .*127\\.0\\.0\\.1:\\d+.*");
+                    .matches("request code 4242 is not supported, sent by .*127\\.0\\.0\\.1:\\d+.*");
         } finally {
             logger.detachAppender(lines);
         }

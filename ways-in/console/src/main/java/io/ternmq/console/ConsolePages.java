@@ -17,18 +17,18 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The console's files. All but the first page lie in a folder that is named after their content, so browsers keep them for good and never
- * mix those of two versions. Read when the first browser comes. Thread-safe.
+ * The console's files. All except the index page are served under a path with a content hash, so browsers cache them
+ * indefinitely and never mix versions. Loaded on the first request. Thread-safe.
  */
 public final class ConsolePages implements Pages {
     private static final String FIRST_PAGE = "index.html";
-    /** Runs before the page is painted, so it is no module. */
+    /** Must run before the first paint, so it is not a module. */
     private static final String BEFORE_ALL = "theme.js";
 
     private static final String FOLDER = "/console/";
     private static final int TAG_CHARS = 16;
 
-    /** From this package's resources. */
+    /** Relative to this package's resources. */
     static final List<String> FILES = List.of(
             "app.js",
             "console.css",
@@ -70,7 +70,7 @@ public final class ConsolePages implements Pages {
             "theme.js",
             "words/zh.js");
 
-    /** Files of libraries: the name that pages use, the library, and the file in it. */
+    /** Library files: the name that pages use, the WebJar, and the path in it. */
     private static final List<LibraryFile> LIBRARY_FILES = List.of(
             new LibraryFile("lib/vue.js", "vue", "dist/vue.runtime.esm-browser.prod.js"),
             new LibraryFile("lib/uplot.js", "uplot", "dist/uPlot.iife.min.js"),
@@ -105,7 +105,7 @@ public final class ConsolePages implements Pages {
         return files;
     }
 
-    /** @param folder of the other files, as the page sees it */
+    /** @param folder the path prefix of the other files, relative to the page */
     private static String firstPage(String folder) {
         String early = FILES.stream()
                 .filter(name -> name.endsWith(".js") && !name.equals(BEFORE_ALL))

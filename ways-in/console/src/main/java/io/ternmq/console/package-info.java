@@ -1,4 +1,4 @@
-/** The console: pages for browsers, made of the files in this package's resources. They use the REST API and nothing else. */
+/** The web console: static pages from this package's resources, which use only the REST API. */
 @NullMarked
 package io.ternmq.console;
 

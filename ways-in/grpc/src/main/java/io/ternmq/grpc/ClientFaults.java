@@ -10,18 +10,17 @@ import java.util.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps out of the log what clients do, where gRPC gives each of it a stack trace: a thousand such clients would bury what is an error.
+ * Suppresses the stack traces that gRPC logs for client misbehaviour, which would hide real errors.
  * <ul>
- *   <li>A client goes that has left answers unread; gRPC warns for each message that it cannot write any more. That is no error, its leases come
- *       back by themselves.
- *   <li>Something connects that does not speak HTTP/2, such as a browser or a port scan. That is told in one line.
- * </ul>
- * gRPC logs to {@code java.util.logging}, so that this is the one class here that knows it. Everything else passes. Thread-safe.
+ * <li>A client disconnects with unread responses, and gRPC warns for each unwritten message. This is harmless, because
+ * its leases expire.
+ * <li>A peer that does not speak HTTP/2 connects, such as a browser or a port scanner. This is logged in one line.
+ * </ul> All other records pass. gRPC logs to {@code java.util.logging}, which only this class uses. Thread-safe.
  */
 final class ClientFaults implements AutoCloseable {
     static final String WRITES = "io.grpc.netty.NettyServerHandler";
     static final String CONNECTIONS = "io.grpc.netty.NettyServerTransport.connections";
-    /** As Netty says it of what waits for a client to read, when its stream closes. */
+    /** Netty's message for a queued write whose stream was closed. */
     static final String CLOSED = "Stream closed before write could take place";
 
     private final Sieve lostWrites;
@@ -33,9 +32,9 @@ final class ClientFaults implements AutoCloseable {
     }
 
     /**
-     * Works until it is closed.
+     * Installs the filters until {@link #close}.
      *
-     * @param complaints takes a line for each connection that was closed because of what came from it
+     * @param complaints receives one line per connection closed for invalid input
      */
     static ClientFaults keepOut(Consumer<String> complaints) {
         ClientFaults made = new ClientFaults(complaints);
@@ -51,7 +50,7 @@ final class ClientFaults implements AutoCloseable {
 
     private static boolean isGarbage(LogRecord entry, Consumer<String> complaints) {
         if (entry.getThrown() instanceof Http2Exception broken && broken.error() != Http2Error.INTERNAL_ERROR) {
-            // it may quote what came
+            // The message may quote the client's input.
             String reason = String.valueOf(broken.getMessage()).replaceAll("\\p{Cntrl}", "?");
             complaints.accept("Closed a connection to the gRPC port: " + reason);
             return true;
@@ -59,14 +58,14 @@ final class ClientFaults implements AutoCloseable {
         return false;
     }
 
-    /** Leaves the loggers as they were. */
+    /** Restores the previous filters. */
     @Override
     public void close() {
         lostWrites.remove();
         garbage.remove();
     }
 
-    /** Holds its logger, since loggers that nobody holds are forgotten with their filters. */
+    /** Holds a strong reference to its logger, which would otherwise be garbage-collected along with its filter. */
     private static final class Sieve implements Filter {
         private final Logger logger;
         private final Predicate<LogRecord> keptOut;

@@ -1,21 +1,21 @@
 package io.ternmq.grpc;
 
 /**
- * Every bound of the gRPC server.
+ * The limits of the gRPC server.
  *
- * @param connectionsMax open connections; more are closed at once
- * @param callsPerConnectionMax calls of a connection that are under way, waiting ones included
- * @param callsMax calls that are under way over all connections; one more fails
- * @param messageBytesMax bytes of one request; more ends its call
- * @param metadataBytesMax bytes of the headers of one call; more ends it
- * @param inboundBytesMax bytes of requests that have arrived, in whole or in part, and are not answered; a connection that goes
- *     beyond is closed
- * @param busyBytesMax above so many of them sends are answered 'too many requests'
- * @param outboundBytesMax bytes of messages that clients have not taken; above it what receives is answered 'too many requests'
- * @param sessionsMax clients with a telemetry stream
- * @param roleCharsMax characters of the topics, groups and filters that these clients name, over all of them
- * @param stalledMs a client may leave an answer unread for so long before its connection is closed
- * @param idleMs a connection without any call is closed after so long
+ * @param connectionsMax the maximum number of connections; more are closed immediately
+ * @param callsPerConnectionMax the maximum in-flight calls per connection, including long polls
+ * @param callsMax the maximum in-flight calls over all connections; more fail
+ * @param messageBytesMax the maximum size of a request; a larger one fails its call
+ * @param metadataBytesMax the maximum size of a call's headers; larger ones fail the call
+ * @param inboundBytesMax the maximum total size of in-flight requests, including partly received ones; the connection
+ *     that exceeds it is closed
+ * @param busyBytesMax the in-flight request bytes above which sends get 'too many requests'
+ * @param outboundBytesMax the bytes not yet read by clients above which receives get 'too many requests'
+ * @param sessionsMax the maximum number of clients with a telemetry stream
+ * @param roleCharsMax the maximum total length of the topics, groups and filters that those clients declare
+ * @param stalledMs how long a client may leave a response unread before it is disconnected
+ * @param idleMs how long a connection may have no call before it is closed
  */
 public record GrpcLimits(
         int connectionsMax,
@@ -32,12 +32,10 @@ public record GrpcLimits(
         long idleMs) {
     private static final int MIB = 1024 * 1024;
 
-    /** What a server has that nobody configured. */
     public static final GrpcLimits DEFAULT = new GrpcLimits(
             4_096, 4_096, 20_000, 8 * MIB, 16 * 1024, 32L * MIB, 24L * MIB, 16L * MIB, 16_384, 8L * MIB, 30_000,
             120_000);
 
-    /** Checks how they fit together. */
     public GrpcLimits {
         if (busyBytesMax < messageBytesMax || inboundBytesMax < busyBytesMax) {
             throw new IllegalArgumentException("busyBytesMax: " + busyBytesMax + " (expected: " + messageBytesMax + ".."

@@ -35,11 +35,11 @@ import org.agrona.concurrent.EpochClock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Serves RocketMQ's v5 clients. Has at most two event loops and no other thread. */
+/** Serves RocketMQ v5 gRPC clients on at most two event loops and no other threads. */
 public final class GrpcServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(GrpcServer.class);
 
-    /** Clients may ask so often whether the server is there; RocketMQ's do it every 30 seconds. */
+    /** The shortest keep-alive ping interval permitted to clients. RocketMQ's clients ping every 30 seconds. */
     private static final long CLIENT_PING_MS_MIN = 5_000;
 
     private static final long PING_MS = 60_000;
@@ -50,7 +50,7 @@ public final class GrpcServer implements AutoCloseable {
     /** The heap estimate of an idle HTTP/2 connection with its header tables, and with TLS. */
     private static final int CONNECTION_BYTES = 24 * 1024;
 
-    /** No client of RocketMQ's compresses calls, and what a compressed one needs shows only when it is there. */
+    /** Compression is disabled: no RocketMQ client uses it, and the decompressed size is unknown in advance. */
     private static final DecompressorRegistry UNCOMPRESSED =
             DecompressorRegistry.emptyInstance().with(Codec.Identity.NONE, false);
 
@@ -120,9 +120,9 @@ public final class GrpcServer implements AutoCloseable {
     }
 
     /**
-     * Starts to serve.
+     * Starts the server.
      *
-     * @throws CannotListenException when the port is taken, or the address is not this machine's
+     * @throws CannotListenException if the port is in use or the address is not local
      */
     public static GrpcServer start(GrpcSettings settings, Broker broker) {
         GrpcServer started = new GrpcServer(settings, broker);
@@ -136,21 +136,20 @@ public final class GrpcServer implements AutoCloseable {
         }
     }
 
-    /** @return where it listens */
     public int port() {
         return server.getPort();
     }
 
     /**
-     * Closes all connections, and those that still come, so that clients look for another node; what is answered from now on reaches nobody. Any
-     * thread, which does not wait
+     * Closes all current and future connections so that clients fail over to another node. Later responses are
+     * discarded. Non-blocking; callable from any thread.
      */
     public void hangUp() {
         isOver = true;
         connections.keySet().forEach(CallConnection::close);
     }
 
-    /** Lets nobody in any more, then closes all connections. What was not answered stays unanswered. */
+    /** Stops accepting connections, then closes all open ones. In-flight calls get no response. */
     @Override
     public void close() {
         server.shutdown();
@@ -163,7 +162,7 @@ public final class GrpcServer implements AutoCloseable {
         clientFaults.close();
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // a connection too many is closed; that it has, its client sees
+    @SuppressWarnings("FutureReturnValueIgnored") // An excess connection is just closed; nothing depends on the result.
     private Attributes arrived(Channel channel) {
         CallLoop loop = Objects.requireNonNull(loops.get(channel.eventLoop()));
         ClientThrottles throttles = new ClientThrottles(settings.sendRate(), clock.time());

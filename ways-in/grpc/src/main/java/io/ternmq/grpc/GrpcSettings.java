@@ -6,16 +6,16 @@ import io.ternmq.tls.ServerTls;
 import java.util.Optional;
 
 /**
- * What can be set about the gRPC server.
+ * Configuration of the gRPC server.
  *
- * @param host the address to listen on
- * @param port where; 0 takes a free one
- * @param advertisedHost the address that clients are told where they do not say how they reached us
- * @param brokerName the broker that clients see
- * @param creation what comes into being because a client used it
- * @param tls who the server is to clients that encrypt
- * @param limits every bound
- * @param sendRate how fast one connection may send
+ * @param host the bind address
+ * @param port the port; 0 picks a free one
+ * @param advertisedHost the address advertised to clients that do not send the endpoint they used
+ * @param brokerName the broker name that clients see
+ * @param creation the auto-creation rules for topics and groups
+ * @param tls the server's TLS configuration
+ * @param limits the server's limits
+ * @param sendRate the send rate limit per connection
  */
 public record GrpcSettings(
         String host,
@@ -26,10 +26,10 @@ public record GrpcSettings(
         ServerTls tls,
         GrpcLimits limits,
         Rate sendRate) {
-    /** Where RocketMQ's proxy listens for gRPC. */
+    /** The default gRPC port of RocketMQ's proxy. */
     public static final int PORT = 8081;
 
-    /** @return the defaults on that address */
+    /** Returns the default settings for the given address. */
     public static GrpcSettings of(String host, int port) {
         return new GrpcSettings(
                 host,
@@ -42,17 +42,14 @@ public record GrpcSettings(
                 Rate.UNLIMITED);
     }
 
-    /** @return the same with other bounds */
     public GrpcSettings withLimits(GrpcLimits newLimits) {
         return new GrpcSettings(host, port, advertisedHost, brokerName, creation, tls, newLimits, sendRate);
     }
 
-    /** @return the same with another way to encrypt */
     public GrpcSettings withTls(ServerTls newTls) {
         return new GrpcSettings(host, port, advertisedHost, brokerName, creation, newTls, limits, sendRate);
     }
 
-    /** @return the same with another rate */
     public GrpcSettings withSendRate(Rate newRate) {
         return new GrpcSettings(host, port, advertisedHost, brokerName, creation, tls, limits, newRate);
     }

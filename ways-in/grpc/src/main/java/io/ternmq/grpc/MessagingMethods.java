@@ -30,7 +30,7 @@ import io.ternmq.protocol.message.HostAddress;
 import java.net.InetSocketAddress;
 import java.util.function.BiConsumer;
 
-/** Which handler answers which method. */
+/** Maps the methods of the gRPC messaging service to handlers. */
 final class MessagingMethods {
     private final ServerServiceDefinition.Builder service =
             ServerServiceDefinition.builder(MessagingServiceGrpc.SERVICE_NAME);
@@ -107,7 +107,7 @@ final class MessagingMethods {
         add(MessagingServiceGrpc.getQueryOffsetMethod(), offsets::query);
     }
 
-    /** What needs a kind of topic that is not known here. */
+    /** Registers the methods that need lite topics, which are not supported. */
     private void refused() {
         add(
                 MessagingServiceGrpc.getSyncLiteSubscriptionMethod(),

@@ -11,10 +11,10 @@ import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
 
 /**
- * How bytes get in and out: native epoll where it is there, the JDK's selector elsewhere.
+ * The Netty transport: native epoll if available, NIO otherwise.
  *
  * @param group the event loops
- * @param channelType what listens
+ * @param channelType the server channel class
  */
 record Transport(MultiThreadIoEventLoopGroup group, Class<? extends ServerChannel> channelType) {
     private static final int LOOPS_MAX = 2;

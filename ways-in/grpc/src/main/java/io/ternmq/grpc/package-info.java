@@ -1,14 +1,12 @@
 /**
- * RocketMQ's v5 protocol on gRPC: calls become commands of the shard, what the shard says becomes answers. No rule of
- * messaging lives here.
- *
+ * Protocol adapter for RocketMQ's v5 gRPC protocol: translates calls to shard commands and results to responses.
+ * Contains no messaging logic.
  * <pre>
- *   socket → TLS or plain → HTTP/2 → call ──► send, receive, client, route, transaction ──► shard, readers
- *   socket ← HTTP/2 ← answer ◄── CommittedReplies (one task a loop and batch)
+ *   socket → TLS or plaintext → HTTP/2 → call ──► send, receive, client, route, transaction ──► shard, readers
+ *   socket ← HTTP/2 ← response ◄── replies (one task per loop and batch)
  * </pre>
- *
- * Everything about a connection runs in its event loop; nothing waits in a thread. Start at {@link
- * io.ternmq.grpc.GrpcServer}.
+ * All work for a connection runs on its event loop, and no thread ever blocks. Start at
+ * {@link io.ternmq.grpc.GrpcServer}.
  */
 @NullMarked
 package io.ternmq.grpc;

@@ -13,20 +13,20 @@ import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 
 /**
- * Reads the body of one request, after reserving memory for it. While there is none the request is paused, which
- * applies back-pressure to its client. Runs in the event loop of the connection.
+ * Reads the body of one request after reserving memory for it. While no memory is available the request is paused,
+ * which applies back-pressure to the client. Runs on the connection's event loop.
  */
 final class BodyReader {
-    /** More requests than this do not wait for memory; each holds socket buffers meanwhile. */
+    /** Maximum number of requests waiting for memory; each one holds socket buffers while it waits. */
     static final int WAITING_MAX = 64;
 
     private static final long WAIT_MS_MAX = 10_000;
     private static final long RETRY_MS = 10;
 
-    /** A slower upload is aborted, since it keeps its memory from others. */
+    /** Slower uploads are aborted, because they hold memory that other requests need. */
     private static final long UPLOAD_MS_MAX = 120_000;
 
-    /** The objects of a request, without its body. */
+    /** Heap overhead of a request, excluding its body. */
     private static final int REQUEST_BYTES = 4 * 1024;
 
     private static final long NO_TIMER = -1;
@@ -77,7 +77,7 @@ final class BodyReader {
         }
     }
 
-    /** @return 0 for a chunked body */
+    /** Returns the Content-Length, or 0 for a chunked body. */
     private int declaredLength() {
         String header = request.getHeader(HttpHeaders.CONTENT_LENGTH);
         long declared = header == null ? 0 : Long.parseLong(header); // the decoder has validated it
@@ -91,7 +91,7 @@ final class BodyReader {
                     413,
                     "too-large",
                     "The request is too large",
-                    "body: more than " + bytesMax + " bytes (expected: at most so many)"));
+                    "body: more than " + bytesMax + " bytes (expected: at most that size)"));
         }
     }
 
@@ -138,7 +138,7 @@ final class BodyReader {
                                     408,
                                     "timeout",
                                     "The request took too long",
-                                    "body: " + length + " bytes after " + UPLOAD_MS_MAX + " ms (expected: all)")));
+                                    "body: " + length + " bytes after " + UPLOAD_MS_MAX + " ms (expected: the complete body)")));
             context.addEndHandler(ended -> release());
         }
     }
@@ -170,7 +170,7 @@ final class BodyReader {
         }
     }
 
-    /** The connection keeps this reader until its next request. */
+    /** Frees the body now, because the connection references this reader until its next request. */
     private void release() {
         body = EMPTY;
         if (timer != NO_TIMER) {
@@ -178,13 +178,16 @@ final class BodyReader {
         }
     }
 
-    /** The rest of the body is read and discarded: many clients read no response before they have written it all. */
+    /**
+     * Rejects the request. The rest of the body is read and discarded, because many clients do not read the response
+     * until they have written the whole body.
+     */
     private void reject(Problem problem) {
         release();
         if (context.response().ended() || context.response().closed()) {
             return;
         }
-        if (request.version() != HttpVersion.HTTP_2) { // which has no such header
+        if (request.version() != HttpVersion.HTTP_2) { // HTTP/2 has no Connection header
             context.response().putHeader(HttpHeaders.CONNECTION, HttpHeaders.CLOSE);
         }
         Routes.problem(context, problem);

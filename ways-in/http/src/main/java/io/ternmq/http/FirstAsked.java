@@ -5,12 +5,12 @@ import io.vertx.core.http.HttpServerRequest;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Makes what answers requests when the first one comes: a server that nobody asks by HTTP does not load it. Thread-safe. */
+/** Creates the request handler on the first request, so a server without HTTP traffic never loads it. Thread-safe. */
 final class FirstAsked implements Handler<HttpServerRequest> {
     private final Supplier<? extends Handler<HttpServerRequest>> making;
     private volatile @Nullable Handler<HttpServerRequest> made;
 
-    /** @param making takes a moment, in which the event loop of the first request does nothing else */
+    /** @param making blocks the event loop of the first request while it runs */
     FirstAsked(Supplier<? extends Handler<HttpServerRequest>> making) {
         this.making = making;
     }

@@ -14,15 +14,15 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The framework's usual way to sockets, but for a handler of our own that stands first in each new connection and so sees its first
- * byte. The framework has no place for one: by its first bytes it finds out which version of HTTP a client speaks.
+ * The Vert.x NIO transport, extended to put a custom handler first in each new pipeline, where it sees the first byte.
+ * Vert.x has no hook for this, and uses the first bytes itself to detect the HTTP version.
  */
 final class FirstHandlerTransport extends NioTransport implements Transport {
     private final Acceptor acceptor;
 
     /**
-     * @param admission says whether a new connection is served; others are closed at once
-     * @param handlers makes the first handler of a connection
+     * @param admission decides whether a new connection is accepted; rejected ones are closed immediately
+     * @param handlers creates the first handler of a connection
      */
     FirstHandlerTransport(Predicate<Channel> admission, Function<Channel, ChannelHandler> handlers) {
         this.acceptor = new Acceptor(admission, handlers);
@@ -54,7 +54,7 @@ final class FirstHandlerTransport extends NioTransport implements Transport {
         bootstrap.handler(acceptor);
     }
 
-    /** Sees new connections before the framework does. */
+    /** Intercepts new connections before Vert.x sees them. */
     @Sharable
     private static final class Acceptor extends ChannelInboundHandlerAdapter {
         private final Predicate<Channel> admission;
@@ -69,7 +69,7 @@ final class FirstHandlerTransport extends NioTransport implements Transport {
         public void channelRead(ChannelHandlerContext ctx, Object message) {
             Channel connection = (Channel) message;
             if (!admission.test(connection)) {
-                connection.unsafe().closeForcibly(); // it has no event loop yet
+                connection.unsafe().closeForcibly(); // the channel has no event loop yet
                 return;
             }
             connection.pipeline().addLast(handlers.apply(connection));

@@ -88,19 +88,22 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Serves HTTP on each of its ports. Has at most two event loops. */
+/** Serves HTTP on the configured ports, with at most two event loops. */
 public final class HttpServer implements AutoCloseable {
-    /** In the data folder. */
+    /** File name in the data directory. */
     static final String TOKEN_FILE = "http-token";
 
     private static final Logger LOG = LoggerFactory.getLogger(HttpServer.class);
     private static final int LOOPS_MAX = 2;
     private static final long ANSWER_S_MAX = 10;
-    /** On a busy machine an event loop may load classes for long. If closing were given up, nobody else could open the ports. */
+    /**
+     * Generous, because class loading can block an event loop for a long time on a busy machine, and an abandoned
+     * close leaves the ports bound.
+     */
     private static final long CLOSE_S_MAX = 60;
 
     private static final long BLOCKED_CHECK_MS = 10_000;
-    /** The heap of an idle connection, with its pipeline. */
+    /** Heap used by an idle connection and its pipeline. */
     private static final int CONNECTION_BYTES = 8 * 1024;
 
     private static final int IDLE_S_MAX = 120;
@@ -117,7 +120,7 @@ public final class HttpServer implements AutoCloseable {
     /** Null until the first request. */
     private volatile @Nullable PlainSends plainSends;
 
-    /** For the API's description; in a cluster with more parameters than a server has by itself. */
+    /** The operations for the OpenAPI document; in a multi-shard cluster they have additional parameters. */
     private volatile List<Operation> described = List.of();
 
     private final ShardPass pass;
@@ -142,10 +145,10 @@ public final class HttpServer implements AutoCloseable {
     }
 
     /**
-     * Starts to serve.
+     * Starts the server.
      *
-     * @param services are not closed with it
-     * @throws CannotListenException when a port is taken that does not yield, or the address is not this machine's
+     * @param services not closed when the server closes
+     * @throws CannotListenException if a port is in use and fallback is disabled, or the address is not local
      */
     public static HttpServer start(HttpSettings settings, Broker broker, Services services) {
         VertxOptions options = new VertxOptions()
@@ -154,7 +157,7 @@ public final class HttpServer implements AutoCloseable {
                 .setInternalBlockingPoolSize(1)
                 .setMaxEventLoopExecuteTimeUnit(TimeUnit.MILLISECONDS)
                 .setMaxEventLoopExecuteTime(BLOCKED_CHECK_MS) // the first request loads many classes
-                .setBlockedThreadCheckInterval(BLOCKED_CHECK_MS); // the usual second would wake an idle server
+                .setBlockedThreadCheckInterval(BLOCKED_CHECK_MS); // the default of 1 s would keep waking an idle server
         HttpServer server = new HttpServer(options, settings, broker, services);
         try {
             server.listen(settings);
@@ -207,7 +210,7 @@ public final class HttpServer implements AutoCloseable {
         return shards.all().get().size() > 1;
     }
 
-    /** Made when it is first needed: a cluster with one shard never loads it. */
+    /** Created lazily, so a single-shard cluster never loads it. */
     private synchronized ClusterApi clusterApi(HttpSettings settings) {
         ClusterApi known = clusterApi;
         if (known == null) {
@@ -218,14 +221,14 @@ public final class HttpServer implements AutoCloseable {
         return known;
     }
 
-    /** @return what changes with the user's password or secret; empty when there is no such user */
+    /** Returns a value that changes with the user's password or secret; empty if the user does not exist. */
     private String proof(String name) {
         String text = broker.catalog().setting(Account.key(name));
         Account account = text == null ? null : Account.parse(name, text);
         return account == null ? "" : account.passwordHash() + " " + account.sealedSecret();
     }
 
-    /** Routes are tried in this order, so those come first that are asked for most. */
+    /** Routes are matched in this order, so the most frequently called ones come first. */
     private List<Operation> operations(HttpSettings settings, History history, Sending sending, SendRouter router) {
         Metrics metrics = new Metrics(
                 broker, settings.identity().cluster(), settings.identity().broker(), settings.folder());
@@ -266,7 +269,7 @@ public final class HttpServer implements AutoCloseable {
         all.addAll(WaitingResource.operations());
         all.addAll(new ScheduleResource(services.schedules()).operations());
         all.addAll(new AlertResource(services.alerts()).operations());
-        all.add(Operation.get(Call.BASE + "/openapi.json", "Describes all of this in OpenAPI 3.1.")
+        all.add(Operation.get(Call.BASE + "/openapi.json", "Returns the OpenAPI 3.1 description of this API.")
                 .answers(
                         Shape.of(Object.class),
                         call -> call.json(OpenApi.document(settings.identity().version(), described))));
@@ -304,7 +307,7 @@ public final class HttpServer implements AutoCloseable {
                 .setMaxInitialLineLength(URL_CHARS_MAX)
                 .setCompressionSupported(true)
                 .setInitialSettings(new Http2Settings().setMaxHeaderListSize(HEADER_BYTES_MAX))
-                .setPerFrameWebSocketCompressionSupported(false) // there are no WebSockets
+                .setPerFrameWebSocketCompressionSupported(false) // WebSockets are not used
                 .setPerMessageWebSocketCompressionSupported(false)
                 .setTcpNoDelay(true);
         Future<io.vertx.core.http.HttpServer> bound = vertx.createHttpServer(options)
@@ -335,7 +338,7 @@ public final class HttpServer implements AutoCloseable {
         return true;
     }
 
-    /** Encrypts or not, as the client's first byte says. What it speaks then, the framework finds out. */
+    /** Selects TLS or plain text from the client's first byte. Vert.x then detects the HTTP version. */
     private ChannelHandler firstHandler(Channel connection) {
         boolean isFromHere = connection.remoteAddress() instanceof InetSocketAddress remote
                 && remote.getAddress().isLoopbackAddress();
@@ -359,23 +362,23 @@ public final class HttpServer implements AutoCloseable {
         try {
             return Token.keptIn(folder.resolve(TOKEN_FILE));
         } catch (IOException e) {
-            throw new UncheckedIOException("the token for HTTP from other machines cannot be read or made", e);
+            throw new UncheckedIOException("Cannot read or create the HTTP token for remote access", e);
         }
     }
 
-    /** @return where it listens, in the order of the settings */
+    /** Returns the bound ports, in the order of the settings. */
     public List<Integer> ports() {
         return List.copyOf(ports);
     }
 
-    /** Lets nobody in any more, then closes all connections. */
+    /** Stops accepting connections, then closes all open ones. */
     @Override
     public void close() {
         try {
             vertx.close().toCompletionStage().toCompletableFuture().get(CLOSE_S_MAX, TimeUnit.SECONDS);
         } catch (ExecutionException | TimeoutException e) {
-            // What comes behind has to be closed all the same.
-            LOG.warn("HTTP is not closed after {} s; its ports may be in use until this process ends", CLOSE_S_MAX, e);
+            // Do not throw: the caller must still close the remaining components.
+            LOG.warn("HTTP server did not close within {} s; its ports may stay bound until this process exits", CLOSE_S_MAX, e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -10,21 +10,21 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * What can be set about the HTTP server.
+ * Settings of the HTTP server.
  *
  * @param host the address to listen on
- * @param ports where; 0 takes a free one
- * @param yields whether a port that is taken gives way to a free one, since nobody asked for it
- * @param hostNames by which the server may be called, besides localhost and addresses
- * @param proxies whose forwarding headers are believed
- * @param tls who the server is to clients that encrypt, and whether those of other machines have to
- * @param folder of the data
- * @param tokenFolder where the token is kept
- * @param reserveBytes with less space than that on the folder's disk messages are refused
- * @param creation what comes into being because somebody used it
- * @param identity what the server says of itself
- * @param settings what the server was set to
- * @param shards of its cluster
+ * @param ports the ports to listen on; 0 picks a free one
+ * @param yields whether to fall back to a free port if a port is in use; true when the port was not set explicitly
+ * @param hostNames the accepted Host names, in addition to localhost and IP addresses
+ * @param proxies the proxies whose forwarding headers are trusted
+ * @param tls the server's TLS identity, and whether remote clients must use TLS
+ * @param folder the data directory
+ * @param tokenFolder the directory of the token file
+ * @param reserveBytes sends are rejected when the data disk has less free space than this
+ * @param creation the auto-creation rules for topics and groups
+ * @param identity the server information that the API reports
+ * @param settings the effective server settings
+ * @param shards the shards of the cluster
  */
 public record HttpSettings(
         String host,
@@ -40,10 +40,9 @@ public record HttpSettings(
         ServerResource.Identity identity,
         List<ServerResource.SettingView> settings,
         ClusterShards shards) {
-    /** Where it listens by default. */
+    /** The default port. */
     public static final int PORT = 8080;
 
-    /** Keeps copies. */
     public HttpSettings {
         ports = List.copyOf(ports);
         hostNames = Set.copyOf(hostNames);

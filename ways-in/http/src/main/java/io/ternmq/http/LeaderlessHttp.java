@@ -32,8 +32,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Answers HTTP on a cluster node that has no leader to forward to: 200 for {@code /health/live}, so that no supervisor kills a node that
- * waits for a quorum, and 503 with the reason for everything else. One request per connection. Thread-safe.
+ * Serves HTTP on a cluster node that has no leader to forward to: 200 for {@code /health/live}, so that supervisors do
+ * not kill a node that is waiting for a quorum, and 503 with the reason for everything else. One request per
+ * connection. Thread-safe.
  */
 public final class LeaderlessHttp {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderlessHttp.class);
@@ -47,14 +48,14 @@ public final class LeaderlessHttp {
     private final TlsOrPlain tls;
 
     /**
-     * @param tls as the server uses it
-     * @param clockMs milliseconds since 1970
+     * @param tls the server's TLS configuration
+     * @param clockMs epoch milliseconds
      */
     public LeaderlessHttp(ServerTls tls, LongSupplier clockMs) {
         this.tls = new TlsOrPlain(tls, clockMs, work -> new Thread(work, "tern-tls-start").start(), LOG::debug);
     }
 
-    /** @return whether a connection begins with a plain-text liveness probe, which must not wait for an election */
+    /** Returns whether a connection starts with a plain-text liveness probe, which must not wait for an election. */
     public static boolean isLivenessProbe(ByteBuf first) {
         String line = first.toString(
                 first.readerIndex(),
@@ -63,7 +64,7 @@ public final class LeaderlessHttp {
         return line.startsWith("GET " + LIVE) || line.startsWith("HEAD " + LIVE);
     }
 
-    /** Takes over a connection; on its event loop. */
+    /** Takes over a connection. Must be called on the connection's event loop. */
     public void serve(Channel client) {
         boolean isLocal = client.remoteAddress() instanceof InetSocketAddress remote
                 && remote.getAddress().isLoopbackAddress();

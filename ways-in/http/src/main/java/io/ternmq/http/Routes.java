@@ -36,19 +36,22 @@ import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
-/** Leads requests to operations: past the guard, with their whole body, and with the headers that every answer has. */
+/** Routes requests to operations: checks access, reads the whole body, and adds the common response headers. */
 final class Routes {
-    /** No client's request brings more. */
+    /** Maximum body size of a client request. */
     static final int BODY_BYTES_MAX = 8 * 1024 * 1024;
 
-    /** Nor one from another shard: messages that it hands on have ids, and so take more than the client needed for them. */
+    /**
+     * Maximum body size of a request from another shard. Forwarded messages carry ids, so they are larger than in the
+     * client's request.
+     */
     private static final int SHARD_BODY_BYTES_MAX = 2 * BODY_BYTES_MAX;
 
     private static final String PAGE_POLICY =
             "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' data:; font-src 'self';"
                     + " connect-src 'self'; form-action 'self'; base-uri 'none'; frame-ancestors 'none'";
 
-    // encoded once, as each answer has them
+    // Pre-encoded, because every response has them.
     private static final CharSequence X_CONTENT_TYPE_OPTIONS = HttpHeaders.createOptimized("X-Content-Type-Options");
     private static final CharSequence X_CONTENT_TYPE_OPTIONS_VALUE = HttpHeaders.createOptimized("nosniff");
     private static final CharSequence X_FRAME_OPTIONS = HttpHeaders.createOptimized("X-Frame-Options");
@@ -63,7 +66,7 @@ final class Routes {
     private static final CharSequence CACHE_CONTROL = HttpHeaders.createOptimized("Cache-Control");
     private static final CharSequence CACHE_CONTROL_VALUE = HttpHeaders.createOptimized("no-store");
 
-    /** Anyone can call these operations, such as the login. */
+    /** Maximum body size for operations that need no authentication, such as login. */
     private static final int ANONYMOUS_BODY_BYTES_MAX = 16 * 1024;
 
     private static final Pattern PATH_PARAMETER = Pattern.compile("\\{(\\w+)}");
@@ -77,16 +80,16 @@ final class Routes {
     private final Semaphore waitingForMemory = new Semaphore(BodyReader.WAITING_MAX);
 
     /**
-     * Decides who makes a request, and from where.
+     * Determines the caller and origin of a request.
      *
-     * @param guard rejects pages of other sites
+     * @param guard rejects cross-site requests
      * @param visitors authenticates clients
      * @param pass authenticates other shards
      * @param proxies finds the client behind a reverse proxy
      */
     record Access(Guard guard, Visitors visitors, ShardPass pass, TrustedProxies proxies) {}
 
-    /** @param pages need no login */
+    /** @param pages served without authentication */
     Routes(
             Access access,
             AdminRequests admin,
@@ -122,8 +125,8 @@ final class Routes {
                         Problem.of(
                                 400,
                                 "invalid",
-                                "The request is wrong",
-                                "path: " + context.request().uri() + " (expected: one that is escaped as URLs are)")));
+                                "Invalid request",
+                                "path: " + context.request().uri() + " (expected: valid URL encoding)")));
         return router;
     }
 
@@ -132,7 +135,7 @@ final class Routes {
         HttpServerResponse response = context.response()
                 .putHeader(X_CONTENT_TYPE_OPTIONS, X_CONTENT_TYPE_OPTIONS_VALUE)
                 .putHeader(CACHE_CONTROL, CACHE_CONTROL_VALUE);
-        if (!request.method().equals(HttpMethod.POST)) { // nothing that is sent there is shown as a page
+        if (!request.method().equals(HttpMethod.POST)) { // POST responses are never rendered as pages
             response.putHeader(X_FRAME_OPTIONS, X_FRAME_OPTIONS_VALUE)
                     .putHeader(REFERRER_POLICY, REFERRER_POLICY_VALUE)
                     .putHeader(CROSS_ORIGIN_RESOURCE_POLICY, CROSS_ORIGIN_RESOURCE_POLICY_VALUE)
@@ -164,13 +167,13 @@ final class Routes {
         String method = context.request().method().name();
         if (allowed.isEmpty() || allowed.contains(method)) {
             String detail = context.request().path() + " (expected: one of " + Call.BASE + "/openapi.json)";
-            problem(context, Problem.of(404, "unknown-path", "There is no such path", detail));
+            problem(context, Problem.of(404, "unknown-path", "Path not found", detail));
             return;
         }
         String allow = String.join(", ", allowed);
         String detail = method + " " + context.request().path() + " (expected: " + allow + ")";
         context.response().putHeader(HttpHeaders.ALLOW, allow);
-        problem(context, Problem.of(405, "unknown-method", "The path has no such method", detail));
+        problem(context, Problem.of(405, "unknown-method", "Method not allowed", detail));
     }
 
     private static boolean matches(String template, String path) {
@@ -199,7 +202,7 @@ final class Routes {
                 new Call(context, operation, admin, client, who, new Call.Incoming(origin, body, memory)).run();
             };
             if (operation.needed() == Needed.NOTHING && operation.body() == null) {
-                run.accept(new byte[0]); // health probes are answered even while no memory is left
+                run.accept(new byte[0]); // health probes must succeed even when memory is exhausted
             } else {
                 new BodyReader(context, memory, waitingForMemory, bytesMax, run).start();
             }
@@ -216,7 +219,7 @@ final class Routes {
         HttpServerResponse response = context.response();
         problem.putHeaders(response);
         response.setStatusCode(problem.status()).putHeader("Content-Type", Problem.MEDIA_TYPE);
-        // Only HTTP/1 drops the body of a response to HEAD by itself.
+        // Only HTTP/1 omits the body of a HEAD response automatically.
         var unused =
                 context.request().method().equals(HttpMethod.HEAD) ? response.end() : response.end(Json.line(problem));
     }

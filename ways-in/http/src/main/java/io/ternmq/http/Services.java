@@ -9,19 +9,19 @@ import io.ternmq.broker.send.SendTerms;
 import java.nio.file.Path;
 
 /**
- * What a server does beside answering clients, also where HTTP is off.
+ * The server's background services, which also run when HTTP is disabled.
  *
- * @param management answers operators
- * @param schedules sends by the clock
- * @param alerts tells people
+ * @param management executes admin requests
+ * @param schedules sends scheduled messages
+ * @param alerts evaluates alert rules and sends notifications
  */
 public record Services(Management management, Schedules schedules, Alerts alerts) implements AutoCloseable {
     /**
-     * Makes them; nothing happens by itself before {@link #start}.
+     * Creates the services; they are idle until {@link #start}.
      *
-     * @param terms of messages that they send
-     * @param name of the broker
-     * @param folder of the data
+     * @param terms the options for messages that the services send
+     * @param name the broker name
+     * @param folder the data directory
      */
     public static Services of(Broker broker, SendTerms terms, String name, Path folder) {
         Schedules schedules = new Schedules(broker, terms);
@@ -29,14 +29,16 @@ public record Services(Management management, Schedules schedules, Alerts alerts
                 new Management(broker, terms, name), schedules, new Alerts(name, broker, schedules, folder));
     }
 
-    /** From now on messages are sent by the clock, and people are told. In a cluster with several shards the first one does that for all. */
+    /**
+     * Starts the schedules and alert evaluation. In a multi-shard cluster the metadata shard runs them for all shards.
+     */
     public void start(Broker broker) {
         broker.textRequests().sign(ScheduleRequests.SUBJECT, new ScheduleRequests(schedules));
         schedules.start();
         management.every(Alerts.EVERY_MS, alerts::look);
     }
 
-    /** Before the broker is closed. */
+    /** Must be called before the broker is closed. */
     @Override
     public void close() {
         schedules.close();

@@ -1,6 +1,6 @@
 /**
- * HTTP: the REST API, metrics and health, on Vert.x. Start at {@link io.ternmq.http.HttpServer}. Requests become questions to {@link
- * io.ternmq.broker.manage.Management}; nothing here knows a rule of messaging.
+ * The REST API, metrics and health checks, on Vert.x. Start at {@link io.ternmq.http.HttpServer}. Admin requests are
+ * delegated to {@link io.ternmq.broker.manage.Management}; this module contains no messaging logic.
  */
 @NullMarked
 package io.ternmq.http;

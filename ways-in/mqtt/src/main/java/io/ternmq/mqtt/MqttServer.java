@@ -36,8 +36,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Serves MQTT's clients, in one event loop and no other thread. Until the first of them comes it is a port and nothing more, unless sessions of an earlier
- * run are to be gone on with.
+ * Serves MQTT clients on a single event loop. Its state is created lazily on the first connection, or at startup if
+ * there are persistent sessions to resume.
  */
 public final class MqttServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MqttServer.class);
@@ -57,7 +57,7 @@ public final class MqttServer implements AutoCloseable {
     private final EventLoop loop;
     private final TlsOrPlain tls;
     private final List<Channel> listeners = new ArrayList<>();
-    /** Null until there is something to do. In the event loop. */
+    /** Null until first needed. Confined to the event loop. */
     private @Nullable Connections connections;
 
     private MqttServer(MqttSettings settings, Broker broker) {
@@ -75,9 +75,9 @@ public final class MqttServer implements AutoCloseable {
     }
 
     /**
-     * Starts to serve.
+     * Starts the server.
      *
-     * @throws CannotListenException when a port is taken that does not yield, or the address is not this machine's
+     * @throws CannotListenException if a port is in use and has no fallback, or the address is not local
      */
     public static MqttServer start(MqttSettings settings, Broker broker) {
         MqttServer server = new MqttServer(settings, broker);
@@ -152,14 +152,14 @@ public final class MqttServer implements AutoCloseable {
         return bootstrap.bind(new InetSocketAddress(settings.host(), port)).awaitUninterruptibly();
     }
 
-    /** @return where it listens, in the order of the settings */
+    /** Returns the bound ports, in the order of the settings. */
     public List<Integer> ports() {
         return listeners.stream()
                 .map(channel -> ((InetSocketAddress) channel.localAddress()).getPort())
                 .toList();
     }
 
-    /** Lets nobody in any more, then closes all connections. What was not answered stays unanswered. */
+    /** Stops accepting connections, then closes all open ones. In-flight requests get no response. */
     @Override
     public void close() {
         listeners.forEach(channel -> channel.close().syncUninterruptibly());

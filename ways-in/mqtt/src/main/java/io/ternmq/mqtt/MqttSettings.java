@@ -7,15 +7,15 @@ import io.ternmq.tls.ServerTls;
 import java.util.List;
 
 /**
- * What can be set about the MQTT server.
+ * Configuration of the MQTT server.
  *
- * @param host the address to listen on
- * @param ports where; 0 takes a free one
- * @param yields whether a port that is taken gives way to a free one, since nobody asked for it
- * @param terms of the messages that clients publish
- * @param tls who the server is to clients that encrypt
- * @param connections bounds of connections
- * @param sessions bounds of sessions
+ * @param host the bind address
+ * @param ports the ports; 0 picks a free one
+ * @param yields whether to fall back to a free port if one is in use, as for ports that were not configured explicitly
+ * @param terms the options for published messages
+ * @param tls the server's TLS configuration
+ * @param connections the connection limits
+ * @param sessions the session limits
  */
 public record MqttSettings(
         String host,
@@ -25,7 +25,6 @@ public record MqttSettings(
         ServerTls tls,
         ConnectionLimits connections,
         SessionLimits sessions) {
-    /** Keeps a copy. */
     public MqttSettings {
         ports = List.copyOf(ports);
     }

@@ -1,14 +1,13 @@
 /**
- * MQTT 3.1.1 and 5, translated to commands of the shard. Start at {@link io.ternmq.mqtt.MqttServer}.
- *
+ * Protocol adapter for MQTT 3.1.1 and 5. Start at {@link io.ternmq.mqtt.MqttServer}.
  * <pre>
- *   connection   packets in and out, logins, limits
- *   session      subscriptions, who gets which message, what waits for whom
- *   follow       reads each message once, whoever sent it
- *   memory       one copy of each body, and what slow subscribers may hold
- *   message      a message as MQTT has it, and as the log keeps it
- *   topic        names and filters
- *   access       the way to the broker
+ *   connection   packet I/O, authentication, limits
+ *   session      subscriptions, message routing, per-session queues
+ *   follow       tails the log, reading each message once regardless of its protocol
+ *   memory       shared payloads and the memory limits of slow subscribers
+ *   message      conversion between MQTT messages and log records
+ *   topic        topic names and filters
+ *   access       the broker context
  * </pre>
  */
 @NullMarked

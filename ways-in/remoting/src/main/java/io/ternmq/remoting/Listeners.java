@@ -12,10 +12,10 @@ import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The ports a server listens on. Nothing is accepted before {@link #accept}. */
+/** The server's listening sockets. No connection is accepted until {@link #accept} is called. */
 final class Listeners {
     private static final int BACKLOG = 1024;
-    /** Older clients and operators' tools send to the broker's port minus this. */
+    /** Older clients and admin tools use the VIP channel, whose port is the broker port minus this value. */
     private static final int VIP_DISTANCE = 2;
 
     private static final int FREE_PORT_TRIES = 20;
@@ -30,7 +30,7 @@ final class Listeners {
         this.nameServerPort = nameServerPort;
     }
 
-    /** Binds all ports, or none. */
+    /** Binds all ports, or none if one fails. */
     static Listeners bind(Transport transport, RemotingSettings settings, ChannelHandler connections) {
         ServerBootstrap bootstrap = bootstrap(transport, settings.limits(), connections);
         int tries = settings.brokerPort() == 0 ? FREE_PORT_TRIES : 1;
@@ -53,7 +53,7 @@ final class Listeners {
         }
     }
 
-    /** Lets clients in. */
+    /** Starts accepting connections. */
     void accept() {
         channels.forEach(channel -> channel.config().setAutoRead(true));
     }
@@ -92,7 +92,7 @@ final class Listeners {
                 .childHandler(connections);
     }
 
-    /** @return the port, which is another one when 0 was asked for */
+    /** Returns the bound port, which is ephemeral if {@code port} is 0. */
     private static int bind(ServerBootstrap bootstrap, String host, int port, List<Channel> bound) {
         ChannelFuture binding =
                 bootstrap.bind(new InetSocketAddress(host, port)).awaitUninterruptibly();

@@ -33,8 +33,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Serves RocketMQ's clients: all ports answer all requests, those of a name server and those of a broker. Has at most
- * two event loops.
+ * Serves RocketMQ remoting clients on at most two event loops. Every port handles both name server and broker
+ * requests.
  */
 public final class RemotingServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RemotingServer.class);
@@ -79,9 +79,9 @@ public final class RemotingServer implements AutoCloseable {
     }
 
     /**
-     * Starts to serve.
+     * Starts the server.
      *
-     * @throws CannotListenException when a port is taken, or the address is not this machine's
+     * @throws CannotListenException if a port is in use or the address is not local
      */
     public static RemotingServer start(RemotingSettings settings, Broker broker) {
         RemotingServer server = new RemotingServer(settings, broker);
@@ -99,35 +99,33 @@ public final class RemotingServer implements AutoCloseable {
         return server;
     }
 
-    /** @return the port for sends and pulls */
     public int brokerPort() {
         return listeners.brokerPort();
     }
 
-    /** @return the port for routes */
     public int nameServerPort() {
         return listeners.nameServerPort();
     }
 
-    /** @return every address it listens on */
     public List<InetSocketAddress> addresses() {
         return listeners.addresses();
     }
 
     /**
-     * Closes all connections, and those that still come, so that clients look for another node; what is answered from now on reaches nobody. Any
-     * thread, which does not wait
+     * Closes all current and future connections so that clients fail over to another node. Later responses are
+     * discarded. Non-blocking; callable from any thread.
      */
     public void hangUp() {
         contexts.values().forEach(LoopContext::hangUp);
     }
 
-    /** Lets nobody in any more, then closes all connections. What was not answered stays unanswered. */
+    /** Stops accepting connections, then closes all open ones. In-flight requests get no response. */
     @Override
     public void close() {
         listeners.close();
         management.close();
-        // by ourselves: a loop that stops at once may leave its connections to clients that then wait for answers
+        // Close explicitly: an event loop that stops immediately may leave connections open, with clients waiting for
+        // responses.
         contexts.values().forEach(LoopContext::closeConnections);
         stopThreads();
     }

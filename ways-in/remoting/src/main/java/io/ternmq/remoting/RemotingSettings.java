@@ -6,18 +6,18 @@ import io.ternmq.tls.ServerTls;
 import java.util.Optional;
 
 /**
- * What can be set about the remoting server.
+ * Configuration of the remoting server.
  *
- * @param host the address to listen on
- * @param nameServerPort where clients ask for routes; 0 takes the broker's
- * @param brokerPort where clients send and pull; all requests are answered on it, and on the port two below; 0 takes a
- *     free one
- * @param advertisedHost the address that clients are told
- * @param clusterName the cluster that clients see
- * @param brokerName the broker that clients see; stays the same for ever, since clients name queues by it
- * @param creation what comes into being because a client used it
- * @param tls who the server is to clients that encrypt
- * @param limits every bound of the connections
+ * @param host the bind address
+ * @param nameServerPort the port for route lookups; 0 uses the broker port
+ * @param brokerPort the port for sends and pulls; it and the VIP port (2 lower) serve all requests; 0 picks a free
+ *     port
+ * @param advertisedHost the address advertised to clients
+ * @param clusterName the cluster name that clients see
+ * @param brokerName the broker name that clients see; must never change, because clients identify queues by it
+ * @param creation the auto-creation rules for topics and groups
+ * @param tls the server's TLS configuration
+ * @param limits the connection limits
  */
 public record RemotingSettings(
         String host,
@@ -29,15 +29,14 @@ public record RemotingSettings(
         CreationRules creation,
         ServerTls tls,
         ConnectionLimits limits) {
-    /** Where RocketMQ's name server listens. */
+    /** RocketMQ's default name server port. */
     public static final int NAME_SERVER_PORT = 9876;
 
-    /** Where RocketMQ's broker listens. */
+    /** RocketMQ's default broker port. */
     public static final int BROKER_PORT = 10911;
 
     private static final int PORT_MAX = 65_535;
 
-    /** Checks the ports. */
     public RemotingSettings {
         checkPort("nameServerPort", nameServerPort);
         checkPort("brokerPort", brokerPort);
@@ -46,7 +45,7 @@ public record RemotingSettings(
         }
     }
 
-    /** @return the defaults on that address, which is also what clients are told */
+    /** Returns the default settings, with {@code host} as both bind and advertised address. */
     public static RemotingSettings of(String host, int nameServerPort, int brokerPort) {
         return new RemotingSettings(
                 host,
@@ -60,31 +59,26 @@ public record RemotingSettings(
                 ConnectionLimits.DEFAULT);
     }
 
-    /** @return the same with another address for clients */
     public RemotingSettings withAdvertisedHost(String newAdvertisedHost) {
         return new RemotingSettings(
                 host, nameServerPort, brokerPort, newAdvertisedHost, clusterName, brokerName, creation, tls, limits);
     }
 
-    /** @return the same with other names */
     public RemotingSettings withNames(String newClusterName, String newBrokerName) {
         return new RemotingSettings(
                 host, nameServerPort, brokerPort, advertisedHost, newClusterName, newBrokerName, creation, tls, limits);
     }
 
-    /** @return the same with another rule of what comes into being */
     public RemotingSettings withCreation(CreationRules newCreation) {
         return new RemotingSettings(
                 host, nameServerPort, brokerPort, advertisedHost, clusterName, brokerName, newCreation, tls, limits);
     }
 
-    /** @return the same with another way to encrypt */
     public RemotingSettings withTls(ServerTls newTls) {
         return new RemotingSettings(
                 host, nameServerPort, brokerPort, advertisedHost, clusterName, brokerName, creation, newTls, limits);
     }
 
-    /** @return the same with other bounds */
     public RemotingSettings withLimits(ConnectionLimits newLimits) {
         return new RemotingSettings(
                 host, nameServerPort, brokerPort, advertisedHost, clusterName, brokerName, creation, tls, newLimits);

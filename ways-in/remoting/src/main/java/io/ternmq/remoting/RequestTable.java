@@ -39,13 +39,17 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** Which handler answers which request, for one event loop. What is not here is answered 'not supported'. */
+/** Maps request codes to handlers for one event loop. Unmapped codes get a 'not supported' response. */
 final class RequestTable {
     private final Map<Integer, RequestHandler> handlers = new HashMap<>();
 
     private RequestTable() {}
 
-    /** @param toOtherNodes encrypts what is handed on to another node; empty for plain text */
+    /**
+     * Builds the table.
+     *
+     * @param toOtherNodes the TLS context for requests forwarded to other nodes; empty for plaintext
+     */
     static Map<Integer, RequestHandler> forLoop(
             BrokerAccess access, NameCache names, Supplier<Optional<SslContext>> toOtherNodes) {
         RequestTable table = new RequestTable();
@@ -133,7 +137,7 @@ final class RequestTable {
     private void topics(BrokerAccess access) {
         TopicRequests topics = new TopicRequests(access);
         add(topics::put, RequestCode.UPDATE_AND_CREATE_TOPIC);
-        add(topics::put, RequestCode.UPDATE_AND_CREATE_STATIC_TOPIC); // queues of one broker stay where they are anyway
+        add(topics::put, RequestCode.UPDATE_AND_CREATE_STATIC_TOPIC); // A broker's queues never move, so every topic is static.
         add(topics::putAll, RequestCode.UPDATE_AND_CREATE_TOPIC_LIST);
         add(topics::delete, RequestCode.DELETE_TOPIC_IN_BROKER);
         add(topics::show, RequestCode.GET_TOPIC_CONFIG);
@@ -166,7 +170,10 @@ final class RequestTable {
         add(progress::reset, RequestCode.INVOKE_BROKER_TO_RESET_OFFSET);
     }
 
-    /** What a cluster has once, in its first shard: users, schedules, and values by key. */
+    /**
+     * Registers requests for cluster-wide data, which the metadata shard holds: users, schedules and key-value
+     * settings.
+     */
     private void ofFirstShard(BrokerAccess access, Supplier<Optional<SslContext>> toOtherNodes) {
         RequestTable own = new RequestTable();
         own.add(new AccountHandler(access), RequestCode.TERN_ACCOUNTS);
@@ -199,11 +206,11 @@ final class RequestTable {
         add(Principal::toOperate, broker::openForWriting, RequestCode.ADD_WRITE_PERM_OF_BROKER);
         add(
                 (exchange, request) -> exchange.answer(
-                        ResponseCode.NO_PERMISSION, "the server's settings are changed where it is started, not here"),
+                        ResponseCode.NO_PERMISSION, "server settings cannot be changed through this request; change the startup configuration"),
                 RequestCode.UPDATE_BROKER_CONFIG,
                 RequestCode.UPDATE_NAMESRV_CONFIG);
         add(
-                (exchange, request) -> exchange.succeed(), // what they ask for happens here by itself
+                (exchange, request) -> exchange.succeed(), // No-ops: the broker does all of this automatically.
                 RequestCode.DELETE_TOPIC_IN_NAMESRV,
                 RequestCode.REGISTER_TOPIC_IN_NAMESRV,
                 RequestCode.CLEAN_EXPIRED_CONSUMEQUEUE,
@@ -212,9 +219,10 @@ final class RequestTable {
     }
 
     /**
-     * What the door does not ask about: the whole server, and who is connected.
+     * Registers a handler that needs a permission check here, because the broker API does not check access to
+     * server-wide and connection data.
      *
-     * @param right refuses who may not do that
+     * @param right throws if the principal lacks the permission
      */
     private void add(Consumer<Principal> right, RequestHandler handler, int... codes) {
         add(
@@ -225,7 +233,7 @@ final class RequestTable {
                 codes);
     }
 
-    /** Whoever asks is known; the door, or the handler, refuses who has no right to what he asks for. */
+    /** Registers a handler for authenticated callers. The broker API or the handler performs authorization. */
     private void add(RequestHandler handler, int... codes) {
         for (int code : codes) {
             handlers.put(code, handler);

@@ -13,17 +13,17 @@ import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
 
 /**
- * How bytes get in and out: native epoll where it is there, the JDK's selector elsewhere.
+ * The Netty transport: native epoll if available, NIO otherwise.
  *
  * @param group the event loops
- * @param channelType what listens
- * @param allocator for all buffers of connections
+ * @param channelType the server channel class
+ * @param allocator the allocator for all connection buffers
  */
 record Transport(
         MultiThreadIoEventLoopGroup group, Class<? extends ServerChannel> channelType, ByteBufAllocator allocator) {
     private static final int LOOPS_MAX = 2;
     private static final int PAGE_BYTES = 8 * 1024;
-    /** Chunks of 1 MiB: the process's memory is small, and larger buffers are few. */
+    /** Gives 1 MiB chunks, because the process has little memory and larger buffers are rare. */
     private static final int CHUNK_ORDER = 7;
 
     private static final int SMALL_CACHE = 256;

@@ -1,10 +1,10 @@
 /**
- * The way in for RocketMQ's clients: its remoting protocol, translated to commands of the shard and back.
+ * Protocol adapter for RocketMQ's remoting protocol: translates requests to broker calls and results to responses.
  *
- * <p>No rule of messaging lives here. Start at {@link io.ternmq.remoting.RemotingServer}; {@code RequestTable} says
- * which handler answers which request. Below are {@code connection} (bytes, limits, threads), {@code access} (the way
- * to the shard), {@code body} (JSON), and a package for each theme: {@code route}, {@code client}, {@code send}, {@code
- * pull}, {@code offset}, {@code query}, {@code admin}.
+ * <p>Contains no messaging logic. Start at {@link io.ternmq.remoting.RemotingServer}; {@code RequestTable} maps
+ * request codes to handlers. Subpackages: {@code connection} (I/O, limits, threads), {@code access} (broker context),
+ * {@code body} (JSON), and one per request family: {@code route}, {@code client}, {@code send}, {@code pull},
+ * {@code offset}, {@code query}, {@code admin}.
  */
 @NullMarked
 package io.ternmq.remoting;

@@ -4,7 +4,7 @@ import java.io.ByteArrayOutputStream;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 
-/** Writes the few elements of ASN.1's DER that a certificate consists of. Each method returns a whole element. */
+/** Encodes the few ASN.1 DER elements that a certificate needs. Each method returns a complete element. */
 final class DerWriter {
     private static final int INTEGER = 0x02;
     private static final int BIT_STRING = 0x03;
@@ -32,7 +32,7 @@ final class DerWriter {
         return element(INTEGER, value.toByteArray());
     }
 
-    /** @param encoded the object id as DER has it, without tag and length */
+    /** @param encoded the DER content of the object id, without tag and length */
     static byte[] objectId(int... encoded) {
         byte[] bytes = new byte[encoded.length];
         for (int i = 0; i < encoded.length; i++) {
@@ -50,7 +50,7 @@ final class DerWriter {
         return element(UTC_TIME, value.getBytes(StandardCharsets.US_ASCII));
     }
 
-    /** All bits of all bytes. */
+    /** Encodes a BIT STRING with no unused bits. */
     static byte[] bits(byte[] value) {
         return element(BIT_STRING, new byte[1], value);
     }
@@ -59,12 +59,12 @@ final class DerWriter {
         return element(OCTET_STRING, value);
     }
 
-    /** An element that is known by its number. */
+    /** Encodes a constructed context-specific element. */
     static byte[] tagged(int number, byte[] content) {
         return element(CONSTRUCTED_CONTEXT | number, content);
     }
 
-    /** Bytes that are known by their number. */
+    /** Encodes a primitive context-specific element. */
     static byte[] taggedBytes(int number, byte[] content) {
         return element(PRIMITIVE_CONTEXT | number, content);
     }

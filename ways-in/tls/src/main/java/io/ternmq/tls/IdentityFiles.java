@@ -23,39 +23,39 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * What two files in PEM say about who a server is.
+ * A certificate chain and its private key, read from PEM files.
  *
- * @param chain the server's certificate, and those that vouch for it
- * @param key its private key
+ * @param chain the server's certificate, followed by its issuers
  */
 record IdentityFiles(List<X509Certificate> chain, PrivateKey key) {
     private static final Pattern KEY =
             Pattern.compile("-----BEGIN PRIVATE KEY-----([A-Za-z0-9+/=\\s]+)-----END PRIVATE KEY-----");
 
     private static final Pattern OTHER_KEY = Pattern.compile("-----BEGIN ([A-Z]+ PRIVATE KEY)-----");
-    /** Up to the end of the file if the block is truncated, so that it is reported and not skipped. */
+    /** Also matches a truncated block up to the end of the file, so that it is reported instead of skipped. */
     private static final Pattern CERTIFICATE =
             Pattern.compile("-----BEGIN CERTIFICATE-----.*?(-----END CERTIFICATE-----|\\z)", Pattern.DOTALL);
 
     private static final byte[] PROBE = "probe".getBytes(StandardCharsets.US_ASCII);
 
     /**
-     * Reads them, and checks that they belong together: otherwise each handshake would fail, and only then.
+     * Reads both files and checks that the key matches the certificate, which would otherwise only show as failing
+     * handshakes.
      *
-     * @throws IOException when a file cannot be read
-     * @throws GeneralSecurityException when a file is not what it should be, or they do not belong together
+     * @throws IOException if a file cannot be read
+     * @throws GeneralSecurityException if a file is invalid or the key does not match
      */
     static IdentityFiles read(Path certificates, Path key) throws IOException, GeneralSecurityException {
         List<X509Certificate> chain = certificates(certificates);
         String algorithm = chain.get(0).getPublicKey().getAlgorithm();
         IdentityFiles read = new IdentityFiles(chain, key(ascii(key), algorithm));
         if (!read.belongTogether(algorithm)) {
-            throw new GeneralSecurityException("the key is not the certificate's");
+            throw new GeneralSecurityException("the key does not match the certificate");
         }
         return read;
     }
 
-    /** @return those in the file, at least one */
+    /** Returns the certificates in the file, at least one. */
     static List<X509Certificate> certificates(Path file) throws IOException, GeneralSecurityException {
         List<X509Certificate> found = new ArrayList<>();
         try (InputStream in = certificateBlocks(file)) {

@@ -7,11 +7,14 @@ import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
 
-/** Lets this server ask another node of its cluster: trusts whoever has the same certificate, whatever its host is called. Thread-safe. */
+/**
+ * The trust manager for connections between cluster nodes: trusts any peer that has this server's certificate,
+ * regardless of host name. Thread-safe.
+ */
 public final class OwnCertificate extends X509ExtendedTrustManager {
     private final Supplier<ServerIdentity> own;
 
-    /** @param own who this server is now */
+    /** @param own supplies the server's current identity */
     public OwnCertificate(Supplier<ServerIdentity> own) {
         this.own = own;
     }
@@ -19,7 +22,7 @@ public final class OwnCertificate extends X509ExtendedTrustManager {
     private void check(X509Certificate[] chain) throws CertificateException {
         X509Certificate ours = own.get().chain().get(0);
         if (chain.length == 0 || !chain[0].equals(ours)) {
-            throw new CertificateException("another node has another certificate than this one (expected: the same, "
+            throw new CertificateException("the peer node's certificate differs from this node's (expected: the same, "
                     + ours.getSubjectX500Principal() + ")");
         }
     }

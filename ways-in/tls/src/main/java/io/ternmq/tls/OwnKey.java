@@ -9,13 +9,16 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedKeyManager;
 import org.jspecify.annotations.Nullable;
 
-/** Lets this server show its certificate where it asks another node that wants to see one: the one that it has now, not at its start. Thread-safe. */
+/**
+ * The key manager for connections to other nodes: presents the server's current certificate, even after a reload.
+ * Thread-safe.
+ */
 public final class OwnKey extends X509ExtendedKeyManager {
     private static final String ALIAS = "own";
 
     private final Supplier<ServerIdentity> own;
 
-    /** @param own who this server is now */
+    /** @param own supplies the server's current identity */
     public OwnKey(Supplier<ServerIdentity> own) {
         this.own = own;
     }

@@ -19,10 +19,10 @@ import java.time.format.DateTimeFormatter;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A certificate that nobody vouches for, with its key: enough for clients that encrypt without asking who they talk to, as
- * RocketMQ's do. Made anew for each run, never written to a file.
+ * A self-signed certificate with its key. This is enough for clients that do not verify the server, such as
+ * RocketMQ's. Generated for each run and never written to disk.
  *
- * @param certificate of {@value #NAME} and this machine's loopback addresses
+ * @param certificate for {@value #NAME} and the loopback address
  * @param key on the curve P-256
  */
 record SelfSigned(X509Certificate certificate, PrivateKey key) {
@@ -38,9 +38,9 @@ record SelfSigned(X509Certificate certificate, PrivateKey key) {
             DateTimeFormatter.ofPattern("yyMMddHHmmss'Z'").withZone(ZoneOffset.UTC);
 
     /**
-     * Makes one that is good for ten years.
+     * Generates a certificate that is valid for ten years.
      *
-     * @param nowMs milliseconds since 1970
+     * @param nowMs epoch milliseconds
      */
     static SelfSigned make(long nowMs) throws GeneralSecurityException {
         SecureRandom random = new SecureRandom();

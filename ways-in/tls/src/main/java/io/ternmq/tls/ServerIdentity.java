@@ -5,10 +5,10 @@ import java.security.cert.X509Certificate;
 import java.util.List;
 
 /**
- * What a server shows in a TLS handshake, and what it asks for.
+ * The server's TLS credentials and its requirements for client certificates.
  *
- * @param chain its certificate, followed by those that vouch for it
- * @param key its private key
- * @param clientAuthorities who must have issued a client's certificate; empty when clients need none
+ * @param chain the certificate, followed by its issuers
+ * @param key the private key
+ * @param clientAuthorities the CAs accepted for client certificates; empty if clients need none
  */
 public record ServerIdentity(List<X509Certificate> chain, PrivateKey key, List<X509Certificate> clientAuthorities) {}

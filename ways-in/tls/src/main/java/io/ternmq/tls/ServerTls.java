@@ -13,13 +13,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * How the server encrypts. Its files are read again once they have changed, so that a new certificate needs no restart. Thread-safe.
- */
+/** The server's TLS configuration. Changed files are reloaded, so a new certificate needs no restart. Thread-safe. */
 public final class ServerTls {
     private static final Logger LOG = LoggerFactory.getLogger(ServerTls.class);
 
-    /** How long a changed file may go unnoticed. */
+    /** The minimum interval between checks for changed files. */
     private static final long LOOK_MS = 10_000;
 
     private final Optional<TlsFiles> files;
@@ -30,9 +28,9 @@ public final class ServerTls {
     private long lookedMs;
 
     /**
-     * @param files empty for a certificate that is made for this run and that nobody vouches for
-     * @param isRequired whether clients that do not encrypt are turned away
-     * @throws IllegalArgumentException when the files cannot be used
+     * @param files empty to use a self-signed certificate generated for this run
+     * @param isRequired whether plain-text clients are rejected
+     * @throws IllegalArgumentException if the files are unusable
      */
     public ServerTls(Optional<TlsFiles> files, boolean isRequired) {
         this.files = files;
@@ -40,21 +38,20 @@ public final class ServerTls {
         files.ifPresent(given -> identity = given.read());
     }
 
-    /** @return whether clients that do not encrypt are turned away */
+    /** Returns whether plain-text clients are rejected. */
     public boolean isRequired() {
         return isRequired;
     }
 
-    /** @return whether there is a certificate that somebody has given, and that other nodes may have as well */
+    /** Returns whether a certificate is configured, as opposed to generated; only then can other nodes share it. */
     public boolean hasCertificate() {
         return files.isPresent();
     }
 
     /**
-     * Says who the server is now.
+     * Returns the current identity: the same object as before unless the files have changed.
      *
-     * @param nowMs milliseconds since 1970
-     * @return the same object as before unless the files have changed
+     * @param nowMs epoch milliseconds
      */
     public synchronized ServerIdentity identity(long nowMs) {
         if (identity == null) {
@@ -67,10 +64,10 @@ public final class ServerTls {
     }
 
     /**
-     * Encrypts what this server asks another node, which must have the same certificate.
+     * Returns the client context for connections to other nodes, which must have the same certificate. Empty if no
+     * certificate is configured, in which case nodes use plain text.
      *
-     * @param nowMs milliseconds since 1970
-     * @return for a client; empty where no certificate was given: nodes then ask in plain text
+     * @param nowMs epoch milliseconds
      */
     public Optional<SslContext> toOtherNodes(long nowMs) {
         if (!hasCertificate()) {
@@ -82,14 +79,16 @@ public final class ServerTls {
                     .sslProvider(SslProvider.JDK)
                     .keyManager(own.key(), own.chain().toArray(new X509Certificate[0]))
                     .trustManager(new OwnCertificate(() -> own))
-                    .endpointIdentificationAlgorithm(null) // whoever has our key is one of us
+                    .endpointIdentificationAlgorithm(null) // possession of the shared key identifies a cluster node
                     .build());
         } catch (SSLException e) {
-            throw new IllegalStateException("the server's own key cannot be used to ask other nodes", e);
+            throw new IllegalStateException("Cannot use the server's key for TLS connections to other nodes", e);
         }
     }
 
-    /** Files that are being replaced may not fit together for a moment: then the old ones go on. */
+    /**
+     * Reloads changed files. While they are being replaced they may briefly not match; the old identity is then kept.
+     */
     private ServerIdentity renewed(TlsFiles given, ServerIdentity old) {
         try {
             List<Object> state = given.state();
@@ -101,10 +100,10 @@ public final class ServerTls {
             if (read.equals(old)) {
                 return old;
             }
-            LOG.info("TLS uses the new certificate in {}", given.certificates());
+            LOG.info("Loaded the new TLS certificate from {}", given.certificates());
             return read;
         } catch (IOException | IllegalArgumentException e) {
-            LOG.warn("TLS goes on with the certificate that it has: {}", e.toString());
+            LOG.warn("Failed to reload the TLS certificate, keeping the current one: {}", e.toString());
             return old;
         }
     }
@@ -114,7 +113,7 @@ public final class ServerTls {
             SelfSigned self = SelfSigned.make(nowMs);
             return new ServerIdentity(List.of(self.certificate()), self.key(), List.of());
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("no certificate could be made: " + e.getMessage(), e);
+            throw new IllegalStateException("Failed to generate a self-signed certificate: " + e.getMessage(), e);
         }
     }
 }

@@ -11,15 +11,15 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Files in PEM that say who the server is, and whom it trusts.
+ * The PEM files of the TLS configuration.
  *
- * @param certificates the server's certificate, followed by those that vouch for it
- * @param key its private key, in PKCS#8, without a password
- * @param clientAuthorities certificates of who issues those of clients; empty when clients need none
+ * @param certificates the server's certificate, followed by its issuers
+ * @param key the private key, in PKCS#8 without a password
+ * @param clientAuthorities the CAs accepted for client certificates; empty if clients need none
  */
 public record TlsFiles(Path certificates, Path key, Optional<Path> clientAuthorities) {
 
-    /** @throws IllegalArgumentException when they cannot be read, or do not belong together; names them */
+    /** @throws IllegalArgumentException naming the files, if they are unreadable or do not match */
     ServerIdentity read() {
         try {
             IdentityFiles files = IdentityFiles.read(certificates, key);
@@ -30,15 +30,15 @@ public record TlsFiles(Path certificates, Path key, Optional<Path> clientAuthori
             throw new IllegalArgumentException(
                     "certificate " + certificates + ", key " + key
                             + clientAuthorities
-                                    .map(file -> ", authorities of clients " + file)
+                                    .map(file -> ", client authorities " + file)
                                     .orElse("")
-                            + " (expected: files in PEM that belong together, the key in PKCS#8 without a password): "
+                            + " (expected: matching PEM files, the key in PKCS#8 without a password): "
                             + e.getMessage(),
                     e);
         }
     }
 
-    /** @return what is different once a file was changed */
+    /** Returns the files' modification times and sizes, to detect changes. */
     List<Object> state() throws IOException {
         List<Path> files = Stream.concat(Stream.of(certificates, key), clientAuthorities.stream())
                 .toList();

@@ -22,11 +22,12 @@ import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets each client choose: one whose first byte begins a TLS handshake gets TLS, any other plain text, unless the server asks for TLS.
- * Neither HTTP nor a frame of RocketMQ's begins with that byte: the latter would be 369 MB long. Thread-safe.
+ * Serves TLS and plain text on one port: a client whose first byte starts a TLS handshake gets TLS, and any other gets
+ * plain text unless TLS is required. Neither HTTP nor a RocketMQ frame starts with that byte; such a frame would be
+ * 369 MB long. Thread-safe.
  */
 public final class TlsOrPlain {
-    /** What the first byte of a TLS record says about its content. */
+    /** The content type in the first byte of a TLS handshake record. */
     private static final int TLS_HANDSHAKE = 22;
 
     private final ServerTls tls;
@@ -38,19 +39,18 @@ public final class TlsOrPlain {
     private @Nullable SslContext context;
 
     /**
-     * @param tls who the server is, and whether everybody has to encrypt
-     * @param clockMs the time, in milliseconds since 1970
-     * @param aside runs what takes a moment, and no event loop should do
-     * @param complaints hears why a client was turned away
+     * @param clockMs epoch milliseconds
+     * @param aside runs work that is too slow for an event loop
+     * @param complaints receives the reason when a client is rejected
      */
     public TlsOrPlain(ServerTls tls, LongSupplier clockMs, Executor aside, Consumer<String> complaints) {
         this(tls, List.of(), clockMs, aside, complaints);
     }
 
     /**
-     * The same for ports whose clients choose a protocol while they begin to encrypt.
+     * Creates a detector for ports that negotiate the protocol with ALPN.
      *
-     * @param protocols their names as ALPN has them, the best first
+     * @param protocols the ALPN names in order of preference
      */
     public TlsOrPlain(
             ServerTls tls, List<String> protocols, LongSupplier clockMs, Executor aside, Consumer<String> complaints) {
@@ -64,12 +64,15 @@ public final class TlsOrPlain {
         }
     }
 
-    /** @return what stands first in the pipeline of a new connection, and leaves it with the first byte */
+    /** Returns the first handler of a new connection's pipeline; it removes itself after the first byte. */
     public ChannelHandler newHandler() {
         return new FirstByte(tls.isRequired());
     }
 
-    /** @return the same for who connects from this machine, and may choose in any case: nobody else hears him */
+    /**
+     * Returns the handler for a loopback client, which may always use plain text because its traffic stays on this
+     * machine.
+     */
     public ChannelHandler newHandlerForNeighbours() {
         return new FirstByte(false);
     }
@@ -104,11 +107,11 @@ public final class TlsOrPlain {
         try {
             return builder.build();
         } catch (SSLException e) {
-            throw new IllegalStateException("TLS cannot be used: " + e.getMessage(), e);
+            throw new IllegalStateException("Failed to create the TLS context: " + e.getMessage(), e);
         }
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // that it was closed, its client sees
+    @SuppressWarnings("FutureReturnValueIgnored") // the result of close() is irrelevant
     private final class FirstByte extends ByteToMessageDecoder {
         private final boolean isTlsRequired;
 
@@ -126,7 +129,7 @@ public final class TlsOrPlain {
                 ctx.pipeline().addAfter(ctx.name(), null, context().newHandler(channel.alloc()));
             } else if (isTlsRequired) {
                 complaints.accept(
-                        "Closed " + channel.remoteAddress() + ": it does not encrypt (expected: TLS, by tls.required)");
+                        "Closed " + channel.remoteAddress() + ": plain-text connection rejected (expected: TLS, because tls.required is set)");
                 in.skipBytes(in.readableBytes());
                 ctx.close();
                 return;

@@ -8,8 +8,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Has made what TLS needs once the first client asks for it: a tenth of a second of work, which an idle server is spared and no event loop
- * has. Thread-safe.
+ * Initializes TLS on first use, off the event loop. This takes about 100 ms, which a server without TLS clients never
+ * spends. Thread-safe.
  */
 public final class TlsPreparation {
     private static final Logger LOG = LoggerFactory.getLogger(TlsPreparation.class);
@@ -19,23 +19,24 @@ public final class TlsPreparation {
     private volatile boolean isDone;
 
     /**
-     * @param making does it, or nothing when it is done already
-     * @param aside runs it; may take its time
+     * @param making initializes TLS; must be idempotent
+     * @param aside runs the initialization
      */
     public TlsPreparation(Runnable making, Executor aside) {
         this.making = making;
         this.aside = aside;
     }
 
-    /** Begins before the first client comes: where all have to encrypt, none should wait for it. */
+    /** Starts initialization eagerly, so that the first client does not wait when TLS is required. */
     public void begin() {
         aside.execute(this::make);
     }
 
     /**
-     * Says whether a handshake can begin at once. Else nothing more is read until it can, and the handler is then given an empty buffer.
+     * Returns whether a handshake can start now. If not, reading is paused until it can, and the handler then receives
+     * an empty buffer.
      *
-     * @param waiting the handler that has read the first bytes, and keeps them; in its event loop
+     * @param waiting the handler that has read and retains the first bytes; call on its event loop
      */
     public boolean isDone(ChannelHandlerContext waiting) {
         if (!isDone) {
@@ -51,8 +52,8 @@ public final class TlsPreparation {
     private void make() {
         try {
             making.run();
-        } catch (RuntimeException failed) { // whoever needs it finds out, and turns the client away
-            LOG.warn("TLS could not be prepared: {}", failed.toString());
+        } catch (RuntimeException failed) { // the next use fails again and closes that client's connection
+            LOG.warn("TLS initialization failed, retrying with the next TLS client: {}", failed.toString());
         } finally {
             isDone = true;
         }

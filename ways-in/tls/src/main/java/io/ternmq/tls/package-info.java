@@ -1,4 +1,4 @@
-/** Who this server is to clients that encrypt, on every port. Start at {@link io.ternmq.tls.ServerTls}. */
+/** The server's TLS support, shared by all ports. Start at {@link io.ternmq.tls.ServerTls}. */
 @NullMarked
 package io.ternmq.tls;
 

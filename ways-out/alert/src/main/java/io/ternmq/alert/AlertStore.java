@@ -13,7 +13,10 @@ import java.util.TreeMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Keeps what is set about alerts, and what people were told, as JSON in the shard's settings. It waits for the shard. Thread-safe. */
+/**
+ * Stores the alert configuration and notification state as JSON in the shard's settings. Writes block until the shard
+ * completes them. Thread-safe.
+ */
 final class AlertStore {
     private static final Logger LOG = LoggerFactory.getLogger(AlertStore.class);
 
@@ -23,7 +26,7 @@ final class AlertStore {
         this.shard = shard;
     }
 
-    /** What is kept. */
+    /** The kinds of stored entries. */
     enum Part {
         /** Rules by name. */
         RULE(AlertRule.class),
@@ -31,7 +34,7 @@ final class AlertStore {
         CHANNEL(StoredChannel.class),
         /** Silences by id. */
         SILENCE(Silence.class),
-        /** What each channel was told. */
+        /** The notification state of each channel. */
         TOLD(Told.class);
 
         private final Class<?> type;
@@ -45,14 +48,14 @@ final class AlertStore {
         }
     }
 
-    /** The JSON library is loaded when there is something to read or write. */
+    /** A holder class, so that Jackson is loaded only when needed. */
     private static final class Json {
         private static final ObjectMapper MAPPER = JsonMapper.builder()
                 .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
                 .build();
     }
 
-    /** @return all of a part by name; what cannot be read is named in the server's log and left alone */
+    /** Returns all entries of a kind by name. Unreadable entries are logged and skipped. */
     <T> Map<String, T> all(Part part, Class<T> type) {
         Map<String, T> found = new TreeMap<>();
         shard.catalog().settings().forEach((key, text) -> {
@@ -60,7 +63,7 @@ final class AlertStore {
                 try {
                     found.put(key.key(), type.cast(Json.MAPPER.readValue(text, part.type)));
                 } catch (JsonProcessingException unreadable) {
-                    LOG.error("{} {} cannot be read and is not used", part, key.key());
+                    LOG.error("Ignoring unreadable alert entry: {} {}", part, key.key());
                 }
             }
         });
@@ -73,7 +76,7 @@ final class AlertStore {
             String unused = shard.ask(
                     outcome -> StateCommands.putSetting(new SettingKey(part.namespace(), name), text, outcome));
         } catch (JsonProcessingException e) {
-            throw new IllegalStateException("a record could not be written as JSON", e);
+            throw new IllegalStateException("Failed to serialize a record as JSON", e);
         }
     }
 

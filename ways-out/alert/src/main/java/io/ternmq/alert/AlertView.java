@@ -3,9 +3,8 @@ package io.ternmq.alert;
 import io.ternmq.alert.rule.Alert;
 
 /**
- * Something that is wrong, and whether people are told.
+ * An active alert.
  *
- * @param alert what is wrong
- * @param silenced whether nobody is told for now
+ * @param silenced whether notifications are currently suppressed
  */
 public record AlertView(Alert alert, boolean silenced) {}

@@ -40,14 +40,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Holds rules against the server's figures and tells people. Methods that change something wait for the shard: they are for management threads.
- * Messages leave on threads of their own, which there are only while something is told. Thread-safe.
+ * Evaluates alert rules and sends notifications. Methods that change state block on the shard, so call them on admin
+ * threads. Notifications are sent by dedicated threads, which exit when idle. Thread-safe.
  */
 public final class Alerts implements AutoCloseable {
-    /** How often rules are looked at, in milliseconds. What is wrong by then is told together. */
+    /** The rule evaluation interval in milliseconds. Alerts of one evaluation are notified together. */
     public static final long EVERY_MS = 15_000;
 
-    /** So many rules, channels and silences there are at most, each. */
+    /** Maximum number of rules, of channels and of silences. */
     public static final int COUNT_MAX = 100;
 
     private static final int THREADS = 2;
@@ -69,19 +69,18 @@ public final class Alerts implements AutoCloseable {
     private final ActiveAlerts active = new ActiveAlerts();
     private final Map<String, AlertRule> rules = new TreeMap<>();
     private final Map<String, Messenger> messengers = new TreeMap<>();
-    /** Channels that this node cannot decrypt yet. Their messengers have no secrets. */
+    /** Channels that this node cannot decrypt yet. Their notifiers have no secrets. */
     private final Map<String, StoredChannel> sealed = new TreeMap<>();
 
     private final Map<String, Silence> silences = new TreeMap<>();
     private volatile Supplier<List<Reading>> otherShards = List::of;
 
     /**
-     * Reads what is set. Somebody has {@link #look} called every {@link #EVERY_MS}.
+     * Loads the stored configuration. The caller must invoke {@link #look} every {@link #EVERY_MS}.
      *
-     * @param server what people know it by
-     * @param broker whose figures are looked at
-     * @param schedules whose failures are looked at
-     * @param folder of the data
+     * @param server the server name in notifications
+     * @param schedules monitored for failures
+     * @param folder the data directory
      */
     public Alerts(String server, Broker broker, Schedules schedules, Path folder) {
         this.server = server;
@@ -110,7 +109,7 @@ public final class Alerts implements AutoCloseable {
         try {
             messengers.put(stored.name(), new Messenger(stored.withoutSecrets(), told));
         } catch (RefusedException invalid) {
-            LOG.error("Alert channel {} is invalid and is not used: {}", stored.name(), invalid.detail());
+            LOG.error("Ignoring invalid alert channel {}: {}", stored.name(), invalid.detail());
             return;
         }
         sealed.put(stored.name(), stored);
@@ -122,9 +121,9 @@ public final class Alerts implements AutoCloseable {
     }
 
     /**
-     * Decrypts a channel unless that has been done. Called before each use, so that a key file copied later takes effect.
+     * Decrypts a channel if it is still sealed. Called before each use, so that a key file copied later takes effect.
      *
-     * @return why it cannot be decrypted, or null
+     * @return the reason if decryption fails, otherwise null
      */
     private synchronized @Nullable String unseal(String name) {
         StoredChannel stored = sealed.get(name);
@@ -143,20 +142,20 @@ public final class Alerts implements AutoCloseable {
     }
 
     /**
-     * From now on rules are held against the figures of other shards, too.
+     * Includes the other shards' samples in rule evaluation.
      *
-     * @param readings waits for them, for a moment
+     * @param readings may block briefly
      */
     public void lookAlsoAt(Supplier<List<Reading>> readings) {
         otherShards = readings;
     }
 
-    /** @return what this server measures, for the one that looks at all shards */
+    /** Returns this server's sample, for the shard that evaluates the rules. */
     public Reading reading(Desk desk) {
         return gauge.read(desk, Set.of(Watch.values()));
     }
 
-    /** Holds all rules against the figures, and has told what is new. */
+    /** Evaluates all enabled rules and sends the resulting notifications. */
     public void look(Desk desk) {
         List<AlertRule> looked;
         synchronized (this) {
@@ -173,15 +172,15 @@ public final class Alerts implements AutoCloseable {
                         ? figures.look(rule, ShardAccess.await(schedules.list()))
                         : figures.look(rule);
                 update(rule, found, nowMs);
-            } catch (RefusedException unknown) { // a server that has stopped tells of that by another rule
-                LOG.debug("Rule {} could not be looked at: {}", rule.name(), unknown.detail());
+            } catch (RefusedException unknown) { // another rule reports a stopped server
+                LOG.debug("Failed to evaluate alert rule {}, skipping it this round: {}", rule.name(), unknown.detail());
             }
         }
         tell(nowMs);
     }
 
     private synchronized void update(AlertRule rule, List<Finding> found, long nowMs) {
-        if (rule.equals(rules.get(rule.name()))) { // else it was changed meanwhile
+        if (rule.equals(rules.get(rule.name()))) { // otherwise the rule changed during the evaluation
             active.update(rule, found, nowMs);
         }
     }
@@ -198,13 +197,16 @@ public final class Alerts implements AutoCloseable {
                 try {
                     threads.execute(() -> deliver(messenger, notice));
                 } catch (RejectedExecutionException full) {
-                    messenger.failed("too many messages wait", nowMs);
+                    messenger.failed("the notification queue is full", nowMs);
                 }
             }
         }
     }
 
-    /** What is about to be told is noted before, as never told: after a crash in between it is told again, or that it is over. */
+    /**
+     * Persists new alerts as not yet notified before sending, so that after a crash they are notified again or
+     * reported as resolved.
+     */
     private void deliver(Messenger messenger, Notice notice) {
         if (!notice.begun().isEmpty()) {
             note(messenger, messenger.told().with(notice.begun(), List.of(), 0));
@@ -215,13 +217,13 @@ public final class Alerts implements AutoCloseable {
             if (problem != null && !attempt.isDelivered()) {
                 messenger.failed(problem, clock.time());
                 LOG.warn(
-                        "Channel {} could not be told of alerts, which is tried again: {}",
+                        "Failed to notify alert channel {}, will retry: {}",
                         messenger.channel().name(),
                         problem);
                 return;
             }
             messenger.delivered(notice, clock.time());
-            if (problem != null) { // not retried: the other recipients would get the message again and again
+            if (problem != null) { // not retried, since the other recipients would get duplicates
                 messenger.report(problem);
                 LOG.warn("Alert channel {}: {}", messenger.channel().name(), problem);
             }
@@ -232,14 +234,14 @@ public final class Alerts implements AutoCloseable {
     private void note(Messenger messenger, Told told) {
         String name = messenger.channel().name();
         synchronized (this) {
-            if (messengers.get(name) != messenger) { // it was deleted or replaced meanwhile
+            if (messengers.get(name) != messenger) { // deleted or replaced in the meantime
                 return;
             }
         }
         try {
             store.put(Part.TOLD, name, told);
-        } catch (RefusedException full) { // after a restart it is told once more
-            LOG.warn("What channel {} is told could not be noted: {}", name, full.detail());
+        } catch (RefusedException full) { // the notification is repeated after a restart
+            LOG.warn("Failed to persist the notification state of alert channel {}: {}", name, full.detail());
         }
     }
 
@@ -252,13 +254,13 @@ public final class Alerts implements AutoCloseable {
             return new Attempt(true, null);
         } catch (DeliveryException refused) {
             return new Attempt(refused.isPartial(), refused.getMessage());
-        } catch (RuntimeException failed) { // or the channel would be busy for ever
-            LOG.error("Channel {} failed", channel.name(), failed);
+        } catch (RuntimeException failed) { // otherwise the channel would stay busy forever
+            LOG.error("Unexpected failure while notifying alert channel {}", channel.name(), failed);
             return new Attempt(false, failed.toString());
         }
     }
 
-    /** @return what is wrong, the oldest first */
+    /** Returns the active alerts, oldest first. */
     public synchronized List<AlertView> list() {
         long nowMs = clock.time();
         List<Silence> quiet = List.copyOf(silences.values());
@@ -268,17 +270,17 @@ public final class Alerts implements AutoCloseable {
                 .toList();
     }
 
-    /** @return all rules by name, the usual ones included */
+    /** Returns all rules by name, including the built-in ones. */
     public synchronized List<AlertRule> rules() {
         return List.copyOf(rules.values());
     }
 
-    /** @return the rule; refuses when there is none */
+    /** Returns the rule; rejects an unknown name. */
     public synchronized AlertRule rule(String name) {
         return known("rule", name, rules.get(name));
     }
 
-    /** Makes or replaces a rule. */
+    /** Creates or replaces a rule. */
     public AlertRule putRule(AlertRule rule) {
         synchronized (this) {
             checkRoom("rules", rules, rule.name());
@@ -296,7 +298,9 @@ public final class Alerts implements AutoCloseable {
         return rule;
     }
 
-    /** Deletes a rule. One of the usual ones becomes as it was at first. @return how it was; refuses when there is none */
+    /**
+     * Deletes a rule, or resets a built-in one to its defaults. Returns the previous rule; rejects an unknown name.
+     */
     public AlertRule deleteRule(String name) {
         AlertRule last = rule(name);
         store.delete(Part.RULE, name);
@@ -310,23 +314,25 @@ public final class Alerts implements AutoCloseable {
         return last;
     }
 
-    /** @return all channels by name */
     public synchronized List<ChannelView> channels() {
         return messengers.values().stream().map(Messenger::view).toList();
     }
 
-    /** @return the channel; refuses when there is none */
+    /** Returns the channel; rejects an unknown name. */
     public synchronized ChannelView channel(String name) {
         return known("channel", name, messengers.get(name)).view();
     }
 
-    /** @return the channel of that name, for whom some of it is to stay; null when there is none, or it cannot be decrypted */
+    /** Returns the channel with its secrets, for partial updates; null if it does not exist or cannot be decrypted. */
     public synchronized @Nullable Channel find(String name) {
         Messenger known = unseal(name) == null ? messengers.get(name) : null;
         return known == null ? null : known.channel();
     }
 
-    /** Makes or replaces a channel. For administrators alone: the server will send to its address. */
+    /**
+     * Creates or replaces a channel. Must be restricted to administrators, because the server sends requests to the
+     * channel's address.
+     */
     public ChannelView putChannel(Channel channel) {
         String name = channel.name();
         synchronized (this) {
@@ -342,14 +348,14 @@ public final class Alerts implements AutoCloseable {
         }
     }
 
-    /** Deletes a channel. @return how it was; refuses when there is none, or a rule names it */
+    /** Deletes a channel and returns it. Rejects an unknown name, and a channel that a rule references. */
     public ChannelView deleteChannel(String name) {
         ChannelView last = channel(name);
         for (AlertRule rule : rules()) {
             if (rule.channels().contains(name)) {
                 throw new RefusedException(
                         Refusal.ILLEGAL,
-                        "channel: " + name + " (expected: one that rule " + rule.name() + " does not name)");
+                        "channel: " + name + " (expected: one that rule " + rule.name() + " does not reference)");
             }
         }
         store.delete(Part.CHANNEL, name);
@@ -362,9 +368,9 @@ public final class Alerts implements AutoCloseable {
     }
 
     /**
-     * Sends a test message.
+     * Sends a test notification; rejects an unknown channel.
      *
-     * @return completes with why it could not be delivered, or with an empty text; fails when there is no such channel
+     * @return a future of the failure reason, or of an empty string on success
      */
     public CompletableFuture<String> test(String name) {
         String keyProblem = unseal(name);
@@ -385,7 +391,7 @@ public final class Alerts implements AutoCloseable {
         return result;
     }
 
-    /** @return the silences that go on */
+    /** Returns the unexpired silences. */
     public synchronized List<Silence> silences() {
         long nowMs = clock.time();
         return silences.values().stream()
@@ -393,7 +399,7 @@ public final class Alerts implements AutoCloseable {
                 .toList();
     }
 
-    /** Has nobody told of some alerts for a time. */
+    /** Suppresses notifications for matching alerts for a period. */
     public Silence silence(String rule, String subject, long timeMs, String reason) {
         long nowMs = clock.time();
         if (timeMs <= 0 || timeMs > Silence.TIME_MS_MAX) {
@@ -422,7 +428,7 @@ public final class Alerts implements AutoCloseable {
         return silence;
     }
 
-    /** Ends a silence. @return how it was; refuses when there is none */
+    /** Ends a silence and returns it; rejects an unknown id. */
     public Silence unsilence(String id) {
         Silence last;
         synchronized (this) {
@@ -449,12 +455,12 @@ public final class Alerts implements AutoCloseable {
     private static <T> T known(String what, String name, @Nullable T found) {
         if (found == null) {
             throw new RefusedException(
-                    Refusal.UNKNOWN_NAME, what + ": " + name + " (expected: the name of one that exists)");
+                    Refusal.UNKNOWN_NAME, what + ": " + name + " (expected: an existing name)");
         }
         return found;
     }
 
-    /** Tells nothing more; what is on its way has a moment to arrive. */
+    /** Stops notifying, and waits briefly for in-flight notifications. */
     @Override
     public void close() {
         threads.shutdown();

@@ -5,11 +5,11 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A channel and how it is doing.
+ * A channel and its delivery state.
  *
- * @param channel the way to people; its secrets are for nobody
- * @param toldAt when it was told something last, since the start of the server; null for not yet
- * @param problem why the latest message could not be delivered; null when it was
+ * @param channel contains secrets, which must not be exposed
+ * @param toldAt the time of the last notification since the server started; null if none
+ * @param problem why the last notification failed; null if it succeeded
  */
 public record ChannelView(
         Channel channel, @Nullable Instant toldAt, @Nullable String problem) {}

@@ -12,8 +12,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides what a channel is told next: the difference between what is wrong and what it was told. So a message that could not be delivered is
- * made up for by the next one, and whatever happens meanwhile goes along. Guarded by who has it.
+ * Computes a channel's next notification as the difference between the active alerts and those already notified. The
+ * next notification thus makes up for a failed one, and includes any changes since. Guarded by the lock of
+ * {@link Alerts}.
  */
 final class Messenger {
     private static final long RETRY_MS_MIN = 30_000;
@@ -36,7 +37,7 @@ final class Messenger {
         return channel;
     }
 
-    /** Any thread. */
+    /** Callable from any thread. */
     Told told() {
         return told;
     }
@@ -46,11 +47,8 @@ final class Messenger {
     }
 
     /**
-     * Looks for something to tell, and is busy with it until it {@link #delivered} or {@link #failed}.
-     *
-     * @param active what is wrong
-     * @param rules by name
-     * @return null when there is nothing, or not yet
+     * Returns the next notification, or null if none is due. The notifier is then busy until {@link #delivered} or
+     * {@link #failed} is called.
      */
     @Nullable
     Notice next(String server, List<Alert> active, Map<String, AlertRule> rules, List<Silence> silences, long nowMs) {
@@ -91,7 +89,7 @@ final class Messenger {
         busy = false;
     }
 
-    /** Shows a problem that needs no retry. */
+    /** Records a problem that needs no retry. */
     void report(String newProblem) {
         problem = newProblem;
     }

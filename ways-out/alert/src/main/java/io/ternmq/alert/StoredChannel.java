@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param url in plain text; written by earlier versions only
  * @param secret in plain text; written by earlier versions only
- * @param shownUrl the part of the URL that is no secret
+ * @param shownUrl the non-secret part of the URL
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 record StoredChannel(
@@ -45,14 +45,14 @@ record StoredChannel(
                 channel.enabled());
     }
 
-    /** Decrypts the channel. Throws {@link RefusedException} if the key is missing or another one. */
+    /** Decrypts the channel. Throws {@link RefusedException} if the key is missing or wrong. */
     Channel unseal(AccountRecords secrets) {
         return channel(
                 sealedUrl == null ? url : secrets.unseal(context(name, "url"), sealedUrl),
                 sealedSecret == null ? secret : secrets.unseal(context(name, "secret"), sealedSecret));
     }
 
-    /** Returns the channel for display. It cannot deliver. */
+    /** Returns the channel for display only; it cannot send notifications. */
     Channel withoutSecrets() {
         return channel(shownUrl == null ? url : shownUrl, null);
     }

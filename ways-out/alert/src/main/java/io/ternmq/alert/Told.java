@@ -7,20 +7,15 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/**
- * What a channel knows to be wrong.
- *
- * @param alerts each with the latest time that it was told
- */
+/** The firing alerts that a channel has been notified of. Stored as JSON. */
 record Told(List<Entry> alerts) {
     static final Told NOTHING = new Told(List.of());
 
-    /** Keeps a copy of the list. */
     Told {
         alerts = List.copyOf(alerts);
     }
 
-    /** An alert and when it was told last; both times in milliseconds since 1970. */
+    /** An alert and its last notification; both times are epoch milliseconds. */
     record Entry(String rule, String subject, long sinceMs, String text, long toldMs) {
         Alert alert() {
             return new Alert(rule, subject, Instant.ofEpochMilli(sinceMs), text);
@@ -33,7 +28,7 @@ record Told(List<Entry> alerts) {
         return byKey;
     }
 
-    /** @return it after a message */
+    /** Returns the state after a notification. */
     Told with(List<Alert> begun, List<Alert> over, long nowMs) {
         Map<Alert.Key, Entry> next = byKey();
         over.forEach(alert -> next.remove(alert.key()));

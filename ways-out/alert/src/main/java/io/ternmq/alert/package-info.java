@@ -1,6 +1,6 @@
 /**
- * Tells people when something is wrong. Start at {@link io.ternmq.alert.Alerts}: every few seconds the rules are held against the server's
- * figures; what a channel was not told yet, or not for a long time, goes out as one message.
+ * Alerting. Start at {@link io.ternmq.alert.Alerts}: rules are evaluated against the server's metrics every few
+ * seconds, and each channel gets one notification with the alerts that are new, resolved or due to be repeated.
  */
 @NullMarked
 package io.ternmq.alert;

@@ -9,28 +9,28 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Consul's HTTP API. A server is a service of the agent that is asked, with a check that has to be renewed. Consul shows a server that is not renewed as
- * critical, and deletes it later.
+ * A client of Consul's HTTP API. A server is registered with the contacted agent as a service with a TTL check. Consul
+ * marks a server that is not renewed as critical and later deregisters it.
  */
 final class ConsulRegistry implements Registry {
 
     private static final String GET = "GET";
     private static final String PUT = "PUT";
-    /** The shortest that Consul knows. */
+    /** The minimum that Consul supports. */
     private static final String DELETED_AFTER = "1m";
 
-    /** Consul waits longer by up to this part of the time, so that not all clients ask at once. */
+    /** Consul adds a jitter of up to this fraction to the wait time of a blocking query. */
     private static final int WAIT_SPREAD = 16;
 
     private static final int NOT_FOUND = 404;
-    /** What older agents answer about a check that they do not have. */
+    /** The status that older agents return for an unknown check. */
     private static final int SERVER_ERROR = 500;
 
     private final RegistryHttp http;
     private final String service;
     private final Map<String, String> headers;
     private final Duration timeToLive;
-    /** Grows with each change of the service; 0 before the first answer. */
+    /** The index for blocking queries; 0 before the first response. */
     private long index;
 
     ConsulRegistry(RegistryHttp http, String service, RegistryAccess access, Duration timeToLive) {
@@ -67,7 +67,7 @@ final class ConsulRegistry implements Registry {
                 "Check",
                 check);
         ask(PUT, "/v1/agent/service/register", Json.write(entry)).orRefused();
-        updateCheck(instance).orRefused(); // registered again, it keeps its old status and deadline
+        updateCheck(instance).orRefused(); // re-registering keeps the old status and deadline
     }
 
     @Override
@@ -94,7 +94,7 @@ final class ConsulRegistry implements Registry {
     public List<ServiceInstance> find(Duration waitMax) throws IOException, InterruptedException {
         String target = "/v1/health/service/" + service + "?passing=true";
         long known = index;
-        index = 0; // should this fail: a Consul that has lost its data counts anew
+        index = 0; // reset in case the request fails: a Consul that has lost its data restarts its index
         Question question = known == 0
                 ? new Question(GET, target, headers, "")
                 : new Question(
@@ -124,7 +124,7 @@ final class ConsulRegistry implements Registry {
         return http.ask(new Question(method, target, headers, body));
     }
 
-    /** @return one for each address, that needs no encoding in a path */
+    /** Returns a service id that is unique per address and needs no URL encoding. */
     private String id(ServiceInstance instance) {
         return service + "-" + instance.host().replaceAll("[^\\w.-]", "_") + "-" + instance.port();
     }

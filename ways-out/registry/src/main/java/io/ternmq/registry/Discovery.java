@@ -9,17 +9,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The servers that are registered under a name. A thread of its own follows changes from the first question on. While the registry is away, or has
- * nobody under that name, the last servers that it named stay known. Thread-safe.
+ * Discovers the servers registered under a service name. From the first lookup on, a background thread watches for
+ * changes. While the registry is unreachable or lists no server, the last known servers remain in use. Thread-safe.
  */
 public final class Discovery implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(Discovery.class);
-    /** In life only where something is registered. */
+    /** The TTL matters only for registration. */
     private static final Duration NO_LIFE = Duration.ZERO;
 
     private static final Duration CHANGE_WAIT = Duration.ofSeconds(30);
-    /** Between two questions, also when changes come one after the other. */
+    /** The minimum pause between requests, even if changes are continuous. */
     private static final long PAUSE_MS = 500;
 
     private static final Comparator<ServiceInstance> LEADERS_FIRST =
@@ -32,12 +32,7 @@ public final class Discovery implements AutoCloseable {
     private volatile CompletableFuture<List<ServiceInstance>> known = new CompletableFuture<>();
     private boolean started;
 
-    /**
-     * Asks nothing yet.
-     *
-     * @param address where, and which name
-     * @param access who asks
-     */
+    /** Creates the client without contacting the registry. */
     public Discovery(ServiceAddress address, RegistryAccess access) {
         this.address = address;
         this.registry = address.kind().open(address, access, NO_LIFE);
@@ -45,10 +40,8 @@ public final class Discovery implements AutoCloseable {
     }
 
     /**
-     * The servers as far as they are known.
-     *
-     * @return at least one, those that lead first; complete once the registry has answered, and failed with an {@link IOException} while it never
-     *     named a server
+     * Returns the known servers: at least one, leaders first. The future completes after the registry's first
+     * response, and fails with an {@link IOException} as long as no server has ever been found.
      */
     public CompletableFuture<List<ServiceInstance>> servers() {
         synchronized (this) {
@@ -64,7 +57,7 @@ public final class Discovery implements AutoCloseable {
         try {
             while (true) {
                 ask();
-                // The registry may be away, or change all the time: each answer would bring the next question at once.
+                // Avoids a busy loop while the registry is down or changes constantly.
                 Thread.sleep(PAUSE_MS);
             }
         } catch (InterruptedException closed) {
@@ -77,7 +70,7 @@ public final class Discovery implements AutoCloseable {
             List<ServiceInstance> found =
                     registry.find(CHANGE_WAIT).stream().sorted(LEADERS_FIRST).toList();
             if (outage.ends()) {
-                LOG.info("{} answers again", address);
+                LOG.info("Registry {} is reachable again", address);
             }
             learn(
                     found.isEmpty()
@@ -85,9 +78,9 @@ public final class Discovery implements AutoCloseable {
                                     new IOException("no server that this client may see is registered at " + address))
                             : CompletableFuture.completedFuture(found));
         } catch (IOException | RuntimeException problem) {
-            if (isKnown() && outage.begins(problem)) { // else whoever wants a server is told
+            if (isKnown() && outage.begins(problem)) { // otherwise the caller gets the error
                 LOG.warn(
-                        "{} cannot be asked for servers, which is tried again; the last known ones are used: {}",
+                        "Server lookup at {} failed, retrying and using the last known servers: {}",
                         address,
                         problem.getMessage());
             }
@@ -99,13 +92,13 @@ public final class Discovery implements AutoCloseable {
         return known.isDone() && !known.isCompletedExceptionally();
     }
 
-    /** What is known is better than nothing. */
+    /** Publishes a result, but never replaces known servers with a failure. */
     private void learn(CompletableFuture<List<ServiceInstance>> news) {
         CompletableFuture<List<ServiceInstance>> before = known;
         if (!news.isCompletedExceptionally() || !isKnown()) {
             known = news;
         }
-        if (!before.isDone()) { // somebody waits for the first answer
+        if (!before.isDone()) { // callers are waiting for the first result
             CompletableFuture<?> unused = news.whenComplete((servers, failure) -> {
                 if (failure == null) {
                     before.complete(servers);
@@ -116,7 +109,7 @@ public final class Discovery implements AutoCloseable {
         }
     }
 
-    /** Follows no more. */
+    /** Stops watching. */
     @Override
     public void close() {
         thread.interrupt();

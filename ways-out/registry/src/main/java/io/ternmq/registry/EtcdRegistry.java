@@ -15,13 +15,13 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * etcd's JSON gateway, version 3. A server is a key {@code SERVICE/HOST:PORT} with a lease that has to be renewed. Its value is
- * {@code {"Op": 0, "Addr": "HOST:PORT", "Metadata": {…}}}.
+ * A client of etcd's v3 JSON gateway. A server is a key {@code SERVICE/HOST:PORT} with a lease that must be renewed.
+ * Its value is {@code {"Op": 0, "Addr": "HOST:PORT", "Metadata": {…}}}.
  */
 final class EtcdRegistry implements Registry {
 
     private static final String READY = "ready";
-    /** The first says that etcd watches, the second that something has changed. */
+    /** The first line confirms the watch and the second reports a change. */
     private static final int WATCH_LINES = 2;
 
     private final RegistryHttp http;
@@ -30,7 +30,7 @@ final class EtcdRegistry implements Registry {
     private final Duration timeToLive;
     private String token = "";
     private String lease = "";
-    /** Of the last answer with all servers; 0 before. */
+    /** The revision of the last full listing; 0 before the first. */
     private long revision;
 
     EtcdRegistry(RegistryHttp http, String service, RegistryAccess access, Duration timeToLive) {
@@ -53,7 +53,7 @@ final class EtcdRegistry implements Registry {
         }
     }
 
-    /** Also when somebody has deleted the key by hand. */
+    /** Also returns false if the key was deleted manually. */
     @Override
     public boolean renew(ServiceInstance instance) throws IOException, InterruptedException {
         Object answer = ask("/v3/lease/keepalive", Map.of("ID", lease));
@@ -65,7 +65,7 @@ final class EtcdRegistry implements Registry {
         return Json.number(found, "count") == 1;
     }
 
-    /** The key goes with its lease. */
+    /** Revoking the lease deletes the key. */
     @Override
     public void remove(ServiceInstance instance) throws IOException, InterruptedException {
         if (!lease.isEmpty()) {
@@ -77,7 +77,7 @@ final class EtcdRegistry implements Registry {
     @Override
     public List<ServiceInstance> find(Duration waitMax) throws IOException, InterruptedException {
         long known = revision;
-        revision = 0; // should this fail: an etcd that has lost its data counts anew
+        revision = 0; // reset in case the request fails: an etcd that has lost its data restarts its revision
         if (known > 0) {
             awaitChange(known, waitMax);
         }
@@ -96,11 +96,11 @@ final class EtcdRegistry implements Registry {
         try {
             Answer unused = send("/v3/watch", Json.write(Map.of("create_request", watched)), waitMax, WATCH_LINES);
         } catch (SilentException nothingChanged) {
-            return; // or etcd is away, which the next question shows
+            return; // or etcd is down, which the next request reveals
         }
     }
 
-    /** Everything that begins with the prefix: up to the same text with a greater last byte. */
+    /** Returns the key range of the prefix, which ends at the prefix with its last byte incremented. */
     private Map<String, Object> all() {
         char last = prefix.charAt(prefix.length() - 1);
         return Map.of(
@@ -121,7 +121,7 @@ final class EtcdRegistry implements Registry {
         return Map.of("key", encoded(key(instance)), "value", encoded(value), "lease", lease);
     }
 
-    /** @return nothing for what is no server, or written by somebody else */
+    /** Returns empty for a value that does not describe a server. */
     private static Optional<ServiceInstance> read(String encodedValue) {
         try {
             Object value = Json.read(new String(Base64.getDecoder().decode(encodedValue), StandardCharsets.UTF_8));
@@ -147,10 +147,6 @@ final class EtcdRegistry implements Registry {
                 .body());
     }
 
-    /**
-     * Logs in if necessary, and once more after any rejection: etcd reports an expired token, and a JWT that predates a
-     * change of users or roles, with different statuses and texts from version to version.
-     */
     private Answer send(String target, String body, Duration timeout, int linesMax)
             throws IOException, InterruptedException {
         boolean isNewLogin = !credentials.isEmpty() && token.isEmpty();

@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * JSON as registries speak it. Objects are read as maps, arrays as lists, and all else as text, since etcd writes numbers as text as well. What is
- * missing or of another type than expected counts as empty.
+ * Lenient JSON for registry APIs. Objects are read as maps, arrays as lists and all other values as strings, since
+ * etcd encodes numbers as strings too. Missing or mistyped values count as empty.
  */
 final class Json {
 
@@ -21,14 +21,14 @@ final class Json {
 
     private Json() {}
 
-    /** @throws IOException when it is no JSON */
+    /** @throws IOException if the body is not JSON */
     static Object read(String body) throws IOException {
         try (JsonParser parser = FACTORY.createParser(body)) {
             return parser.nextToken() == null ? "" : value(parser);
         }
     }
 
-    /** Jackson bounds how deep it goes. */
+    /** Jackson limits the recursion depth. */
     private static Object value(JsonParser parser) throws IOException {
         if (parser.currentToken() == JsonToken.START_OBJECT) {
             Map<String, Object> members = new LinkedHashMap<>();
@@ -70,7 +70,7 @@ final class Json {
         return found == null ? "" : found;
     }
 
-    /** @return 0 when there is none */
+    /** Returns 0 if the member is missing or not a number. */
     static int number(Object value, String member) {
         try {
             return Integer.parseInt(text(value, member));
@@ -79,7 +79,7 @@ final class Json {
         }
     }
 
-    /** The members of an object that are text. */
+    /** Returns the string-valued members of an object. */
     static Map<String, String> texts(Object value) {
         Map<String, String> texts = new LinkedHashMap<>();
         object(value).forEach((name, member) -> {
@@ -90,13 +90,13 @@ final class Json {
         return texts;
     }
 
-    /** @param value maps, lists, texts, whole numbers and truths */
+    /** @param value a tree of maps, lists, strings, integers and booleans */
     static String write(Object value) {
         StringWriter text = new StringWriter();
         try (JsonGenerator json = FACTORY.createGenerator(text)) {
             write(json, value);
         } catch (IOException e) {
-            throw new IllegalStateException("memory cannot be written", e);
+            throw new IllegalStateException("failed to write JSON to a string", e);
         }
         return text.toString();
     }

@@ -11,7 +11,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Flow;
 import org.jspecify.annotations.Nullable;
 
-/** Collects an answer until it ends, or has enough lines. One that is too large is refused. */
+/** Collects a response body until it ends or has enough lines. Fails if it is too large. */
 final class LimitedBody implements BodySubscriber<String> {
 
     private static final int BYTES_MAX = 8 * 1024 * 1024;
@@ -22,7 +22,7 @@ final class LimitedBody implements BodySubscriber<String> {
     private Flow.@Nullable Subscription subscription;
     private int lines;
 
-    /** @param linesMax so many are enough, though more may come */
+    /** @param linesMax stop after this many lines */
     LimitedBody(int linesMax) {
         this.linesMax = linesMax;
     }
@@ -51,7 +51,7 @@ final class LimitedBody implements BodySubscriber<String> {
             whole.complete(bytes.toString(StandardCharsets.UTF_8));
             cancel();
         } else if (bytes.size() > BYTES_MAX) {
-            whole.completeExceptionally(new IOException("an answer of more than " + BYTES_MAX + " bytes"));
+            whole.completeExceptionally(new IOException("a response of more than " + BYTES_MAX + " bytes"));
             cancel();
         }
     }

@@ -3,12 +3,14 @@ package io.ternmq.registry;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/** Whether the registry works, so that the log says it once when that changes, and not each second. One thread. */
+/** Tracks registry failures so that only state changes are logged, not every retry. Not thread-safe. */
 final class Outage {
 
     private @Nullable Class<?> kind;
 
-    /** @return whether that is news; a registry that begins to answer, but refuses, is */
+    /**
+     * Records a failure and returns whether to log it: the first one, or a change between unreachable and rejected.
+     */
     boolean begins(Exception problem) {
         Class<?> newKind = problem instanceof RefusedException ? RefusedException.class : IOException.class;
         boolean isNews = newKind != kind;
@@ -16,7 +18,7 @@ final class Outage {
         return isNews;
     }
 
-    /** @return whether there was one */
+    /** Records a success and returns whether it ended an outage. */
     boolean ends() {
         boolean wasAway = kind != null;
         kind = null;

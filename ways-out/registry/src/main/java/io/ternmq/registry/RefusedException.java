@@ -2,13 +2,13 @@ package io.ternmq.registry;
 
 import java.io.IOException;
 
-/** The registry answered, but did not do what it was asked. */
+/** The registry responded with an error status. */
 final class RefusedException extends IOException {
 
     private static final long serialVersionUID = 1;
     private static final int TEXT_LENGTH_MAX = 300;
 
-    /** @param answer shown as it is, its beginning only; of JSON, what it has as message */
+    /** @param answer the response body, or its {@code message} member if it is JSON; truncated for display */
     RefusedException(int status, String answer) {
         super(status + " " + shortened(message(answer)).strip());
     }

@@ -10,15 +10,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a server registered until it is closed. A thread of its own does it, so that a registry that is away or slow holds nobody up; the server is
- * registered again when the registry is back.
+ * Keeps a server registered until closed. A background thread does the work, so a slow or unreachable registry blocks
+ * nothing; the server is registered again when the registry recovers.
  */
 public final class Registration implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(Registration.class);
     private static final int RENEWALS_IN_LIFE = 3;
     private static final long LOOK_MS = 1_000;
-    /** For the last words to the registry. */
+    /** The timeout for deregistration. */
     private static final long LEAVE_MS_MAX = 3_000;
 
     private final ServiceAddress address;
@@ -42,13 +42,10 @@ public final class Registration implements AutoCloseable {
     }
 
     /**
-     * Begins to register a server, and returns at once.
+     * Starts registering a server and returns immediately. Close the result before the server stops.
      *
-     * @param address where, and under which name
-     * @param access who asks
-     * @param timeToLive how long the server stays registered after its process has died; 3 seconds or more
-     * @param server how the server is now; asked each second
-     * @return to be closed when the server stops, before it does
+     * @param timeToLive how long the server stays registered after its process dies; at least 3 seconds
+     * @param server supplies the current state; polled every second
      */
     public static Registration start(
             ServiceAddress address, RegistryAccess access, Duration timeToLive, Supplier<ServiceInstance> server) {
@@ -65,7 +62,7 @@ public final class Registration implements AutoCloseable {
             } while (!closing.await(LOOK_MS, TimeUnit.MILLISECONDS));
             leave();
         } catch (InterruptedException hurried) {
-            LOG.debug("{} was not told that this server stops", address);
+            LOG.debug("Deregistration from {} was interrupted", address);
         }
     }
 
@@ -78,7 +75,7 @@ public final class Registration implements AutoCloseable {
                 looks = 0;
             } else if (++looks >= looksToRenewal) {
                 if (!registry.renew(now)) {
-                    registered = null; // registered again at once
+                    registered = null; // register again immediately
                     update();
                 }
                 looks = 0;
@@ -87,7 +84,7 @@ public final class Registration implements AutoCloseable {
             registered = null;
             if (outage.begins(problem)) {
                 LOG.warn(
-                        "This server is not registered at {}, which is tried again and changes nothing else: {}",
+                        "Registration at {} failed, retrying; the server is otherwise unaffected: {}",
                         address,
                         problem.getMessage());
             }
@@ -110,13 +107,13 @@ public final class Registration implements AutoCloseable {
         try {
             registry.remove(last);
         } catch (RefusedException unknownThere) {
-            LOG.debug("{} did not know this server any more", address, unknownThere);
+            LOG.debug("Deregistration from {} was rejected; the server is no longer registered there", address, unknownThere);
         } catch (IOException | RuntimeException problem) {
-            LOG.info("{} shows this server until its time to live is over: {}", address, problem.getMessage());
+            LOG.info("Deregistration from {} failed; the server stays listed until its TTL expires: {}", address, problem.getMessage());
         }
     }
 
-    /** Takes the server out of the registry, unless that is away. */
+    /** Deregisters the server if the registry is reachable. */
     @Override
     public void close() {
         closing.countDown();

@@ -4,28 +4,26 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 
-/** What is asked of a registry. Each method waits for the answer; used by one thread, which may be interrupted. */
+/** The operations of a service registry. All methods block. Used by one thread, which may be interrupted. */
 interface Registry {
 
-    /** Registers a server, or replaces what is there of it. It stays for the time to live. */
+    /** Registers a server or replaces its entry, for one time to live. */
     void register(ServiceInstance instance) throws IOException, InterruptedException;
 
     /**
-     * Has it stay for the time to live again.
+     * Renews the time to live.
      *
-     * @param instance as it was registered last
-     * @return false when the registry does not know it any more
+     * @param instance as last registered
+     * @return false if the registry no longer knows the server
      */
     boolean renew(ServiceInstance instance) throws IOException, InterruptedException;
 
-    /** Takes it out. */
     void remove(ServiceInstance instance) throws IOException, InterruptedException;
 
     /**
-     * Finds the servers that are ready. The first call answers at once, later ones when something has changed.
+     * Returns the ready servers in any order. The first call returns immediately; later calls wait for a change.
      *
-     * @param waitMax how long a later call waits for a change; then it answers, too
-     * @return in any order; none when none is registered
+     * @param waitMax the maximum wait for a change
      */
     List<ServiceInstance> find(Duration waitMax) throws IOException, InterruptedException;
 }

@@ -5,22 +5,24 @@ import java.util.Map;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
-/** Who asks a registry, and how that is encrypted. Never shows its secret as text. */
+/** The credentials and TLS settings for a registry. Never prints its secret. */
 public final class RegistryAccess {
 
-    /** How the names of all settings begin. */
     public static final String PREFIX = "registry.";
 
-    /** Name of the setting with a token for Consul, or {@code USER:PASSWORD} for etcd. */
+    /** The setting that holds a Consul token, or {@code USER:PASSWORD} for etcd. */
     public static final String CREDENTIALS = PREFIX + "credentials";
 
-    /** Name of the setting with the file of trusted certificates, or {@code java} for what the runtime trusts. Without it there is no encryption. */
+    /**
+     * The setting that names the file of trusted certificates, or {@code java} for the JVM's trust store. Without it,
+     * TLS is off.
+     */
     public static final String TLS_AUTHORITIES = PREFIX + "tls-authorities";
 
-    /** Name of the setting with the file of the own certificate. */
+    /** The setting that names the client certificate file. */
     public static final String TLS_CERTIFICATE = PREFIX + "tls-certificate";
 
-    /** Name of the setting with the file of the own private key. */
+    /** The setting that names the client's private key file. */
     public static final String TLS_KEY = PREFIX + "tls-key";
 
     private static final List<String> NAMES = List.of(CREDENTIALS, TLS_AUTHORITIES, TLS_CERTIFICATE, TLS_KEY);
@@ -34,11 +36,9 @@ public final class RegistryAccess {
     }
 
     /**
-     * Reads settings, and the files that they name.
+     * Reads the settings and the files they name. A missing or empty value counts as unset.
      *
-     * @param settings by name; what is missing or empty is not set
-     * @return what they say
-     * @throws IllegalArgumentException when there is an unknown one, or a file cannot be used
+     * @throws IllegalArgumentException if a setting is unknown or a file is unusable
      */
     public static RegistryAccess read(Map<String, String> settings) {
         for (String name : settings.keySet()) {

@@ -19,10 +19,13 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
-/** Asks the servers of a registry by HTTP: the one that answered last, and when it does not, the next. One thread. */
+/**
+ * Sends HTTP requests to a registry, staying with the last server that responded and failing over to the next. Not
+ * thread-safe.
+ */
 final class RegistryHttp {
 
-    /** Longer than any answer takes that does not wait for something. */
+    /** The timeout of requests that do not long poll. */
     static final Duration TIMEOUT = Duration.ofSeconds(8);
 
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
@@ -33,20 +36,13 @@ final class RegistryHttp {
     private final HttpClient client;
     private int current;
 
-    /**
-     * An answer.
-     *
-     * @param status of HTTP
-     * @param headers of HTTP
-     * @param body JSON
-     */
     record Answer(int status, HttpHeaders headers, String body) {
 
         boolean isGood() {
             return status / 100 == 2;
         }
 
-        /** @throws RefusedException when the registry did not do what it was asked */
+        /** Returns this response, or throws {@link RefusedException} if it has an error status. */
         Answer orRefused() throws RefusedException {
             if (!isGood()) {
                 throw new RefusedException(status, body);
@@ -56,14 +52,12 @@ final class RegistryHttp {
     }
 
     /**
-     * A question.
+     * An HTTP request.
      *
-     * @param method of HTTP
-     * @param target path and query
-     * @param headers of HTTP
+     * @param target the path and query
      * @param body JSON; empty for none
-     * @param timeout for the whole answer
-     * @param linesMax of the answer; what comes behind them is not waited for
+     * @param timeout for the whole response
+     * @param linesMax stop reading the response after this many lines
      */
     record Question(
             String method, String target, Map<String, String> headers, String body, Duration timeout, int linesMax) {
@@ -82,14 +76,14 @@ final class RegistryHttp {
         this.client = (tls == null ? builder : builder.sslContext(tls)).build();
     }
 
-    /** @throws IOException when no server answers */
+    /** @throws IOException if no server responds */
     Answer ask(Question question) throws IOException, InterruptedException {
         IOException failure = new IOException("no server");
         for (int tries = 0; tries < servers.size(); tries++) {
             String server = servers.get(current);
             try {
                 Answer answer = ask(server, question);
-                if (answer.status >= SERVER_ERROR) { // it may have lost the others
+                if (answer.status >= SERVER_ERROR) { // this server may have lost its quorum
                     next();
                 }
                 return answer;
@@ -119,7 +113,7 @@ final class RegistryHttp {
             HttpResponse<String> got = answer.get(question.timeout.toMillis(), TimeUnit.MILLISECONDS);
             return new Answer(got.statusCode(), got.headers(), got.body());
         } catch (TimeoutException silent) {
-            throw new SilentException(server + " did not answer within " + question.timeout.toSeconds() + " s");
+            throw new SilentException(server + " did not respond within " + question.timeout.toSeconds() + " s");
         } catch (ExecutionException failed) {
             throw new IOException(reason(server, failed.getCause()), failed);
         } finally {
@@ -127,7 +121,7 @@ final class RegistryHttp {
         }
     }
 
-    /** The JDK's exceptions say in many ways, or not at all, that a connection ended. */
+    /** The JDK reports a closed connection with varying or missing messages. */
     private static String reason(String server, @Nullable Throwable cause) {
         if (cause instanceof SSLException) {
             return server + ": " + cause.getMessage();
@@ -138,7 +132,7 @@ final class RegistryHttp {
                         : " closed the connection");
     }
 
-    /** There was no whole answer in time. */
+    /** No complete response arrived in time. */
     static final class SilentException extends IOException {
         private static final long serialVersionUID = 1;
 

@@ -5,7 +5,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The registries that there are, each with the port where it usually answers. */
+/** The supported registries, with their default ports. */
 enum RegistryKind {
     CONSUL(8_500) {
         @Override
@@ -31,10 +31,9 @@ enum RegistryKind {
         return port;
     }
 
-    /** Connects to nothing yet. */
+    /** Creates a client without connecting. */
     abstract Registry open(ServiceAddress address, RegistryAccess access, Duration timeToLive);
 
-    /** @return how an address begins, before the colon */
     String scheme() {
         return name().toLowerCase(Locale.ROOT);
     }

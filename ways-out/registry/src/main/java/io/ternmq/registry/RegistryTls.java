@@ -27,16 +27,15 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
 
-/** How connections to a registry are encrypted, from files in PEM. */
+/** Builds the TLS context for a registry from PEM files. */
 final class RegistryTls {
 
-    /** In place of a file: the authorities that the Java runtime trusts. */
+    /** Used instead of a file name to select the JVM's trust store. */
     static final String JAVA = "java";
 
     private static final List<String> KEY_KINDS = List.of("EC", "RSA", "Ed25519");
     private static final char[] NO_PASSWORD = new char[0];
 
-    /** Up to the end of the file if the block is truncated, so that it is reported and not skipped. */
     private static final Pattern CERTIFICATE =
             Pattern.compile("-----BEGIN CERTIFICATE-----.*?(-----END CERTIFICATE-----|\\z)", Pattern.DOTALL);
 
@@ -45,11 +44,11 @@ final class RegistryTls {
     /**
      * Reads the files.
      *
-     * @param authorities file with the certificates to trust, or {@link #JAVA}; empty for plain text
-     * @param certificate file with the certificate to show; empty for none
-     * @param key file with its private key, PKCS#8 without a password
+     * @param authorities the file of trusted certificates, or {@link #JAVA}; empty for plain text
+     * @param certificate the client certificate file; may be empty
+     * @param key its private key file, in unencrypted PKCS#8
      * @return null for plain text
-     * @throws IllegalArgumentException when a file cannot be used, or belongs to another that is missing
+     * @throws IllegalArgumentException if a file is unusable or its counterpart is missing
      */
     static @Nullable SSLContext of(String authorities, String certificate, String key) {
         if (certificate.isEmpty() != key.isEmpty()) {
@@ -114,24 +113,22 @@ final class RegistryTls {
         }
     }
 
-    /** Opens the file's certificates without what surrounds them, such as a private key or a byte order mark. */
     private static InputStream certificateBlocks(Path file) throws IOException {
         String blocks = CERTIFICATE
                 .matcher(ascii(file))
                 .results()
                 .map(MatchResult::group)
                 .collect(Collectors.joining("\n"));
-        return blocks.isEmpty() // it may be DER or PKCS#7
+        return blocks.isEmpty()
                 ? Files.newInputStream(file)
                 : new ByteArrayInputStream(blocks.getBytes(StandardCharsets.ISO_8859_1));
     }
 
-    /** PEM blocks are ASCII, so dropping NUL bytes decodes them from UTF-16 too. */
     private static String ascii(Path file) throws IOException {
         return Files.readString(file, StandardCharsets.ISO_8859_1).replace("\0", "");
     }
 
-    /** The text between the marks does not say what kind of key it is: each is tried. */
+    /** The PEM header does not name the key algorithm, so each one is tried. */
     private static PrivateKey privateKey(Path file) throws GeneralSecurityException, IOException {
         String pem = ascii(file);
         if (!pem.contains("-----BEGIN PRIVATE KEY-----")) {

@@ -10,15 +10,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A name under which servers are registered, and the registry.
+ * A registry and a service name in it.
  *
- * @param kind which registry
- * @param servers each HOST:PORT of the registry; when one does not answer, the next is asked
- * @param service under which name
+ * @param servers HOST:PORT of each registry server, in failover order
  */
 public record ServiceAddress(RegistryKind kind, List<String> servers, String service) {
 
-    /** The service's name where none is given. */
     public static final String USUAL_SERVICE = "ternmq";
 
     private static final Pattern FORM = Pattern.compile("([a-zA-Z]+)://([^/?#@\\s]+)(?:/([\\w-]{1,127})?)?");
@@ -26,21 +23,18 @@ public record ServiceAddress(RegistryKind kind, List<String> servers, String ser
     private static final int PORT_MAX = 65_535;
     private static final int SERVERS_MAX = 16;
 
-    /** Keeps a copy. */
     public ServiceAddress {
         servers = List.copyOf(servers);
     }
 
-    /** @return how an address may begin, before the colon */
     public static Set<String> schemes() {
         return Stream.of(RegistryKind.values()).map(RegistryKind::scheme).collect(Collectors.toUnmodifiableSet());
     }
 
     /**
-     * Reads {@code consul://HOST:PORT[,HOST:PORT…][/SERVICE]}.
+     * Parses {@code consul://HOST:PORT[,HOST:PORT…][/SERVICE]}. Ports are optional.
      *
-     * @param text as written; the port may be missing
-     * @throws IllegalArgumentException when it is none; says what was expected
+     * @throws IllegalArgumentException if the text is malformed
      */
     public static ServiceAddress parse(String text) {
         Matcher form = FORM.matcher(text);
@@ -68,7 +62,7 @@ public record ServiceAddress(RegistryKind kind, List<String> servers, String ser
         return new IllegalArgumentException("'" + text + "' (expected: " + expectation() + ")");
     }
 
-    /** @return how addresses are written, in a few words */
+    /** Returns a short description of the address format. */
     public static String expectation() {
         return Stream.of(RegistryKind.values())
                 .map(kind -> kind.scheme() + "://HOST:" + kind.port())

@@ -5,27 +5,28 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * One server, as a registry shows it.
+ * A server's entry in a registry.
  *
- * @param host where clients connect: a name or an address, an IPv6 address without brackets
- * @param port where clients connect
- * @param isReady whether it takes requests; clients are given only those that do
- * @param metadata what else there is to know, by names of letters, digits and '-'
+ * @param host the client-facing name or address; IPv6 without brackets
+ * @param isReady whether it accepts requests; discovery returns only ready servers
+ * @param metadata further attributes, whose names consist of letters, digits and '-'
  */
 public record ServiceInstance(String host, int port, boolean isReady, Map<String, String> metadata) {
 
-    /** Name in the metadata: {@link #LEADER}, or another word for a server that hands clients on to that one. */
+    /**
+     * The metadata key of the role: {@link #LEADER}, or another value for a server that forwards clients to the
+     * leader.
+     */
     public static final String ROLE = "role";
 
-    /** Role of a server that serves clients itself. */
+    /** The role of a server that serves clients itself. */
     public static final String LEADER = "leader";
 
-    /** Keeps a copy, in the order of the names. */
     public ServiceInstance {
         metadata = Collections.unmodifiableMap(new TreeMap<>(metadata));
     }
 
-    /** @return host and port with a colon between, and brackets around an IPv6 address */
+    /** Returns HOST:PORT, with brackets around an IPv6 address. */
     public String address() {
         return host.indexOf(':') < 0 ? host + ":" + port : "[" + host + "]:" + port;
     }

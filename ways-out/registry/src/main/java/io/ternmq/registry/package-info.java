@@ -1,9 +1,9 @@
 /**
- * Servers in a service registry that a team has, such as Consul or etcd. {@link io.ternmq.registry.Registration} keeps a server registered,
- * {@link io.ternmq.registry.Discovery} finds servers and follows changes. Neither ever stops its user's work: while the registry is away, what was
- * known stays valid.
+ * Service registration and discovery with Consul or etcd. {@link io.ternmq.registry.Registration} keeps a server
+ * registered, and {@link io.ternmq.registry.Discovery} finds servers and watches for changes. Neither blocks its user
+ * during a registry outage: the last known state stays valid.
  *
- * <p>A new kind of registry is an implementation of {@code Registry} and a constant of {@code RegistryKind}.
+ * <p>To support another registry, implement {@code Registry} and add a constant to {@code RegistryKind}.
  */
 @NullMarked
 package io.ternmq.registry;

@@ -5,27 +5,25 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A consumer that answers questions of operators, whatever protocol they themselves speak. Any thread asks; each answer is told
- * once, on any thread, and is null when the consumer did not answer in time or has gone.
+ * A consumer connection that responds to admin requests, whichever protocol the operator uses. Callable from any
+ * thread. Each callback runs once, on any thread, and receives null if the consumer timed out or disconnected.
  */
 public interface AskedConsumer extends Connection {
-    /** What a consumer made of a message that it was given to try. */
+    /** The result of consuming a message directly. */
     enum Verdict {
-        /** It was consumed. */
         CONSUMED,
-        /** It failed. */
         FAILED,
-        /** The consumer does not try messages so. */
+        /** The consumer does not support consuming directly. */
         UNSUPPORTED
     }
 
-    /** Asks what its threads do. */
+    /** Requests a thread dump. */
     void threadStack(Consumer<@Nullable String> answer);
 
     /**
-     * Has it try a message.
+     * Makes the consumer consume a message directly.
      *
-     * @param record the whole message; not to be changed afterwards
+     * @param record the encoded message; must not be modified afterwards
      */
     void consume(byte[] record, Consumer<@Nullable Verdict> answer);
 }

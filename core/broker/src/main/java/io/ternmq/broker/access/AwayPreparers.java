@@ -5,14 +5,18 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Since when producers are missing that prepared messages and are to be asked about them. One whose connection broke comes back in a
- * moment, and after a restart of the server all do: only who is still missing when it is to be asked again has gone. Thread-safe.
+ * Tracks how long producers with pending transactions have been offline. Producers reconnect quickly after a broken
+ * connection or a server restart, so a producer counts as gone only if it is still offline at the next transaction
+ * check. Thread-safe.
  */
 final class AwayPreparers {
-    /** So many are remembered; the oldest of more are taken for ones that are missing for the first time. */
+    /**
+     * Maximum number of tracked producers. Beyond it the oldest entry is evicted, and that producer counts as newly
+     * offline.
+     */
     static final int COUNT_MAX = 4_096;
 
-    /** When it was missing first, and last. */
+    /** When the producer was first and last seen offline. */
     private record Away(long sinceMs, long untilMs) {}
 
     private final Map<String, Away> away = new LinkedHashMap<>() {
@@ -24,7 +28,6 @@ final class AwayPreparers {
         }
     };
 
-    /** The producer is connected. */
     synchronized void isThere(String clientId, String address) {
         if (!away.isEmpty()) {
             away.remove(key(clientId, address));
@@ -32,21 +35,20 @@ final class AwayPreparers {
     }
 
     /**
-     * The producer is not connected.
+     * Records that the producer is offline, and returns whether it was also offline at the previous check.
      *
-     * @param clientId what it calls itself; empty when that is not known
-     * @param address its side of the connection that it had
-     * @param intervalMs how long until the next question
-     * @return whether it was missing at the question before, too
+     * @param clientId empty if unknown
+     * @param address the remote address of its last connection
+     * @param intervalMs the time until the next check
      */
     synchronized boolean hasGone(String clientId, String address, long nowMs, long intervalMs) {
         String key = key(clientId, address);
         @Nullable Away known = away.get(key);
         boolean isAgain = known != null
-                && nowMs - known.untilMs <= 2 * intervalMs; // else it was there in between, for all we know
+                && nowMs - known.untilMs <= 2 * intervalMs; // otherwise it may have been online in between
         long sinceMs = known != null && isAgain ? known.sinceMs : nowMs;
         away.put(key, new Away(sinceMs, nowMs));
-        return isAgain && nowMs - sinceMs >= intervalMs / 2; // others of its messages may be due a little later
+        return isAgain && nowMs - sinceMs >= intervalMs / 2; // checks of its other messages may be due slightly later
     }
 
     private static String key(String clientId, String address) {

@@ -30,7 +30,10 @@ import java.util.function.Supplier;
 import org.agrona.concurrent.EpochClock;
 import org.jspecify.annotations.Nullable;
 
-/** A shard with everything that the ways in share. Thread-safe; closing it does not close the shard. */
+/**
+ * A shard together with the services that the protocol adapters share. Thread-safe. Closing the broker does not close
+ * the shard.
+ */
 public final class Broker implements AutoCloseable {
     private static final long STOP_MS_MAX = 1_000;
 
@@ -55,20 +58,16 @@ public final class Broker implements AutoCloseable {
     private volatile List<ShardCopy> copies = List.of();
 
     /**
-     * From now on the shard's questions to producers go through here, and it hears of members that leave.
+     * Creates the broker and registers it with the shard for transaction checks and consumer departures.
      *
-     * @param replies what the shard's listener hands over at the end of each batch
+     * @param replies flushed by the shard's listener at the end of each batch
      * @param clock wall-clock milliseconds
      */
     public Broker(Shard shard, Membership membership, CommittedReplies replies, EpochClock clock) {
         this(shard, membership, replies, clock, new ReaderPool());
     }
 
-    /**
-     * The same with threads that somebody else has; parameters as above.
-     *
-     * @param readers read what may not be in memory
-     */
+    /** Creates the broker with the given reader threads, which perform reads that may hit the disk. */
     public Broker(Shard shard, Membership membership, CommittedReplies replies, EpochClock clock, Readers readers) {
         this.readers = readers;
         this.shard = shard;
@@ -92,205 +91,190 @@ public final class Broker implements AutoCloseable {
     }
 
     /**
-     * Lets the clients of an event loop ask the shard.
+     * Creates the channel through which the clients of an event loop submit commands to the shard.
      *
-     * @param beforeWork what the loop itself has to do each time before the shard works
+     * @param beforeWork run each time before the loop lets the shard process commands
      */
     public ClientLoop clientLoop(Executor loop, Runnable beforeWork) {
         return new ClientLoop(loop, replies, shard::enqueue, shard::work, beforeWork);
     }
 
-    /** @return the committed topics, groups and settings */
+    /** Returns the committed topics, groups and settings. */
     public Catalog catalog() {
         return shard.catalog();
     }
 
-    /** @return how many queues of the topic consumers read, those included that are only drained */
+    /** Returns the number of readable queues of the topic, including queues that are only being drained. */
     public int readableQueues(Topic topic) {
         return new ReadableQueues(shard.queues()).count(topic);
     }
 
-    /** @return what waits and rates go by, in milliseconds since 1970 */
+    /** Returns the shard's monotonic time in epoch milliseconds, used for timeouts and rate limits. */
     public long timeMs() {
         return shard.timeMs();
     }
 
-    /** @return by how much {@link #timeMs} is ahead of the clock, which was set back; 0 when it is not */
+    /** Returns how far {@link #timeMs} is ahead of a wall clock that was set back; 0 if it is not ahead. */
     public long timeAheadMs() {
         return shard.timeAheadMs();
     }
 
-    /** @return why nothing is written until an operator accepts the damage that was found; null when all is well */
+    /**
+     * Returns why the shard is read-only until an operator accepts the detected corruption; null if it is writable.
+     */
     public @Nullable String readOnlyReason() {
         return shard.readOnlyReason();
     }
 
-    /** @return the log and what clients do with it */
     public ShardFigures figures() {
         return shard.figures();
     }
 
-    /** This one leads, and others have its log, too. */
+    /** Sets the source of the replica state; called when this node is the leader of a replicated log. */
     public void leads(Supplier<Replicas> newReplicas) {
         replicas = newReplicas;
     }
 
-    /** @return the cluster that this server leads, if there is one */
     public Replicas replicas() {
         return replicas.get();
     }
 
-    /** @return how many commands may wait for the shard */
+    /** Returns the capacity of the shard's command queue. */
     public int waitingCommandsMax() {
         return shard.mailboxCountMax();
     }
 
-    /** Operators steer the cluster through this. */
     public void steers(Cluster newCluster) {
         cluster = newCluster;
     }
 
-    /** @return the cluster for its operators; {@link Cluster#NONE} for a server on its own */
+    /** Returns the cluster admin interface; {@link Cluster#NONE} on a standalone server. */
     public Cluster cluster() {
         return cluster;
     }
 
-    /** @return other nodes that have the log; none where there is no cluster */
+    /** Returns the followers; empty on a standalone server. */
     public List<Follower> followers() {
         return replicas().followers();
     }
 
-    /** The cluster has more shards than this one. */
     public void besides(Supplier<List<OtherShard>> newOtherShards) {
         otherShards = newOtherShards;
     }
 
-    /** @return the cluster's other shards, by number; none as a rule */
+    /** Returns the cluster's other shards, ordered by number; empty if there is only one shard. */
     public List<OtherShard> otherShards() {
         return otherShards.get();
     }
 
-    /** This node has copies of the cluster's other shards. */
     public void reads(List<ShardCopy> newCopies) {
         copies = List.copyOf(newCopies);
     }
 
-    /** @return this node's copies of all other shards, by number, also of those that it has not opened yet; none as a rule */
+    /** Returns this node's replicas of all other shards, ordered by number, including those not opened yet. */
     public List<ShardCopy> copies() {
         return copies;
     }
 
-    /** @return the shard that has what the cluster has only once, such as users; empty when it is this one */
+    /**
+     * Returns the metadata shard, which holds cluster-wide state such as users; empty if this is the metadata shard.
+     */
     public Optional<OtherShard> firstShard() {
         return otherShards.get().stream().filter(shard -> shard.number() == 0).findFirst();
     }
 
-    /** @return what the disk holds that messages are kept on */
     public DiskUse diskUse() {
         DiskSpace disk = shard.diskSpace();
         return new DiskUse(disk.totalBytes(), disk.usableBytes());
     }
 
-    /** @return where messages are kept; not for ways in */
+    /** Returns the shard. Protocol adapters must not use it. */
     public Shard shard() {
         return shard;
     }
 
-    /** @return the account that clients' memory is charged to */
+    /** Returns the account that client memory is charged to. */
     public MemoryAccount memory() {
         return shard.memory();
     }
 
-    /** From now on the watch hears of committed messages in its queues, until it is closed. */
+    /** Notifies the watch of messages committed to its queues until it is closed. */
     public void watch(QueueWatch watch) {
         shard.watch(watch);
     }
 
-    /** @return who is there */
     public Membership membership() {
         return membership;
     }
 
-    /** @return what the shard finishes, by batch */
     public CommittedReplies replies() {
         return replies;
     }
 
-    /** @return the clock, which may be set back; {@link Shard#timeMs} is what waits and rates go by */
+    /** Returns the wall clock, which may jump backwards. Use {@link Shard#timeMs} for timeouts and rate limits. */
     public EpochClock clock() {
         return clock;
     }
 
-    /** @return threads for reads that may wait for the disk */
     public Readers readers() {
         return readers;
     }
 
-    /** @return which reads need not go to them */
     public PageCache pageCache() {
         return pageCache;
     }
 
-    /** @return whether routes offer topics for writing */
     public WriteSwitch writes() {
         return writes;
     }
 
-    /** @return counts what goes in and out */
     public Traffic traffic() {
         return traffic;
     }
 
-    /** @return hold groups to their rates */
     public GroupThrottles throttles() {
         return throttles;
     }
 
-    /** @return asks producers, each in its protocol */
     public ProducerQuestions questions() {
         return questions;
     }
 
-    /** @return asks consumers, each in its protocol */
     public ConsumerQuestions consumerQuestions() {
         return consumerQuestions;
     }
 
-    /** @return which members may read which queues by offset */
     public QueueTurns turns() {
         return turns;
     }
 
-    /** @return locks queues for those who consume them in order */
     public QueueLocking locking() {
         return locking;
     }
 
-    /** @return says who clients are */
     public Authentication authentication() {
         return authentication;
     }
 
-    /** Returns the check that every outgoing message must pass. */
     public Authorizer authorizer() {
         return authentication.authorizer();
     }
 
-    /** @return what operators ask in named texts */
     public TextRequests textRequests() {
         return textRequests;
     }
 
     /**
-     * Reads the message whose id names a position, also where it was moved since. On a reader thread.
+     * Reads the message at the log position encoded in its id, even if it has since been relocated. Call on a reader
+     * thread.
      *
-     * @return false when there is none any more
+     * @return false if the message no longer exists
      */
     public boolean readMessage(long position, RecordSink sink, ReadScratch scratch) {
         return FormerPosition.read(shard.reader(), shard.keys(), position, sink, scratch);
     }
 
-    /** Removes members that were silent too long, and locks that nobody renews. */
+    /** Removes members whose heartbeat timed out, and expired queue locks. */
     public void removeSilent() {
         int unusedCount = membership.removeSilent();
         if (membership.locks().hasExpired()) {
@@ -298,17 +282,17 @@ public final class Broker implements AutoCloseable {
         }
     }
 
-    /** Hands the command to the shard; where the shard is busy it is dropped. For what will be said again soon. */
+    /** Submits the command, dropping it if the shard is busy. For commands that are repeated soon anyway. */
     public void submitQuietly(Command command) {
         boolean unused = shard.enqueue(command);
     }
 
     /**
-     * Has nothing handed out by lease any more, and returns when what was is on its way to its clients, or a second later. Before connections
-     * are closed: who loses an answer has its messages kept from everybody as long as a lease.
+     * Stops lease delivery and waits, at most a second per round, until pending responses have been dispatched. Call
+     * before closing connections: messages in a lost response would stay invisible for the whole lease.
      */
     public void stopHandingOut() {
-        for (int round = 0; round < 2; round++) { // answers leave at the end of a round, so all have by the second one
+        for (int round = 0; round < 2; round++) { // responses are dispatched at the end of a round, so all are out by the second round
             var stopped = new CountDownLatch(1);
             boolean submitted = shard.submit(shard.leases().stopHandingOut(new Outcome<>() {
                 @Override
@@ -336,7 +320,7 @@ public final class Broker implements AutoCloseable {
         }
     }
 
-    /** Ends the threads that read. The ways in are closed before. */
+    /** Stops the reader threads. Close the protocol adapters first. */
     @Override
     public void close() {
         readers.close();

@@ -1,10 +1,9 @@
 package io.ternmq.broker.access;
 
-/** The server could not listen on an address. The message names it and says why. */
+/** Thrown when the server cannot bind an address. The message gives the address and the cause. */
 public final class CannotListenException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    /** @param cause why not */
     public CannotListenException(String host, int port, Throwable cause) {
         super("cannot listen on " + host + ":" + port + ": " + cause.getMessage(), cause);
     }

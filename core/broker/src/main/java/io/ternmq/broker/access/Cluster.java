@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** The cluster that a server leads, for its operators. Thread-safe; nothing waits. */
+/** Admin operations on the cluster that this server leads. Thread-safe and non-blocking. */
 public interface Cluster {
-    /** Of a server on its own. */
+    /** The implementation for a standalone server. */
     Cluster NONE = new Cluster() {
         @Override
         public CompletableFuture<List<Node>> nodes() {
@@ -27,18 +27,18 @@ public interface Cluster {
 
         private static CompletableFuture<Void> refused() {
             return CompletableFuture.failedFuture(
-                    new RefusedException(Refusal.ILLEGAL, "cluster: none (expected: a server that is a node of one)"));
+                    new RefusedException(Refusal.ILLEGAL, "cluster: none (expected: a server that is a cluster node)"));
         }
     };
 
     /**
-     * A node.
+     * The status of a node.
      *
-     * @param address where clients reach it
-     * @param role leader, follower, copies for one that is to have the log soon, or silent for one that does not answer
-     * @param behind how many batches of the log it lacks, as far as the others know
-     * @param logBytes how large its log is
-     * @param problem why it is silent; null while it is not
+     * @param address its client address
+     * @param role leader, follower, copies (a learner that is still syncing) or silent (unreachable)
+     * @param behind its lag in Raft log entries, as far as the other nodes know
+     * @param logBytes the size of its log
+     * @param problem why it is unreachable; null if it is reachable
      */
     record Node(
             String address,
@@ -47,12 +47,18 @@ public interface Cluster {
             long logBytes,
             @Nullable String problem) {}
 
-    /** @return all nodes, asked themselves; none where the server is on its own */
+    /** Queries every node for its status. The list is empty on a standalone server. */
     CompletableFuture<List<Node>> nodes();
 
-    /** Has another node lead. @return done when it serves clients; fails with a {@link RefusedException} when it does not */
+    /**
+     * Transfers leadership to another node. The future completes when that node serves clients, or fails with a
+     * {@link RefusedException}.
+     */
     CompletableFuture<Void> handOver(String address);
 
-    /** Takes a node out that is gone for good. @return done when a majority knows; fails with a {@link RefusedException} otherwise */
+    /**
+     * Removes a permanently lost node. The future completes when a quorum has committed the change, or fails with a
+     * {@link RefusedException}.
+     */
     CompletableFuture<Void> remove(String address);
 }

@@ -7,35 +7,34 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Brings what operators ask to the consumers of one protocol. Any thread calls, and nothing waits; each answer is told once, on any
- * thread, and is null when the consumer did not answer in time or has gone.
+ * Sends admin requests to the consumers of one protocol. Non-blocking and callable from any thread. Each callback runs
+ * once, on any thread, and receives null if the consumer timed out or disconnected.
  */
 public interface ConsumerCourier {
-    /**
-     * A consumer that is asked as a member of one of its groups.
-     *
-     * @param group the group
-     * @param member the consumer
-     */
+    /** A consumer, addressed as a member of one of its groups. */
     record Addressee(String group, Member member) {}
 
-    /** @return whether the connection is of this protocol */
+    /** Returns whether the connection uses this protocol. */
     boolean reaches(Connection consumer);
 
-    /** @param withThreads whether it also tells what its threads do, which takes it longer */
+    /**
+     * Requests the consumer's runtime status.
+     *
+     * @param withThreads whether to include a thread dump, which is slower
+     */
     void describe(Addressee consumer, boolean withThreads, Consumer<@Nullable ConsumerReport> answer);
 
     /**
-     * Has it try a message, out of turn.
+     * Makes the consumer consume a message directly, outside normal delivery.
      *
-     * @param record the whole message; not to be changed afterwards
+     * @param record the encoded message; must not be modified afterwards
      */
     void consume(Addressee consumer, byte[] record, Consumer<@Nullable ConsumerTrial> answer);
 
     /**
-     * Tells it where its group goes on. It does not answer.
+     * Notifies the consumer that its group's offsets were reset. One-way.
      *
-     * @param offsets of the topic, by partition
+     * @param offsets the new offsets, by partition
      */
     void goOnAt(Addressee consumer, String topic, Map<Integer, Long> offsets);
 }

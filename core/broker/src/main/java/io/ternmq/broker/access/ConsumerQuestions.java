@@ -17,7 +17,7 @@ import java.util.function.Consumer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** Asks consumers what operators want to know of them, whichever protocol they speak. Thread-safe; nothing waits. */
+/** Sends admin requests to consumers of any protocol. Thread-safe and non-blocking. */
 public final class ConsumerQuestions {
     private final Membership membership;
     private final Authorizer authorizer;
@@ -28,16 +28,15 @@ public final class ConsumerQuestions {
         this.membership = membership;
     }
 
-    /** From now on consumers of one more protocol are asked. */
     public void askThrough(ConsumerCourier courier) {
         couriers.add(courier);
     }
 
     /**
-     * Asks a consumer how it is.
+     * Requests a consumer's runtime status. The future fails with a {@link RefusedException} if the consumer is not
+     * connected or does not respond.
      *
-     * @param withThreads whether it also tells what its threads do
-     * @return what it says; fails with a {@link RefusedException} when it is not there or does not answer
+     * @param withThreads whether to include a thread dump
      */
     public CompletableFuture<ConsumerReport> describe(String group, String clientId, boolean withThreads) {
         Addressee consumer = find(group, clientId);
@@ -54,10 +53,9 @@ public final class ConsumerQuestions {
     }
 
     /**
-     * Has a consumer try a message. The group's progress stays as it is.
+     * Makes a consumer consume a message directly, without changing the group's offsets. Fails like {@link #describe}.
      *
-     * @param record the whole message; not to be changed afterwards
-     * @return how it went; fails as {@link #describe} does
+     * @param record the encoded message; must not be modified afterwards
      */
     public CompletableFuture<ConsumerTrial> consume(String group, String clientId, byte[] record) {
         Addressee consumer = find(group, clientId);
@@ -74,9 +72,9 @@ public final class ConsumerQuestions {
     }
 
     /**
-     * Tells all members of a group where it goes on: those that read by offset keep their place themselves.
+     * Notifies all members of a group of an offset reset, because pull consumers track their own position.
      *
-     * @param offsets of the topic, by partition
+     * @param offsets the new offsets, by partition
      */
     public void goOnAt(String group, String topic, Map<Integer, Long> offsets) {
         ConsumerGroupView members = membership.consumers(group);
@@ -92,7 +90,9 @@ public final class ConsumerQuestions {
         }
     }
 
-    /** Throws {@link RefusedException} unless the member's user may receive the message that an operator hands to it. */
+    /**
+     * Throws {@link RefusedException} unless the member's user may receive the message that an operator sends to it.
+     */
     public void requireDeliver(Member member, String group, byte[] record) {
         String topic = new MessageRecord()
                 .wrap(new UnsafeBuffer(record), 0, record.length)
@@ -110,7 +110,7 @@ public final class ConsumerQuestions {
         if (member == null) {
             throw new RefusedException(
                     Refusal.UNKNOWN_NAME,
-                    "client: " + clientId + " (expected: a member of the group " + group + " that is connected)");
+                    "client: " + clientId + " (expected: a connected member of the group " + group + ")");
         }
         return new Addressee(group, member);
     }
@@ -121,7 +121,7 @@ public final class ConsumerQuestions {
                 .findFirst()
                 .orElseThrow(() -> new RefusedException(
                         Refusal.ILLEGAL,
-                        "protocol: " + connection.protocol() + " (expected: one whose clients answer)"));
+                        "protocol: " + connection.protocol() + " (expected: one that supports requests to clients)"));
     }
 
     private static <T> CompletableFuture<T> answer(Addressee consumer, Consumer<Consumer<@Nullable T>> question) {
@@ -129,7 +129,7 @@ public final class ConsumerQuestions {
         question.accept(told -> {
             if (told == null) {
                 answer.completeExceptionally(new RefusedException(
-                        Refusal.BUSY, "the consumer " + consumer.member().clientId() + " did not answer in time"));
+                        Refusal.BUSY, "the consumer " + consumer.member().clientId() + " did not respond in time"));
             } else {
                 answer.complete(told);
             }

@@ -6,13 +6,13 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a consumer is, as it says itself. Clients that speak gRPC tell only what their threads do.
+ * A consumer's self-reported runtime status. gRPC clients report only a thread dump.
  *
- * @param settings how it is set, by the names of its client library
- * @param subscriptions what it wants
- * @param partitions what it has of each partition
- * @param topics how fast it is, by topic
- * @param threads what its threads do; null when it was not asked, or does not say
+ * @param settings its configuration, under the names its client library uses
+ * @param subscriptions its subscriptions
+ * @param partitions its state per partition
+ * @param topics its throughput per topic
+ * @param threads the thread dump; null if not requested or not provided
  */
 public record ConsumerReport(
         Map<String, String> settings,
@@ -21,24 +21,21 @@ public record ConsumerReport(
         List<Pace> topics,
         @Nullable String threads) {
     /**
-     * What it wants of a topic.
+     * A subscription.
      *
-     * @param topic the topic
-     * @param filter tags or an SQL expression; * for all
+     * @param filter tags or an SQL expression; * matches everything
      */
     public record Wanted(String topic, String filter) {}
 
     /**
-     * What it has of a partition.
+     * The consumer's state for one partition.
      *
-     * @param topic the topic
-     * @param partition its number
-     * @param committedOffset where it says that it is; null where it takes messages by lease
-     * @param heldMessages that it has got and not handled
-     * @param locked whether it consumes the partition in order, and may
-     * @param dropped whether it has given the partition up
-     * @param lastAsked when it asked for messages last; null when it has not
-     * @param lastConsumed when it handled one last; null when it has not
+     * @param committedOffset the offset it reports; null if it consumes by lease
+     * @param heldMessages messages fetched but not yet processed
+     * @param locked whether it holds the lock for ordered consumption
+     * @param dropped whether it has released the partition
+     * @param lastAsked the time of its last fetch; null if none
+     * @param lastConsumed when it last processed a message; null if never
      */
     public record Held(
             String topic,
@@ -51,15 +48,11 @@ public record ConsumerReport(
             @Nullable Instant lastConsumed) {}
 
     /**
-     * How fast it consumes a topic, as its library measures.
+     * The consumer's throughput on a topic, as measured by its client library.
      *
-     * @param topic the topic
-     * @param gotPerSecond messages that it gets
-     * @param consumedPerSecond messages that it handles
-     * @param failedPerSecond messages that fail
-     * @param failedLastHour messages that failed in the last hour
-     * @param handlingMs how long it handles a message
-     * @param answerMs how long the server takes to answer, waiting included
+     * @param gotPerSecond the fetch rate in messages
+     * @param handlingMs the processing time per message
+     * @param answerMs the server's response time, including long polling
      */
     public record Pace(
             String topic,

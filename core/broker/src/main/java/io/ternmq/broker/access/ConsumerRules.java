@@ -12,22 +12,20 @@ import io.ternmq.broker.memory.MemoryUse;
 import io.ternmq.broker.state.HeapBytes;
 import org.jspecify.annotations.Nullable;
 
-/** Which groups may consume which topics, whatever protocol they speak. Thread-safe. */
+/** Checks, for all protocols, which groups may consume which topics. Thread-safe. */
 public final class ConsumerRules {
     private final Broker broker;
     private final CreationRules creation;
 
-    /** @param creation whether clients may make groups */
     public ConsumerRules(Broker broker, CreationRules creation) {
         this.broker = broker;
         this.creation = creation;
     }
 
     /**
-     * Looks whether members of a group may consume; a group that is not there is made if clients may.
+     * Returns the group if its members may consume, auto-creating it if that is enabled.
      *
-     * @return the group
-     * @throws RefusedException when they may not
+     * @throws RefusedException if the group may not consume
      */
     public GroupConfig group(String name) {
         GroupConfig group = find(name);
@@ -47,10 +45,9 @@ public final class ConsumerRules {
     }
 
     /**
-     * Looks whether a topic may be read.
+     * Returns the topic if it is readable.
      *
-     * @return the topic
-     * @throws RefusedException when there is none, or nobody may read it
+     * @throws RefusedException if it does not exist or is not readable
      */
     public Topic topic(String name) {
         Topic topic = broker.shard().catalog().topic(name);
@@ -63,11 +60,7 @@ public final class ConsumerRules {
         return topic;
     }
 
-    /**
-     * The same for one of its queues.
-     *
-     * @throws RefusedException also when it has no such queue
-     */
+    /** Like {@link #topic}, and also checks that the queue exists. */
     public Topic queue(String name, int queueId) {
         Topic topic = topic(name);
         if (!topic.hasQueue(queueId)) {
@@ -78,7 +71,7 @@ public final class ConsumerRules {
         return topic;
     }
 
-    /** @return the group, which is made if clients may make groups; null where there is none */
+    /** Returns the group, auto-creating it if that is enabled; otherwise null if it does not exist. */
     public @Nullable GroupConfig find(String name) {
         GroupConfig known = broker.shard().catalog().group(name);
         if (known != null || !creation.groups(name) || !hasRoomFor(name)) {
@@ -93,7 +86,9 @@ public final class ConsumerRules {
         }
     }
 
-    /** A name that no group can have needs no room: it is rejected for what it is. */
+    /**
+     * Returns true for an invalid name, so that the request is rejected for its name rather than for lack of memory.
+     */
     private boolean hasRoomFor(String group) {
         try {
             return broker.memory().hasRoom(MemoryUse.METADATA, HeapBytes.of(GroupConfig.of(group)));

@@ -3,11 +3,10 @@ package io.ternmq.broker.access;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a consumer made of a message that it was given to try.
+ * The result of making a consumer consume a message directly.
  *
- * @param verdict how it went
- * @param detail what the consumer said besides, such as its exception; null for nothing
- * @param tookMs how long it took; null when it did not say
+ * @param detail extra information from the consumer, such as its exception; may be null
+ * @param tookMs the processing time; null if not reported
  */
 public record ConsumerTrial(
         AskedConsumer.Verdict verdict,

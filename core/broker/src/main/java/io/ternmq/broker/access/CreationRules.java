@@ -3,13 +3,13 @@ package io.ternmq.broker.access;
 import io.ternmq.broker.catalog.Names;
 
 /**
- * What comes into being because a client used it.
+ * The auto-creation settings.
  *
- * @param topics whether a send makes its topic
- * @param groups whether a consumer makes its group
+ * @param topics whether a send creates its topic
+ * @param groups whether a consumer creates its group
  */
 public record CreationRules(boolean topics, boolean groups) {
-    /** @return whether a consumer makes the group of that name; those of RocketMQ's tools in any case */
+    /** Returns whether the named group is auto-created. The groups of RocketMQ's tools always are. */
     public boolean groups(String name) {
         return groups || Names.isSystemGroup(name);
     }

@@ -1,11 +1,11 @@
 package io.ternmq.broker.access;
 
 /**
- * Another node that has the log, as the one that leads sees it.
+ * A follower as seen by the leader.
  *
- * @param address where clients reach it
- * @param behind how many batches it lacks
- * @param behindMs how long it has lacked the oldest of them, in milliseconds
- * @param silentMs how long ago it was heard of, in milliseconds
+ * @param address its client address
+ * @param behind its lag in Raft log entries
+ * @param behindMs how long the oldest of those entries has been missing
+ * @param silentMs the time since the last contact
  */
 public record Follower(String address, long behind, long behindMs, long silentMs) {}

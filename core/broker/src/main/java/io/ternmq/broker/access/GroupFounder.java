@@ -21,8 +21,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes what a consumer group needs before its members may use it: the group itself, if clients may make groups, and
- * its retry topic. A group that cannot be made is passed over; its members are told when they pull.
+ * Auto-creates what a consumer group needs: the group itself, if auto-creation is enabled, and its retry topic. A
+ * group that cannot be created is skipped; its members get an error when they pull.
  */
 public final class GroupFounder {
     private static final Logger LOG = LoggerFactory.getLogger(GroupFounder.class);
@@ -30,16 +30,15 @@ public final class GroupFounder {
     private final Shard shard;
     private final CreationRules creation;
 
-    /** @param creation whether clients may make groups */
     public GroupFounder(Broker broker, CreationRules creation) {
         this.shard = broker.shard();
         this.creation = creation;
     }
 
     /**
-     * Makes what is missing.
+     * Creates the missing groups and retry topics.
      *
-     * @param loop where {@code next} runs, once everything is there that could be made; the caller's own
+     * @param loop the caller's event loop, where {@code next} runs once every creation has succeeded or failed
      */
     public void found(LoopReplies loop, Collection<String> groups, Completion next) {
         Founding founding = new Founding(loop, next);
@@ -80,11 +79,11 @@ public final class GroupFounder {
                         TopicConfig.of(retryTopic, wanted.retryQueues()), founding.step()));
             }
         } catch (IllegalArgumentException e) {
-            LOG.warn("No group '{}': {}", name, e.getMessage());
+            LOG.warn("Cannot create group '{}': {}", name, e.getMessage());
         }
     }
 
-    /** Counts what is still to be made. */
+    /** Counts the pending creations. */
     private static final class Founding {
         private final LoopReplies loop;
         private final Completion next;
@@ -104,22 +103,22 @@ public final class GroupFounder {
 
                 @Override
                 public void refused(Refusal refusal, String detail) {
-                    LOG.warn("A group or its retry topic was not made: {}", detail);
+                    LOG.warn("Failed to create a group or its retry topic: {}", detail);
                     made();
                 }
             };
         }
 
-        /** Shard thread. */
+        /** Runs on the shard thread. */
         private void made() {
             if (missing.decrementAndGet() == 0) {
                 loop.add(next);
             }
         }
 
-        /** The event loop. */
+        /** Runs on the event loop. */
         void notSubmitted() {
-            LOG.warn("A group or its retry topic was not made: the shard has too much to do");
+            LOG.warn("Failed to create a group or its retry topic: the shard is overloaded");
             if (missing.decrementAndGet() == 0) {
                 next.finish();
             }

@@ -3,7 +3,7 @@ package io.ternmq.broker.access;
 import io.ternmq.broker.command.Outcome;
 import io.ternmq.broker.command.Refusal;
 
-/** For commands of which nobody waits for the outcome. */
+/** A no-op outcome for fire-and-forget commands. */
 public final class Ignored<T> implements Outcome<T> {
     @Override
     public void committed(T result) {}

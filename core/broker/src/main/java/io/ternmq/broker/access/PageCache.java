@@ -6,16 +6,17 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 
 /**
- * Guesses what the operating system has of the log in memory, so that event loops read only what they need not wait for: what was written since
- * the start and is not further behind the end than an eighth of the machine's memory. Thread-safe.
+ * Estimates which part of the log is in the OS page cache, so that event loops never block on the disk. A record
+ * counts as cached if it was written since startup and is within an eighth of the machine's memory of the log end.
+ * Thread-safe.
  */
 public final class PageCache {
     private static final int SHARE_OF_MEMORY = 8;
 
-    /** So many of these shares are nearly the two fifths of memory that RocketMQ takes for what is recent. */
+    /** Three eighths approximates the 40% of memory that RocketMQ treats as recent data. */
     private static final int RECENT_SHARES = 3;
 
-    /** As long as the machine's memory is not known. */
+    /** The estimate used until the machine's memory size is known. */
     private static final long BYTES_AT_FIRST = 128 * 1024 * 1024;
 
     private final LongSupplier endPosition;
@@ -25,12 +26,12 @@ public final class PageCache {
     private final AtomicBoolean asked = new AtomicBoolean();
     private volatile long bytes = BYTES_AT_FIRST;
 
-    /** @param endPosition of the log, which has just been opened */
+    /** @param endPosition the end of the log, which has just been opened */
     PageCache(LongSupplier endPosition, Readers readers) {
         this(endPosition, readers, PageCache::memoryOfMachine);
     }
 
-    /** @param memoryBytes may take its time: a reader thread asks once, when it matters */
+    /** @param memoryBytes may be slow; called once, lazily, on a reader thread */
     PageCache(LongSupplier endPosition, Readers readers, LongSupplier memoryBytes) {
         this.endPosition = endPosition;
         this.readers = readers;
@@ -38,19 +39,13 @@ public final class PageCache {
         this.startPosition = endPosition.getAsLong();
     }
 
-    /**
-     * Says whether a read there is not expected to wait for the disk.
-     *
-     * @param position of a record
-     */
+    /** Returns whether the record at this position can probably be read without disk I/O. */
     public boolean has(long position) {
         return position >= startPosition && isBehindEndBy(position, 1);
     }
 
     /**
-     * Says whether a record is so recent that the machine's memory could hold it with all that came later, read or not.
-     *
-     * @param position of the record
+     * Returns whether the record at this position and everything after it could fit in memory, whether cached or not.
      */
     public boolean mayHold(long position) {
         return isBehindEndBy(position, RECENT_SHARES);
@@ -64,7 +59,7 @@ public final class PageCache {
         return behindEnd <= shares * bytes;
     }
 
-    /** Of a container its limit. The first call loads classes for 50 ms or so. */
+    /** Returns the memory size, or the limit inside a container. The first call spends about 50 ms loading classes. */
     private static long memoryOfMachine() {
         return ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getTotalMemorySize();
     }

@@ -18,15 +18,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Asks producers what became of their transactions, whichever protocol they speak. Whoever prepared a message knows whether its work
- * still goes on, so it alone is asked. Others of its group are asked, another one each time, only when it has gone: when it was away
- * at one question and still is at the next. A question that cannot be asked,
- * because none of the group is there or too much is under way already, was asked in vain: the next one comes after the
- * interval. Thread-safe.
+ * Sends transaction checks to producers of any protocol. Only the producer that sent the half message knows whether
+ * its local transaction is still running, so it alone is checked. Other producers of its group are checked, in
+ * rotation, only after it has been offline for two consecutive checks. A check that cannot be sent, because no
+ * producer is connected or too much is in flight, is skipped until the next interval. Thread-safe.
  */
 public final class ProducerQuestions implements TransactionQuestion {
     private static final Logger LOG = LoggerFactory.getLogger(ProducerQuestions.class);
-    /** Bytes of questions that wait to be written at most, unless the first one alone has more. */
+    /** Limit on the bytes of checks waiting to be written. A single check may exceed it. */
     static final long WAITING_BYTES_MAX = 8L * 1024 * 1024;
 
     private final LogReader log;
@@ -55,7 +54,6 @@ public final class ProducerQuestions implements TransactionQuestion {
         this.complaints = new RateLimitedLog(LOG, clock);
     }
 
-    /** From now on producers of one more protocol are asked. */
     public void askThrough(QuestionCourier courier) {
         couriers.add(courier);
     }
@@ -63,22 +61,22 @@ public final class ProducerQuestions implements TransactionQuestion {
     @Override
     public void ask(HalfMessage half) {
         if (!readers.submit(scratch -> ask(half, scratch))) {
-            complain(half, "too many reads are waiting");
+            complain(half, "too many reads are queued");
         }
     }
 
     private void ask(HalfMessage half, ReadScratch scratch) {
         List<Addressee> producers = reachable(half);
         if (producers.isEmpty()) {
-            complain(half, "none of its producers is there");
+            complain(half, "none of its producers is connected");
             return;
         }
         HalfMessageCopier.Question question = new HalfMessageCopier(log, scratch).question(half);
         if (question == null) {
-            complain(half, "it cannot be read at position " + half.position());
+            complain(half, "the half message cannot be read at position " + half.position());
             return;
         }
-        // whoever calls itself one of the group: what is asked has the whole message
+        // any client can claim to be in the group, and the check carries the whole message
         String topic = question.message().topic();
         Addressee producer = choose(
                 producers.stream()
@@ -88,15 +86,15 @@ public final class ProducerQuestions implements TransactionQuestion {
                 half,
                 question);
         if (producer == null) {
-            complain(half, "who prepared it is away, and others are asked only if that lasts");
+            complain(half, "the original producer is offline; others are checked only if it stays offline");
         } else if (waitingBytes.get() > WAITING_BYTES_MAX || !producer.courier().hasRoom(producer.connection())) {
-            complain(half, "its producers take too little of what is written to them");
+            complain(half, "its producers are reading too slowly");
         } else {
             ask(producer, half, question.bytes());
         }
     }
 
-    /** @return who is asked; null when nobody is, this time */
+    /** Returns the producer to check, or null to skip this check. */
     private @Nullable Addressee choose(
             List<Addressee> producers, HalfMessage half, HalfMessageCopier.Question question) {
         String address = question.message().bornHost().toString();
@@ -138,8 +136,8 @@ public final class ProducerQuestions implements TransactionQuestion {
 
     private void complain(HalfMessage half, String why) {
         complaints.warn(
-                "transaction question",
-                "Nobody could be asked what became of a transaction of the producer group '" + half.producerGroup()
+                "transaction check",
+                "Skipped a transaction check for the producer group '" + half.producerGroup()
                         + "': " + why);
     }
 }

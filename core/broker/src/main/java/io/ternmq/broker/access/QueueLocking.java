@@ -23,9 +23,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Locks queues for those who consume them in order, and has the log remember whose they are: a setting each, written where a queue
- * changes hands and before the new holder learns of it. A holder trusts its lock while the server restarts; so after a start those
- * who had queues have them for as long as a lock lasts, and nobody else gets them. Any thread makes the commands.
+ * Locks queues for ordered consumers and persists each lock as a setting in the log. A change of owner is written
+ * before the new owner is notified. Owners keep trusting their locks while the server restarts, so after a start the
+ * previous owners keep their queues for one lock timeout. The commands can be created on any thread.
  */
 public final class QueueLocking {
     private static final String NAMESPACE = "TERN_QUEUE_LOCKS";
@@ -38,21 +38,21 @@ public final class QueueLocking {
     }
 
     /**
-     * Locks or renews what is free or the client's own already.
+     * Returns a command that locks free queues and renews those the client already holds.
      *
-     * @param queues each once, of topics that exist
+     * @param queues distinct queues of existing topics
      */
     public Command lock(String group, String clientId, List<LockedQueue> queues, Outcome<Locked> outcome) {
         return new StateCommand<>(true, decision -> decideLock(decision, group, clientId, queues), outcome);
     }
 
-    /** The same for who asks at the door. */
+    /** Authorizes the client and submits the lock command. */
     public void lock(Client client, String group, String clientId, List<LockedQueue> queues, Answer<Locked> answer) {
         client.principal().toReceive(group);
         submit(client, lock(group, clientId, queues, new LoopAnswer<>(client, answer)), answer);
     }
 
-    /** Gives back those of the queues that the client holds; answers how many they were. */
+    /** Releases those of the queues that the client holds. The result is their count. */
     public void unlock(Client client, String group, String clientId, List<LockedQueue> queues, Answer<Integer> answer) {
         client.principal().toReceive(group);
         submit(client, unlock(group, clientId, queues, new LoopAnswer<>(client, answer)), answer);
@@ -64,7 +64,7 @@ public final class QueueLocking {
         }
     }
 
-    /** Gives back those of the queues that the client holds; answers how many they were. */
+    /** Returns a command that releases those of the queues that the client holds. The result is their count. */
     public Command unlock(String group, String clientId, List<LockedQueue> queues, Outcome<Integer> outcome) {
         return new StateCommand<>(
                 true,
@@ -77,7 +77,6 @@ public final class QueueLocking {
                 outcome);
     }
 
-    /** Forgets locks that nobody renews. */
     Command removeExpired() {
         return new StateCommand<>(
                 true,
@@ -90,7 +89,7 @@ public final class QueueLocking {
                 new Ignored<>());
     }
 
-    /** Takes over what the log remembers. */
+    /** Returns a command that restores the locks persisted in the log. */
     Command restore() {
         return new InternalCommand(decision -> decision.state().settings().forEach((key, clientId) -> {
             GroupQueue queue = queue(key);
@@ -122,7 +121,7 @@ public final class QueueLocking {
         return unnoted.isEmpty() ? locked : without(unnoted, locked, group, clientId);
     }
 
-    /** What cannot be remembered is not locked. */
+    /** Releases the locks that could not be persisted. */
     private Locked without(List<LockedQueue> unnoted, Locked locked, String group, String clientId) {
         List<LockedQueue> unused = locks.unlock(group, clientId, unnoted);
         List<LockedQueue> queues = new ArrayList<>(locked.queues());

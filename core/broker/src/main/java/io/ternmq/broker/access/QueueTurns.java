@@ -13,11 +13,11 @@ import io.ternmq.broker.record.CommittedOffset;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which members of a group may read a queue by offset just now, as others of the group may take from it by lease. Who is no member, or
- * of a group whose members get every message each, reads as he likes. Thread-safe.
+ * Decides which member may pull a queue by offset while other members of the group may consume it by lease.
+ * Non-members and members of broadcasting groups are not restricted. Thread-safe.
  */
 public final class QueueTurns {
-    /** So often a member asks again for a queue that others take from by lease, in milliseconds. */
+    /** The interval at which a member retries to claim a queue that is being consumed by lease. */
     public static final long ASK_AGAIN_MS = 500;
 
     private final Shard shard;
@@ -28,9 +28,7 @@ public final class QueueTurns {
         this.membership = membership;
     }
 
-    /**
-     * @return the claim that the member behind the connection needs, be it its own by now or not; null when it needs none
-     */
+    /** Returns the claim that the connection's member needs, whether or not it holds it yet; null if it needs none. */
     public @Nullable QueueClaim claim(String group, String topic, int queueId, Connection connection) {
         QueueClaim known = shard.claims().find(group, topic, queueId);
         if (known != null && known.isOf(connection)) {
@@ -42,17 +40,26 @@ public final class QueueTurns {
         return known == null ? QueueClaim.NONE : known;
     }
 
-    /** The member behind the connection gives a sign of life. @return whether it may read now; where not, it asks for the queue */
+    /**
+     * Returns whether the member may read now, and counts the call as its heartbeat. If false, the member must acquire
+     * the queue.
+     */
     public boolean isOpen(QueueClaim claim, Connection connection) {
         return claim.isHeldBy(connection, shard.timeMs());
     }
 
-    /** Asks for a queue that is not the member's own. The outcome says whether it is now; else the member may ask again later. */
+    /**
+     * Returns a command that tries to acquire a queue for the member. If the outcome is false, the member may retry
+     * later.
+     */
     public Command ask(QueueRef queue, Connection connection, Outcome<Boolean> outcome) {
         return shard.leases().giveToReader(queue, connection, outcome);
     }
 
-    /** @return the claim of a queue that the member has {@link #ask asked} for, once it was answered: who is gone by then does not keep it */
+    /**
+     * Returns the queue's claim after {@link #ask} has completed. A member that disconnected in the meantime loses the
+     * claim.
+     */
     public @Nullable QueueClaim asked(QueueRef queue, Connection connection) {
         QueueClaim claim = shard.claims().find(queue.group(), queue.topic(), queue.queueId());
         if (claim != null && !connection.isOpen()) {
@@ -61,24 +68,30 @@ public final class QueueTurns {
         return claim;
     }
 
-    /** @return what takes note of where a group goes on, as somebody behind the connection says; a member's word is a sign of life */
+    /**
+     * Returns a command that commits the offset sent over the connection. A commit from a member also counts as its
+     * heartbeat.
+     */
     public Command commit(CommittedOffset offset, Connection connection, Outcome<CommittedOffset> outcome) {
         QueueClaim claim = claim(offset.group(), offset.topic(), offset.queueId(), connection);
         boolean unused = claim != null && isOpen(claim, connection);
         return commit(offset, claim, outcome);
     }
 
-    /** The same for what comes with a pull, which is a sign of life itself. */
+    /** Returns the commit command for an offset piggybacked on a pull, which already counts as a heartbeat. */
     public Command commit(CommittedOffset offset, @Nullable QueueClaim claim, Outcome<CommittedOffset> outcome) {
         if (claim == null) {
             return StateCommands.commitOffset(offset, outcome);
         }
         return isOfThisQueue(offset)
                 ? StateCommands.reportOffset(offset, outcome)
-                : StateCommands.readProgress(progress -> offset, outcome); // answered, but not kept
+                : StateCommands.readProgress(progress -> offset, outcome); // acknowledged, but not stored
     }
 
-    /** A member that lived through the deletion of its topic, or of all data, still reports how far it had come before. */
+    /**
+     * Detects stale offsets: a member that outlived the deletion of its topic, or of all data, still reports its old
+     * offset.
+     */
     private boolean isOfThisQueue(CommittedOffset offset) {
         Topic topic = shard.catalog().topic(offset.topic());
         return topic != null
@@ -86,7 +99,6 @@ public final class QueueTurns {
                 && offset.offset() <= shard.queues().maxOffset(topic.queueNo(offset.queueId()));
     }
 
-    /** A member has left its group. */
     void left(String group, Connection connection) {
         shard.claims().left(group, connection, shard.timeMs());
     }

@@ -5,7 +5,7 @@ import java.util.Map;
 import org.agrona.concurrent.EpochClock;
 import org.slf4j.Logger;
 
-/** At most one warning a topic of complaint and period, with a count of those left out. Thread-safe. */
+/** Logs at most one warning per category and period, with a count of the suppressed ones. Thread-safe. */
 public final class RateLimitedLog {
     private static final long PERIOD_MS = 10_000;
     private static final int TOPICS_MAX = 1_000;
@@ -14,28 +14,29 @@ public final class RateLimitedLog {
     private final EpochClock clock;
     private final Map<String, Complaint> complaints = new HashMap<>();
 
-    /** @param log where the lines go */
     public RateLimitedLog(Logger log, EpochClock clock) {
         this.log = log;
         this.clock = clock;
     }
 
     /**
-     * Logs the message, unless there was one of the same topic a moment ago.
+     * Logs the message unless its category was logged recently.
      *
-     * @param topic what it is about; a few fixed words
-     * @param message one line
+     * @param topic the category, from a small fixed set
+     * @param message a single line
      */
     public void warn(String topic, String message) {
         int leftOut = admit(topic);
         if (leftOut == 0) {
             log.warn("{}", message);
         } else if (leftOut > 0) {
-            log.warn("{} ({} more of the kind were not logged)", message, leftOut);
+            log.warn("{} ({} similar messages suppressed)", message, leftOut);
         }
     }
 
-    /** @return how many were left out before this one; negative when this one is left out too */
+    /**
+     * Returns the number of warnings suppressed before this one, or a negative value if this one is suppressed too.
+     */
     private synchronized int admit(String topic) {
         long nowMs = clock.time();
         Complaint complaint = complaints.get(topic);

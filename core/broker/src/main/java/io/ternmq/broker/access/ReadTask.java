@@ -2,9 +2,9 @@ package io.ternmq.broker.access;
 
 import io.ternmq.log.ReadScratch;
 
-/** Work that reads the log. */
+/** A task that reads the log. */
 @FunctionalInterface
 public interface ReadTask {
-    /** Runs on a reader thread, whose scratch it may use. */
+    /** Runs on a reader thread, with that thread's scratch buffers. */
     void run(ReadScratch scratch);
 }

@@ -8,7 +8,7 @@ import java.util.concurrent.BlockingQueue;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The threads of a server that read what may not be in memory. */
+/** A server's thread pool for reads that may hit the disk. */
 public final class ReaderPool implements Readers {
     private static final Logger LOG = LoggerFactory.getLogger(ReaderPool.class);
     private static final int THREADS = 2;
@@ -18,7 +18,6 @@ public final class ReaderPool implements Readers {
     private final List<Thread> threads = new ArrayList<>();
     private volatile boolean closed;
 
-    /** Starts the threads. */
     public ReaderPool() {
         for (int i = 0; i < THREADS; i++) {
             Thread thread = new Thread(this::work, "tern-reader-" + i);
@@ -43,7 +42,10 @@ public final class ReaderPool implements Readers {
         return WAITING_MAX;
     }
 
-    /** Lets what runs end and drops what waits. Without an interrupt, which would close the file that is read, for the shard as well. */
+    /**
+     * Waits for running tasks and drops queued ones. Does not interrupt, because that would close the file channel
+     * shared with the shard.
+     */
     @Override
     public void close() {
         closed = true;
@@ -65,14 +67,14 @@ public final class ReaderPool implements Readers {
                 run(tasks.take(), scratch);
             }
         } catch (InterruptedException e) {
-            LOG.debug("{} ends", Thread.currentThread().getName());
+            LOG.debug("{} stopped", Thread.currentThread().getName());
         }
     }
 
     private static void run(ReadTask task, ReadScratch scratch) {
         try {
             task.run(scratch);
-        } catch (Throwable e) { // be it an error, such as no memory for a large answer: others are to be read
+        } catch (Throwable e) { // even after an Error, such as running out of memory for a large response, the thread must serve other reads
             LOG.error("A read failed", e);
         }
     }

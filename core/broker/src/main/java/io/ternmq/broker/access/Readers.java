@@ -5,17 +5,17 @@ import io.ternmq.broker.request.LoopReplies;
 import io.ternmq.log.ReadScratch;
 import java.util.function.Function;
 
-/** Threads for reads that may have to wait for the disk, so that event loops never do. Bounded. Thread-safe. */
+/** Threads for reads that may block on the disk, so that event loops never do. The queue is bounded. Thread-safe. */
 public interface Readers extends AutoCloseable {
-    /** @return false when too much waits already; the caller then answers 'busy' */
+    /** Submits the task. Returns false if the queue is full; the caller then responds with 'busy'. */
     boolean submit(ReadTask task);
 
     /**
-     * Reads for a client.
+     * Submits a read for a client.
      *
-     * @param reading what it returns runs in the client's event loop
-     * @param failed runs there instead when reading has failed, or going on has
-     * @return false when too much waits already; the caller then answers 'busy'
+     * @param reading returns the completion to run on the client's event loop
+     * @param failed runs on that loop if the read or its completion fails
+     * @return false if the queue is full; the caller then responds with 'busy'
      */
     default boolean submit(LoopReplies replies, Function<ReadScratch, Completion> reading, Completion failed) {
         return submit(scratch -> {
@@ -28,19 +28,19 @@ public interface Readers extends AutoCloseable {
         });
     }
 
-    /** Does something else that takes a moment which no event loop has; when too much waits already it is done here and now. */
+    /** Offloads other work that is too slow for an event loop. If the queue is full, runs it on the calling thread. */
     default void runAside(Runnable work) {
         if (!submit(scratch -> work.run())) {
             work.run();
         }
     }
 
-    /** @return how many reads wait; 0 where that is not known */
+    /** Returns the number of queued reads; 0 if unknown. */
     default int waitingCount() {
         return 0;
     }
 
-    /** @return how many may wait; 0 where that is not known */
+    /** Returns the queue capacity; 0 if unknown. */
     default int waitingMax() {
         return 0;
     }

@@ -8,7 +8,10 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reads at other nodes, on a thread that nobody else has to wait for. It lives while there is something to read. */
+/**
+ * Runs reads from other nodes on a dedicated thread, so that they do not delay local reads. The thread exits when
+ * idle.
+ */
 public final class RemoteReaders implements Readers {
     private static final Logger LOG = LoggerFactory.getLogger(RemoteReaders.class);
     private static final int WAITING_MAX = 16_384;
@@ -21,7 +24,6 @@ public final class RemoteReaders implements Readers {
                 return made;
             });
 
-    /** Has no thread yet. */
     public RemoteReaders() {
         thread.allowCoreThreadTimeOut(true);
     }
@@ -39,14 +41,14 @@ public final class RemoteReaders implements Readers {
     private static void run(ReadTask task) {
         try (ReadScratch scratch = new ReadScratch()) {
             task.run(scratch);
-        } catch (Throwable e) { // be it an error, such as no memory for a large answer: others are to be read
-            LOG.error("A read at another node failed", e);
+        } catch (Throwable e) { // even after an Error, such as running out of memory for a large response, the thread must serve other reads
+            LOG.error("A read from another node failed", e);
         }
     }
 
     /**
-     * Lets what runs end and drops what waits. Without an interrupt: a shard that has been copied to this node meanwhile is read from its file, which an
-     * interrupt would close.
+     * Lets the running task finish and drops queued ones. Does not interrupt: a shard replicated to this node in the
+     * meantime is read from a local file channel, which an interrupt would close.
      */
     @Override
     public void close() {

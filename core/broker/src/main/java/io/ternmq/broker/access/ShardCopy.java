@@ -6,36 +6,39 @@ import io.ternmq.log.ReadScratch;
 import io.ternmq.protocol.message.MessageRecord;
 import java.util.function.Consumer;
 
-/** Another shard of the cluster, to be read: from this node's copy, or at the node that leads it where this one has none. Thread-safe. */
+/**
+ * Read access to another shard of the cluster: from the local replica, or from the shard's leader if this node has no
+ * replica. Thread-safe.
+ */
 public interface ShardCopy {
-    /** Nothing can be read at the moment. */
+    /** The shard cannot be read at the moment. */
     long NOT_OPEN = -1;
 
-    /** @return the shard's number; the first one is 0 */
+    /** Returns the shard number; 0 is the metadata shard. */
     int number();
 
-    /** @return whether only other nodes have the shard, so that whoever reads may have to wait for them */
+    /** Returns whether this node has no replica, so that reads may block on other nodes. */
     boolean isElsewhere();
 
-    /** @return up to where there are messages, in bytes of the shard's log; {@link #NOT_OPEN} while that is not known. It may lag */
+    /** Returns the end position of the shard's log in bytes, possibly stale; {@link #NOT_OPEN} while unknown. */
     long position();
 
     /**
-     * Reads committed messages as they come. On a thread that may wait.
+     * Reads the next committed messages. May block.
      *
-     * @param tail says which; of one reader
-     * @param from all before that position was read
-     * @param taker gets each message, those of a queue in their order; the record is valid only during the call
-     * @return where to go on; {@code from} itself where there is no more yet; less when the log has lost its end; {@link #NOT_OPEN} when nothing could
-     *     be read
+     * @param tail selects the messages; belongs to one reader
+     * @param from the position to resume at
+     * @param taker receives each message, in order within a queue; the record is valid only during the call
+     * @return the next position; {@code from} if there is nothing new; less if the log was truncated;
+     *     {@link #NOT_OPEN} if the read failed
      */
     long read(LogTail tail, long from, Consumer<MessageRecord> taker, ReadScratch scratch);
 
     /**
-     * Finds messages by their positions. On a thread that may wait.
+     * Looks up messages by position. May block.
      *
-     * @param found takes each that is still there
-     * @return whether all were looked for; else it is to be tried again
+     * @param found receives each message that still exists
+     * @return whether all positions were looked up; if not, the caller should retry
      */
     boolean find(long[] positions, FoundRecord found, ReadScratch scratch);
 }

@@ -6,9 +6,8 @@ import io.ternmq.log.ReadScratch;
 import io.ternmq.log.TagFilter;
 import io.ternmq.protocol.message.MessageRecord;
 
-/** When messages were stored. Reads the log, so reader threads only. */
+/** Looks up the store timestamps of messages. Reads the log, so use it only on reader threads. */
 public final class StoreTimes {
-    /** There is no such message. */
     public static final long NONE = -1;
 
     private static final ReadLimits ONE = new ReadLimits(1, 1, 1);
@@ -17,23 +16,22 @@ public final class StoreTimes {
     private final ReadScratch scratch;
     private final MessageRecord record = new MessageRecord();
 
-    /** @param scratch of the reading thread */
     public StoreTimes(Shard shard, ReadScratch scratch) {
         this.shard = shard;
         this.scratch = scratch;
     }
 
-    /** @return when the queue's first message was stored, in milliseconds since 1970, or {@link #NONE} */
+    /** Returns the store time of the queue's first message in epoch milliseconds, or {@link #NONE}. */
     public long first(int queueNo) {
         return at(queueNo, shard.queues().minOffset(queueNo));
     }
 
-    /** @return when the queue's last message was stored, in milliseconds since 1970, or {@link #NONE} */
+    /** Returns the store time of the queue's last message in epoch milliseconds, or {@link #NONE}. */
     public long last(int queueNo) {
         return at(queueNo, shard.queues().maxOffset(queueNo) - 1);
     }
 
-    /** @return when that message was stored, in milliseconds since 1970, or {@link #NONE} */
+    /** Returns the store time of the message in epoch milliseconds, or {@link #NONE}. */
     public long at(int queueNo, long offset) {
         if (offset < 0) {
             return NONE;

@@ -9,35 +9,35 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** What operators ask in named texts, for ways in that have no form of their own for it. Who answers signs up here. Thread-safe. */
+/**
+ * Dispatches generic admin requests made of string maps, for protocols that have no dedicated request type. Handlers
+ * register by subject. Thread-safe.
+ */
 public final class TextRequests {
     private static final Set<String> LOOKING = Set.of("list", "get");
 
     private final Map<String, Answerer> answerers = new ConcurrentHashMap<>();
 
-    /** Answers what is asked about a subject. */
+    /** Handles the requests for one subject. */
     @FunctionalInterface
     public interface Answerer {
         /**
-         * Begins to answer.
+         * Handles a request asynchronously.
          *
-         * @param action what to do
-         * @param name with which thing; empty for all
-         * @param fields what more there is to say
-         * @return the things as they then are; fails with a {@link RefusedException} when it is refused
+         * @param name the target resource; empty for all
+         * @param fields additional arguments
+         * @return the resources after the action; fails with a {@link RefusedException} if the request is rejected
          */
         CompletableFuture<List<Map<String, String>>> answer(String action, String name, Map<String, String> fields);
     }
 
-    /** From now on questions about the subject are answered. */
     public void sign(String subject, Answerer answerer) {
         answerers.put(subject, answerer);
     }
 
     /**
-     * Asks; the other parameters as above.
-     *
-     * @param who asks: some may only look
+     * Authorizes and dispatches a request. {@code list} and {@code get} need read access; other actions need the
+     * operator role.
      */
     public CompletableFuture<List<Map<String, String>>> ask(
             Principal who, String subject, String action, String name, Map<String, String> fields) {
@@ -49,7 +49,7 @@ public final class TextRequests {
         Answerer answerer = answerers.get(subject);
         return answerer == null
                 ? CompletableFuture.failedFuture(
-                        new RefusedException(Refusal.STOPPED, subject + ": not served yet (expected: a moment later)"))
+                        new RefusedException(Refusal.STOPPED, subject + ": not available yet (expected: a retry shortly)"))
                 : answerer.answer(action, name, fields);
     }
 }

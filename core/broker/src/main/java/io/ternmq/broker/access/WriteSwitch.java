@@ -1,20 +1,21 @@
 package io.ternmq.broker.access;
 
-/** Whether routes offer topics for writing; an operator turns it to drain the server. Open again after a start. Thread-safe. */
+/**
+ * Controls whether routes advertise topics as writable. An operator closes it to drain the server; a restart reopens
+ * it. Thread-safe.
+ */
 public final class WriteSwitch {
     private volatile boolean closed;
 
-    /** Producers that look for a route from now on find nothing to write to. */
+    /** Makes subsequent route lookups return no writable queues. */
     public void close() {
         closed = true;
     }
 
-    /** Producers find their topics again. */
     public void open() {
         closed = false;
     }
 
-    /** @return whether topics are offered for writing */
     public boolean isOpen() {
         return !closed;
     }

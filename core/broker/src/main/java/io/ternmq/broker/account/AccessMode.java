@@ -1,11 +1,10 @@
 package io.ternmq.broker.account;
 
-/** When clients have to say who they are. */
+/** When clients must authenticate. */
 public enum AccessMode {
-    /** As soon as there is a user. */
+    /** As soon as a user exists. */
     AUTO,
-    /** Always. */
     REQUIRED,
-    /** Never, whatever users there are: for who lost the last administrator's secret. */
+    /** Never, even if users exist. For recovery after the last administrator's secret was lost. */
     OFF
 }

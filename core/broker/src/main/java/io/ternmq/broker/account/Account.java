@@ -14,15 +14,15 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A user as the log has it: a setting of its own.
+ * A user, stored in the log as one setting.
  *
- * @param name unique; clients of RocketMQ call it access key
- * @param role what he may do everywhere
- * @param enabled whether he may do anything at all
- * @param passwordHash of the password for people who log in; null when he has none
- * @param sealedSecret what applications sign with, as {@link SecretBox} has sealed it; null when he has none
- * @param grants what he may do besides his role
- * @param createdMs when he was made, in milliseconds since 1970
+ * @param name unique; RocketMQ clients call it the access key
+ * @param role the global role
+ * @param enabled false blocks all access
+ * @param passwordHash the hash of the login password; null if there is none
+ * @param sealedSecret the signing secret of applications, encrypted by {@link SecretBox}; null if there is none
+ * @param grants permissions in addition to the role
+ * @param createdMs the creation time in epoch milliseconds
  */
 public record Account(
         String name,
@@ -32,13 +32,12 @@ public record Account(
         @Nullable String sealedSecret,
         List<Grant> grants,
         long createdMs) {
-    /** A user has so many grants at most. */
     public static final int GRANTS_MAX = 256;
 
     private static final int NAME_CHARS_MAX = 128;
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._@:+-]{1," + NAME_CHARS_MAX + "}");
 
-    /** Throws {@link IllegalArgumentException} when nobody can have such a name, or he has too many grants. */
+    /** Throws {@link IllegalArgumentException} if the name is invalid or there are too many grants. */
     public Account {
         checkName(name);
         grants = List.copyOf(grants);
@@ -48,12 +47,11 @@ public record Account(
         }
     }
 
-    /** @return whether somebody can have such a name */
     static boolean isName(String name) {
         return NAME.matcher(name).matches();
     }
 
-    /** Throws {@link IllegalArgumentException} when nobody can have such a name. */
+    /** Throws {@link IllegalArgumentException} if the name is invalid. */
     public static void checkName(String name) {
         if (!isName(name)) {
             throw new IllegalArgumentException(
@@ -61,12 +59,11 @@ public record Account(
         }
     }
 
-    /** @return where the log has the user of that name */
     public static SettingKey key(String name) {
         return new SettingKey(SettingKey.ACCOUNTS, name);
     }
 
-    /** @return him as the value of his setting */
+    /** Serialises the user as a setting value. */
     public String format() {
         Map<String, String> fields = new LinkedHashMap<>();
         fields.put("role", role.word());
@@ -84,7 +81,6 @@ public record Account(
         return new String(MessageProperties.format(fields), StandardCharsets.UTF_8);
     }
 
-    /** @return the user of that name and setting */
     public static Account parse(String name, String text) {
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
         Map<String, String> fields = MessageProperties.parse(new UnsafeBuffer(bytes), 0, bytes.length);
@@ -101,7 +97,7 @@ public record Account(
                 Long.parseLong(fields.getOrDefault("created", "0")));
     }
 
-    /** Without what is secret. */
+    /** Omits the credentials. */
     @Override
     public String toString() {
         return "user " + name + ", " + role.word();

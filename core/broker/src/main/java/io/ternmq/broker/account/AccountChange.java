@@ -6,13 +6,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a user shall be; null leaves a part as it is, or at its default.
+ * A partial update of a user. A null component keeps the current or default value.
  *
- * @param role what he may do everywhere; {@link Role#APPLICATION} where nothing is said
- * @param enabled whether he may do anything at all
- * @param password by which a person logs in; empty takes it away
- * @param secret with which applications sign, and which is a password as well; empty takes it away
- * @param grants what he may do besides his role, instead of what was granted before
+ * @param role the global role; defaults to {@link Role#APPLICATION}
+ * @param enabled false blocks all access
+ * @param password the login password; empty removes it
+ * @param secret the signing secret of applications, also accepted as a password; empty removes it
+ * @param grants replaces the permissions granted in addition to the role
  */
 public record AccountChange(
         @Nullable Role role,
@@ -20,7 +20,7 @@ public record AccountChange(
         @Nullable String password,
         @Nullable String secret,
         @Nullable List<Grant> grants) {
-    /** What changes, without what is secret. */
+    /** Describes the change without revealing credentials. */
     @Override
     public String toString() {
         return Stream.of(

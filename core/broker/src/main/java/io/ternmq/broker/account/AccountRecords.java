@@ -17,14 +17,13 @@ import org.agrona.concurrent.EpochClock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which settings change with a user. What takes long or is secret is worked out before, on any thread; all methods with a {@link
- * Decision} belong to the shard thread.
+ * Turns user changes into setting records. Hashing and encryption happen beforehand, on any thread. Methods that take
+ * a {@link Decision} run on the shard thread.
  */
 public final class AccountRecords {
-    /** There are so many users at most, and so many tokens. */
+    /** The maximum number of users, and separately of tokens. */
     public static final int COUNT_MAX = 10_000;
 
-    /** Users can be disabled, and their secrets replaced, even when the memory budget is overdrawn. */
     private static final int UNCHECKED_GROWTH_BYTES = 512;
 
     private final SecretKeys keys;
@@ -32,7 +31,10 @@ public final class AccountRecords {
     private final EpochClock clock;
     private final Supplier<@Nullable String> fingerprint;
 
-    /** @param fingerprint of the key that secrets in the log were encrypted with; null where there is none */
+    /**
+     * @param fingerprint supplies the fingerprint of the key that encrypted the secrets in the log, or null if there
+     *     is none
+     */
     AccountRecords(SecretKeys keys, PasswordHashing hashing, EpochClock clock, Supplier<@Nullable String> fingerprint) {
         this.hashing = hashing;
         this.keys = keys;
@@ -40,7 +42,7 @@ public final class AccountRecords {
         this.fingerprint = fingerprint;
     }
 
-    /** A change whose secrets are hashed and encrypted. An empty text takes away what was there. */
+    /** A change whose credentials are already hashed and encrypted. An empty string removes the credential. */
     public static final class Prepared {
         private final String name;
         private final AccountChange change;
@@ -62,7 +64,10 @@ public final class AccountRecords {
         }
     }
 
-    /** Hashes and encrypts; may take a tenth of a second. Throws {@link IllegalArgumentException} when something is wrong. */
+    /**
+     * Hashes and encrypts the credentials, which may take 100 ms. Throws {@link IllegalArgumentException} for invalid
+     * input.
+     */
     public Prepared prepare(String name, AccountChange change) {
         Account.checkName(name);
         String password = change.password();
@@ -76,17 +81,13 @@ public final class AccountRecords {
                 box == null ? null : box.fingerprint());
     }
 
-    /**
-     * Encrypts a secret that is not a user's, with the same key. Creates the key if there is none yet.
-     *
-     * @param context names what the secret belongs to, and contains a {@code /} so that it is no user name
-     * @throws RefusedException if this node lacks the key of the users' secrets or, while there are none, another node lacks it
-     */
     public String seal(String context, String secret) {
         return box().seal(context, secret);
     }
 
-    /** Decrypts the result of {@link #seal}. Throws {@link RefusedException} if the key is missing or another one. */
+    /**
+     * Decrypts the result of {@link #seal}. Throws {@link RefusedException} if the key is missing or does not match.
+     */
     public String unseal(String context, String sealed) {
         String cause;
         try {
@@ -96,7 +97,7 @@ public final class AccountRecords {
             }
             cause = "missing";
         } catch (GeneralSecurityException | IllegalArgumentException otherKey) {
-            cause = "another one";
+            cause = "a different key";
         } catch (IllegalStateException | UncheckedIOException unreadable) {
             cause = "unreadable";
         }
@@ -116,20 +117,20 @@ public final class AccountRecords {
         if (box == null || (known != null && !known.equals(box.fingerprint()))) {
             throw new RefusedException(
                     Refusal.NOT_PERMITTED,
-                    "key file: " + (box == null ? "missing" : "another one")
+                    "key file: " + (box == null ? "missing" : "a different key")
                             + " (expected: the one that the secrets of other users were encrypted with)");
         }
         if (known == null) {
-            keys.requireOnAllNodes(); // or logins and alerts would fail after a failover
+            keys.requireOnAllNodes(); // otherwise logins and alerts would fail after a failover
         }
         return box;
     }
 
     /**
-     * Makes or changes a user.
+     * Creates or updates a user.
      *
-     * @param mayMake whether there may be none before
-     * @param mayChange whether there may be one before
+     * @param mayMake whether a new user may be created
+     * @param mayChange whether an existing user may be updated
      */
     public Account put(Decision decision, Prepared prepared, boolean mayMake, boolean mayChange) {
         Account before = find(decision, prepared.name);
@@ -169,7 +170,7 @@ public final class AccountRecords {
         return wanted.isEmpty() ? null : wanted;
     }
 
-    /** Gives rights; those on the same name are replaced. */
+    /** Adds a grant, replacing any grant of the same kind and pattern. */
     public Account grant(Decision decision, String name, Grant grant) {
         Account before = known(decision, name);
         List<Grant> grants = without(before, grant.kind(), grant.pattern());
@@ -177,7 +178,6 @@ public final class AccountRecords {
         return store(decision, with(before, grants));
     }
 
-    /** Takes the rights on a name away. */
     public Account revoke(Decision decision, String name, Grant.Kind kind, String pattern) {
         Account before = known(decision, name);
         List<Grant> grants = without(before, kind, pattern);
@@ -207,7 +207,7 @@ public final class AccountRecords {
                 before.createdMs());
     }
 
-    /** Deletes a user and what stands for him. */
+    /** Deletes a user and the user's tokens. */
     public Account delete(Decision decision, String name) {
         Account before = known(decision, name);
         requireAdministrator(decision, name, null);
@@ -241,7 +241,11 @@ public final class AccountRecords {
         settings.decidePut(key, value).ifPresent(decision::append);
     }
 
-    /** Somebody has to be left who can change users; {@code now} is what becomes of the one of that name, or null when he is deleted. */
+    /**
+     * Ensures that at least one administrator remains.
+     *
+     * @param now the named user after the change; null if the user is deleted
+     */
     private static void requireAdministrator(Decision decision, String name, @Nullable Account now) {
         if (now != null && isAdministrator(now)) {
             return;
@@ -257,7 +261,7 @@ public final class AccountRecords {
                     Refusal.ILLEGAL,
                     "user: " + name
                             + (now == null ? ", deleted" : ", " + now.role().word())
-                            + " (expected: an administrator, or another one who is: role admin, enabled, with a secret or password)");
+                            + " (expected: at least one administrator: role admin, enabled, with a secret or password)");
         }
     }
 
@@ -267,12 +271,11 @@ public final class AccountRecords {
                 && (account.passwordHash() != null || account.sealedSecret() != null);
     }
 
-    /** @return the token of that secret */
     public Token token(String secret, String user, String label, long expiresMs) {
         return new Token(Secrets.digest(secret), user, label, clock.time(), expiresMs);
     }
 
-    /** Makes a token of a user that is there. */
+    /** Stores a token for an existing user. */
     public Token putToken(Decision decision, Token token) {
         Account unused = known(decision, token.user());
         requireRoomForOne(decision, SettingKey.ACCOUNT_TOKENS, "tokens");
@@ -281,7 +284,6 @@ public final class AccountRecords {
         return token;
     }
 
-    /** Deletes a token. */
     public Token deleteToken(Decision decision, Token token) {
         decision.state().settings().decideDelete(Token.key(token.digest())).ifPresent(decision::append);
         return token;

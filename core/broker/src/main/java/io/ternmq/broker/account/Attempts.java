@@ -10,9 +10,10 @@ import java.util.Map;
 import org.agrona.concurrent.EpochClock;
 
 /**
- * Slows down who guesses secrets, by address and name: after a few failures in a row the next attempts are refused unseen, for a second, two,
- * four and so on. Where the same name logs in from the same address as well, as while a secret is changed on one instance after the other,
- * nobody is held up. Who never fails is not looked up. Thread-safe.
+ * Throttles credential guessing by address and user name. After several consecutive failures, further attempts are
+ * rejected unchecked, with an exponential backoff starting at one second. A recent successful login with the same name
+ * and address lifts the throttle, as happens during a rolling secret change. No lookup is made while there are no
+ * failures. Thread-safe.
  */
 public final class Attempts {
     static final int FREE_BY_NAME = 10;
@@ -42,7 +43,7 @@ public final class Attempts {
         private long goodUntilMs;
     }
 
-    /** @throws RefusedException while the next attempt has to wait */
+    /** Throws {@link RefusedException} while the backoff lasts. */
     void admit(HostAddress from, String name) {
         if (isEmpty) {
             return;
@@ -107,7 +108,7 @@ public final class Attempts {
         }
     }
 
-    /** Those of long ago, and all where that is not enough: then guessing costs an address each time. */
+    /** Evicts old entries, or all entries if the table is still full. Forcing such a reset takes many addresses. */
     private void forget(long nowMs) {
         records.values().removeIf(record -> nowMs - record.lastMs > FORGET_MS && record.unreported == 0);
         if (records.size() >= COUNT_MAX) {
@@ -116,15 +117,15 @@ public final class Attempts {
     }
 
     /**
-     * Logins that failed.
+     * Failed logins.
      *
-     * @param address from where, without a port
-     * @param name of whom it was said to be
-     * @param count how often since the last report
+     * @param address the source address, without a port
+     * @param name the claimed user name
+     * @param count the failures since the last report
      */
     public record Failure(HostAddress address, String name, int count) {}
 
-    /** @return what failed since this was asked last, by address and name */
+    /** Returns the failures since the previous call, by address and name. */
     public List<Failure> report() {
         if (isEmpty) {
             return List.of();

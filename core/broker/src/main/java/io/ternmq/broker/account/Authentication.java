@@ -20,21 +20,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Says who a client is. While no login is asked for, everybody is {@link Principal#ANONYMOUS}, whatever he says. What changes in the log counts
- * from the next request on. Thread-safe; only {@link #login} takes long.
+ * Authenticates clients. While authentication is not required, every client is {@link Principal#ANONYMOUS}, whatever
+ * credentials it presents. Committed changes to users apply from the next request. Thread-safe; only {@link #login} is
+ * slow.
  */
 public final class Authentication {
-    /** There is a user, so that a login is asked for. */
+    /** Set once a user exists, which makes authentication required. */
     static final SettingKey HAS_USERS = new SettingKey(SettingKey.ACCOUNT_STATE, "has-users");
 
-    /** By which a node knows whether its key is the one that secrets were encrypted with. */
+    /** Lets a node verify that its key is the one that encrypted the secrets. */
     static final SettingKey KEY_FINGERPRINT = new SettingKey(SettingKey.ACCOUNT_STATE, "key-fingerprint");
 
-    /** By which the shards of a cluster know each other. */
+    /** The secret with which the shards of a cluster authenticate each other. */
     private static final SettingKey SHARD_SECRET = new SettingKey(SettingKey.ACCOUNT_STATE, "shard-secret");
 
     private static final String A_TOKEN = "(token)";
-    private static final String SIGNATURE = "HmacSHA1"; // what clients of RocketMQ use
+    private static final String SIGNATURE = "HmacSHA1"; // the algorithm that RocketMQ clients use
     private static final Logger LOG = LoggerFactory.getLogger(Authentication.class);
 
     private volatile Supplier<Catalog> catalog;
@@ -47,8 +48,8 @@ public final class Authentication {
     private volatile PasswordHashing hashing = PasswordHashing.NONE;
 
     /**
-     * @param catalog has the users
-     * @param clock by which tokens end
+     * @param catalog contains the users
+     * @param clock used for token expiry
      */
     public Authentication(Catalog catalog, EpochClock clock) {
         this.catalog = () -> catalog;
@@ -56,45 +57,46 @@ public final class Authentication {
         this.attempts = new Attempts(clock);
     }
 
-    /** Returns the check of outgoing messages against these users' current rights. */
+    /** Returns the authorizer that checks outgoing messages against the users' current permissions. */
     public Authorizer authorizer() {
         return authorizer;
     }
 
-    /** @return who tried, and failed */
     public Attempts attempts() {
         return attempts;
     }
 
-    /** A server begins: before its ports are open. */
+    /** Call at startup, before the ports are opened. */
     public void configure(AccessMode newMode, SecretKeys newKeys, PasswordHashing newHashing) {
         hashing = newHashing;
         mode = newMode;
         keys = newKeys;
     }
 
-    /** Another shard has the users. Before its ports are open. */
+    /** Reads users from another shard's catalog. Call before the ports are opened. */
     public void usersOf(Supplier<Catalog> other) {
         catalog = other;
     }
 
-    /** @return why the secrets of users cannot be read here, so that nobody can sign; null when they can, or there are none */
+    /**
+     * Returns why this node cannot decrypt user secrets, and so cannot verify signatures; null if it can or there are
+     * none.
+     */
     public @Nullable String keyProblem() {
         String fingerprint = catalog.get().setting(KEY_FINGERPRINT);
         byte[] key = keys.find();
         if (fingerprint == null || (key.length > 0 && fingerprint.equals(new SecretBox(key).fingerprint()))) {
             return null;
         }
-        return "key file: " + (key.length == 0 ? "missing" : "another one")
+        return "key file: " + (key.length == 0 ? "missing" : "a different key")
                 + " (expected: the one that users' secrets were encrypted with, which all nodes of a cluster need)";
     }
 
-    /** @return why logins would fail after a failover; null when they would not, as far as is known */
+    /** Returns why logins would fail after a failover; null if no problem is known. */
     public @Nullable String keyProblemOfOtherNodes() {
         return keys.problemOfOtherNodes();
     }
 
-    /** The key file may be copied to a node while it runs. */
     private void retryUnreadableSecret(String name) {
         Known user = known.get(name);
         if (user != null && user.secret.length == 0 && user.account.sealedSecret() != null && keyProblem() == null) {
@@ -102,22 +104,20 @@ public final class Authentication {
         }
     }
 
-    /** @return what the shards of the cluster sign with when they ask each other; null while there is none */
+    /** Returns the secret that signs requests between shards; null until it has been created. */
     public @Nullable String shardSecret() {
         return catalog.get().setting(SHARD_SECRET);
     }
 
-    /** @return keeps a new {@link #shardSecret} in the first shard */
+    /** Returns the record that stores a new {@link #shardSecret} in the metadata shard. */
     public SettingPut newShardSecret() {
         return new SettingPut(SHARD_SECRET, Secrets.random());
     }
 
-    /** @return decides what changes with a user */
     public AccountRecords records() {
         return new AccountRecords(keys, hashing, clock, () -> catalog.get().setting(KEY_FINGERPRINT));
     }
 
-    /** @return whether clients have to say who they are */
     public boolean isRequired() {
         return switch (mode) {
             case AUTO -> catalog.get().setting(HAS_USERS) != null;
@@ -126,24 +126,23 @@ public final class Authentication {
         };
     }
 
-    /** @return when clients have to say who they are */
     public AccessMode mode() {
         return mode;
     }
 
-    /** @return who does not say who he is */
+    /** Returns the principal of a client that presents no credentials. */
     public Principal anonymous() {
         return isRequired() ? Principal.STRANGER : Principal.ANONYMOUS;
     }
 
     /**
-     * Knows a client by a signature that was made with the user's secret.
+     * Authenticates a client by a signature computed with the user's secret.
      *
-     * @param from where the client is
-     * @param name of the user, also called access key
-     * @param signature HMAC with SHA-1
-     * @param content hands over what was signed
-     * @throws RefusedException when it is not the user's signature, or there is no such user
+     * @param from the client address
+     * @param name the user name, also called the access key
+     * @param signature an HMAC-SHA1
+     * @param content feeds the signed content into the MAC
+     * @throws RefusedException if the signature is wrong or the user does not exist
      */
     public Principal signedBy(HostAddress from, String name, byte[] signature, Consumer<Mac> content) {
         if (!isRequired()) {
@@ -164,10 +163,10 @@ public final class Authentication {
     }
 
     /**
-     * Knows a person by password, or an application by its secret. May take a tenth of a second: not in an event loop.
+     * Authenticates a person by password, or an application by its secret. May take 100 ms, so do not call it on an
+     * event loop.
      *
-     * @param from where the client is
-     * @throws RefusedException when they do not belong together
+     * @throws RefusedException if the credentials are wrong
      */
     public Principal login(HostAddress from, String name, String password) {
         if (!isRequired()) {
@@ -184,10 +183,9 @@ public final class Authentication {
     }
 
     /**
-     * Knows a program by its token.
+     * Authenticates a client by token.
      *
-     * @param from where the client is
-     * @throws RefusedException when it stands for nobody, or has ended
+     * @throws RefusedException if the token is unknown or expired
      */
     public Principal byToken(HostAddress from, String token) {
         if (!isRequired()) {
@@ -205,13 +203,12 @@ public final class Authentication {
                 return user.principal().with(new Principal.TokenLogin(key, found.expiresMs()));
             }
         }
-        throw failed(from, A_TOKEN, "the token is wrong or has ended");
+        throw failed(from, A_TOKEN, "the token is invalid or has expired");
     }
 
     /**
-     * Looks again who somebody is that has logged in before, such as by a session of the console.
-     *
-     * @return who he is now; {@link Principal#STRANGER} when there is no such user any more
+     * Returns the current principal of a previously authenticated user, such as the user of a console session;
+     * {@link Principal#STRANGER} if the user no longer exists.
      */
     public Principal again(String name) {
         if (!isRequired()) {
@@ -221,7 +218,6 @@ public final class Authentication {
         return user == null ? Principal.STRANGER : user.principal();
     }
 
-    /** Implements {@link Authorizer#current}. */
     Principal refresh(Principal login) {
         if (login.name().isEmpty()) {
             return login == Principal.ANONYMOUS ? anonymous() : login;
@@ -249,13 +245,13 @@ public final class Authentication {
         return catalog.get().setting(Account.key(name)) != null;
     }
 
-    /** What is no name is not remembered as one: it may be anything. */
+    /** Records a failure. An invalid name is not recorded, because it could contain anything. */
     private RefusedException failed(HostAddress from, String name, String detail) {
         attempts.failed(from, Account.isName(name) || name.equals(A_TOKEN) ? name : "?");
         return new RefusedException(Refusal.UNAUTHENTICATED, detail);
     }
 
-    /** @return the user as he is now; null where there is none, or he may do nothing */
+    /** Returns the current version of the user; null if the user does not exist or is disabled. */
     private @Nullable Known find(String name) {
         Known before = known.get(name);
         String text = catalog.get().setting(before == null ? Account.key(name) : before.key);
@@ -265,7 +261,7 @@ public final class Authentication {
             }
             return null;
         }
-        if (before != null && before.text.equals(text)) { // the same object, as long as nobody changed it
+        if (before != null && before.text.equals(text)) { // the same object as long as the user is unchanged
             return before.account.enabled() ? before : null;
         }
         Known now = new Known(name, text, this::secret);
@@ -277,7 +273,7 @@ public final class Authentication {
         byte[] key = keys.find();
         if (account.sealedSecret() == null || key.length == 0) {
             if (account.sealedSecret() != null) {
-                LOG.error("The secret of user {} cannot be read: the key file is missing", account.name());
+                LOG.error("Cannot decrypt the secret of user {}: the key file is missing", account.name());
             }
             return new byte[0];
         }
@@ -285,18 +281,17 @@ public final class Authentication {
             return new SecretBox(key).open(account.name(), account.sealedSecret());
         } catch (GeneralSecurityException | IllegalArgumentException e) {
             LOG.error(
-                    "The secret of user {} cannot be read: it was encrypted with another key file than this server's",
+                    "Cannot decrypt the secret of user {}: it was encrypted with another key file than this " + "server's",
                     account.name());
             return new byte[0];
         }
     }
 
-    /** Reads the secret of a user. */
     private interface SecretReader {
         byte[] secret(Account account);
     }
 
-    /** A user with what is worked out once for each version of him. Thread-safe. */
+    /** A user with the values derived once per version of the account. Thread-safe. */
     private static final class Known {
         private final SettingKey key;
         private final String text;
@@ -304,7 +299,9 @@ public final class Authentication {
         private final Principal principal;
         private final byte[] secret;
         private final @Nullable Mac prototype;
-        /** Digest of a password that was right: who says it with each request is not kept waiting each time. */
+        /**
+         * Digest of the last verified password, so that clients that send it with every request skip the slow hash.
+         */
         private volatile byte[] rightPassword = new byte[0];
 
         Known(String name, String text, SecretReader reader) {
@@ -330,7 +327,7 @@ public final class Authentication {
             return principal;
         }
 
-        /** Who has no secret that can be read has signed nothing. */
+        /** Verifies a signature. Always false if the user has no readable secret. */
         boolean hasSigned(byte[] signature, Consumer<Mac> content) {
             if (prototype == null) {
                 return false;
@@ -352,7 +349,7 @@ public final class Authentication {
             if (account.passwordHash() == null) {
                 return false;
             }
-            byte[] digest = Secrets.sha256(text + password); // its text has the salt
+            byte[] digest = Secrets.sha256(text + password); // the account text contains the salt
             if (Secrets.areEqual(digest, rightPassword)) {
                 return true;
             }

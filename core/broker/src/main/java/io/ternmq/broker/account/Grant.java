@@ -7,36 +7,28 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Rights on topics or groups.
+ * Permissions on topics or groups.
  *
- * @param kind on which of the two
- * @param pattern a name; with {@code *} at its end, all that begin so; {@code *} alone, all
+ * @param kind the resource type
+ * @param pattern a name, a prefix followed by {@code *}, or {@code *} alone for all
  * @param rights at least one
  */
 public record Grant(Kind kind, String pattern, Set<Right> rights) {
     private static final String ANY_END = "*";
 
-    /** What rights are about. */
+    /** The resource type. */
     public enum Kind {
-        /** A topic. */
         TOPIC,
-        /** A consumer group. */
         GROUP;
 
-        /** @return the word that people use */
         public String word() {
             return name().toLowerCase(Locale.ROOT);
         }
     }
 
-    /**
-     * What rights are granted on.
-     *
-     * @param kind topics or groups
-     * @param pattern as a grant has it
-     */
+    /** The resources that a grant applies to. */
     public record Subject(Kind kind, String pattern) {
-        /** @return what such a text as {@code topic:orders*} names; throws {@link IllegalArgumentException} when it names nothing */
+        /** Parses text such as {@code topic:orders*}. Throws {@link IllegalArgumentException} if it is malformed. */
         public static Subject parse(String text) {
             int colon = text.indexOf(':');
             if (colon < 0) {
@@ -47,7 +39,7 @@ public record Grant(Kind kind, String pattern, Set<Right> rights) {
         }
     }
 
-    /** Throws {@link IllegalArgumentException} when nothing can have such a name, or there is no right. */
+    /** Throws {@link IllegalArgumentException} if the pattern or the set of rights is invalid. */
     public Grant {
         String name = pattern.endsWith(ANY_END) ? pattern.substring(0, pattern.length() - 1) : pattern;
         if (!name.isEmpty() || pattern.isEmpty()) {
@@ -67,7 +59,6 @@ public record Grant(Kind kind, String pattern, Set<Right> rights) {
         rights = Set.copyOf(rights);
     }
 
-    /** @return whether it is about a topic or group of that name */
     public boolean matches(String name) {
         return pattern.endsWith(ANY_END)
                 ? name.regionMatches(0, pattern, 0, pattern.length() - 1)
@@ -82,14 +73,14 @@ public record Grant(Kind kind, String pattern, Set<Right> rights) {
         return bits;
     }
 
-    /** @return as {@link #parse} reads it, such as {@code topic:orders*=receive,send} */
+    /** Returns the format that {@link #parse} reads, such as {@code topic:orders*=receive,send}. */
     @Override
     public String toString() {
         return kind.word() + ":" + pattern + "="
                 + rights.stream().sorted().map(Right::word).collect(Collectors.joining(","));
     }
 
-    /** @return the grant of that text; throws {@link IllegalArgumentException} when it is none */
+    /** Parses a grant. Throws {@link IllegalArgumentException} if the text is malformed. */
     public static Grant parse(String text) {
         int colon = text.indexOf(':');
         int equals = text.indexOf('=', colon + 1);

@@ -1,18 +1,17 @@
 package io.ternmq.broker.account;
 
-/** Hashes passwords so slowly that nobody finds them by trying. Thread-safe; not for event loops. */
+/** Hashes passwords slowly enough to resist brute force. Thread-safe; too slow for event loops. */
 public interface PasswordHashing {
-    /** @return the hash with its salt and cost, as a text */
+    /** Returns the hash, with its salt and cost, as a string. */
     String hash(String password);
 
-    /** @return whether the hash is of that password */
     boolean matches(String password, String hash);
 
-    /** For queues that have no users of their own. */
+    /** For brokers that store no users. */
     PasswordHashing NONE = new PasswordHashing() {
         @Override
         public String hash(String password) {
-            throw new IllegalArgumentException("password: this queue keeps none (expected: a server's users)");
+            throw new IllegalArgumentException("password: not supported by this broker (expected: a server with users)");
         }
 
         @Override

@@ -10,23 +10,21 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who asks, and what he may do. The methods that begin with {@code to} refuse who may not; what is allowed costs a look into a map and
- * allocates nothing. A group's retry topic and dead letters belong to the group. Immutable to who uses it, thread-safe.
+ * An authenticated caller and its permissions. The {@code require} methods throw if the permission is missing; a
+ * successful check costs one map lookup and no allocation. A group's retry and dead-letter topics are covered by the
+ * permissions on the group. Effectively immutable and thread-safe.
  */
 public final class Principal {
-    /** May do everything, and is never revoked: the application that embeds the broker, and the server's internal clients. */
     public static final Principal OWNER = new Principal("", 0, Role.ADMIN, List.of());
 
-    /** Any network client while no login is required. May do everything until one is; see {@link Authorizer#current}. */
     public static final Principal ANONYMOUS = new Principal("", 0, Role.ADMIN, List.of());
 
-    /** Did not say who he is, where that is asked: may do nothing. */
+    /** An unauthenticated client while authentication is required. Has no permissions. */
     public static final Principal STRANGER = new Principal("", 0, Role.APPLICATION, List.of());
 
-    /** What is granted on so many names is remembered; on more it is worked out each time. */
+    /** Permissions are cached for up to this many names, and computed on each call beyond that. */
     private static final int REMEMBERED_MAX = 4_096;
 
-    /** Cannot occur in a user name. */
     private static final char IDENTITY_SEPARATOR = '/';
 
     private final String name;
@@ -38,7 +36,6 @@ public final class Principal {
     private final Map<String, Integer> topicRights;
     private final Map<String, Integer> groupRights;
 
-    /** The catalog key and the expiry of the token that a principal logged in with. */
     record TokenLogin(SettingKey key, long expiresMs) {}
 
     Principal(String name, long createdMs, Role role, List<Grant> grants) {
@@ -63,7 +60,6 @@ public final class Principal {
         this.grants = user.grants;
     }
 
-    /** Returns this user, valid only as long as the token is. */
     Principal with(TokenLogin login) {
         return new Principal(this, login);
     }
@@ -73,20 +69,14 @@ public final class Principal {
         return token;
     }
 
-    /** Returns whether both were derived from the same version of an account. */
     boolean hasSameVersion(Principal other) {
         return topicRights == other.topicRights;
     }
 
-    /**
-     * Returns the text to store with state that belongs to this user, such as a persistent session. It differs between a
-     * deleted user and a later one of the same name, and is empty if there is no user.
-     */
     public String identity() {
         return identity;
     }
 
-    /** Returns whether this is the user of a stored {@link #identity()}, or of a bare user name. */
     public boolean hasIdentity(String stored) {
         return identity.equals(stored) || name.equals(stored);
     }
@@ -96,43 +86,38 @@ public final class Principal {
         return separator < 0 ? identity : identity.substring(0, separator);
     }
 
-    /** @return the user's name; empty for {@link #OWNER}, {@link #ANONYMOUS} and {@link #STRANGER} */
+    /** Returns the user name; empty for {@link #OWNER}, {@link #ANONYMOUS} and {@link #STRANGER}. */
     public String name() {
         return name;
     }
 
-    /** @return what he may do everywhere */
     public Role role() {
         return role;
     }
 
-    /** @return whether it is known who he is, or nobody wants to know */
+    /** Returns whether the caller is authenticated, or authentication is not required. */
     public boolean isKnown() {
         return this != STRANGER;
     }
 
-    /** @return whether he may send and receive everywhere */
+    /** Returns whether the role allows sending to and receiving from every topic. */
     public boolean mayUseAll() {
         return mayUseAll;
     }
 
-    // ---- messages
 
-    /** Refuses who may not send to the topic. */
     public void toSend(String topic) {
         if (!maySend(topic)) {
             throw refused("send to the topic", topic);
         }
     }
 
-    /** @return whether he may send to the topic */
     public boolean maySend(String topic) {
         return mayUseAll
-                || (isKnown() && topic.equals(Names.TRACE_TOPIC)) // clients send there of themselves
+                || (isKnown() && topic.equals(Names.TRACE_TOPIC)) // clients send traces there automatically
                 || mayUse(Right.SEND, topic);
     }
 
-    /** Returns whether the role or any grant allows sending. */
     boolean maySendAnywhere() {
         if (mayUseAll) {
             return true;
@@ -145,7 +130,7 @@ public final class Principal {
         return false;
     }
 
-    /** Refuses who may not read the topic as a member of the group. */
+    /** Requires permission to consume the topic as a member of the group. */
     public void toReceive(String topic, String group) {
         if (!mayUseAll) {
             toReceive(group);
@@ -156,26 +141,25 @@ public final class Principal {
         }
     }
 
-    /** @return whether he may read the topic without being a member of a group */
+    /** Returns whether the caller may read the topic without a consumer group. */
     public boolean mayReceiveAlone(String topic) {
         return mayUseAll || mayLook() || mayUse(Right.RECEIVE, topic);
     }
 
-    /** Refuses who may not be a member of the group. */
+    /** Requires permission to be a member of the group. */
     public void toReceive(String group) {
         if (!mayReceive(group)) {
             throw refused("consume as a member of the group", group);
         }
     }
 
-    /** @return whether he may be a member of the group */
     public boolean mayReceive(String group) {
         return mayUseAll
-                || (isKnown() && group.equals(Names.TOOLS_GROUP)) // of who reads without a group
+                || (isKnown() && group.equals(Names.TOOLS_GROUP)) // used by clients that read without a group
                 || has(Right.RECEIVE, groupRights(group));
     }
 
-    /** Sending to a retry topic is how some clients give a message back. */
+    /** Sending to a retry topic needs only the group's receive right, because some clients nack a message that way. */
     private boolean mayUse(Right right, String topic) {
         if (Names.isRetryTopic(topic)) {
             return has(Right.RECEIVE, groupRights(Names.groupOfRetryTopic(topic)));
@@ -187,61 +171,59 @@ public final class Principal {
         return has(right, topicRights(topic));
     }
 
-    // ---- topics and groups
 
-    /** Refuses who has nothing to do with the topic, and may not look at everything. */
+    /** Requires any right on the topic, or the reader role. */
     public void toSeeTopic(String topic) {
         if (!mayLook() && !mayUse(Right.SEND, topic) && !mayUse(Right.RECEIVE, topic) && !mayUse(Right.MANAGE, topic)) {
-            throw refused("look at the topic", topic);
+            throw refused("view the topic", topic);
         }
     }
 
-    /** Refuses who has nothing to do with the group, and may not look at everything. */
+    /** Requires any right on the group, or the reader role. */
     public void toSeeGroup(String group) {
         if (!mayLook() && groupRights(group) == 0) {
-            throw refused("look at the group", group);
+            throw refused("view the group", group);
         }
     }
 
-    /** Refuses who may not make, change or delete the topic. */
+    /** Requires permission to create, update or delete the topic. */
     public void toManageTopic(String topic) {
         if (!mayUseAll && !has(Right.MANAGE, topicRights(topic))) {
             throw refused("manage the topic", topic);
         }
     }
 
-    /** Refuses who may not make, change or delete the group. */
+    /** Requires permission to create, update or delete the group. */
     public void toManageGroup(String group) {
         if (!mayUseAll && !has(Right.MANAGE, groupRights(group))) {
             throw refused("manage the group", group);
         }
     }
 
-    // ---- the whole server
+    // ---- server-wide
 
-    /** Refuses who did not say who he is. */
     public void toBeKnown() {
         if (!isKnown()) {
             throw unknown();
         }
     }
 
-    /** @return whether he may look at everything */
+    /** Returns whether the role allows reading everything. */
     public boolean mayLook() {
         return role.includes(Role.READER);
     }
 
-    /** Refuses who may not look at everything. */
+    /** Requires the reader role. */
     public void toLook() {
-        to(Role.READER, "look at the whole server");
+        to(Role.READER, "view the whole server");
     }
 
-    /** Refuses who may not change what is not a user. */
+    /** Requires the operator role, which may change everything except users. */
     public void toOperate() {
         to(Role.OPERATOR, "do this");
     }
 
-    /** Refuses who may not change users and their rights. */
+    /** Requires the admin role, which may change users and their permissions. */
     public void toAdminister() {
         to(Role.ADMIN, "manage users");
     }
@@ -252,7 +234,7 @@ public final class Principal {
         }
     }
 
-    // ---- how
+    // ---- internals
 
     private static boolean has(Right right, int rights) {
         return (rights & right.bit) != 0;
@@ -277,7 +259,7 @@ public final class Principal {
         boolean isOwn = kind == Grant.Kind.TOPIC && Names.isOwnTopic(thing);
         int rights = 0;
         for (Grant grant : grants) {
-            boolean isMeant = !isOwn || grant.pattern().equals(thing); // 'all topics' are those of applications
+            boolean isMeant = !isOwn || grant.pattern().equals(thing); // wildcards do not match internal topics
             if (grant.kind() == kind && isMeant && grant.matches(thing)) {
                 rights |= grant.bits();
             }

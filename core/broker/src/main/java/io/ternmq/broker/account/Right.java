@@ -4,13 +4,13 @@ import java.util.Arrays;
 import java.util.Locale;
 import java.util.stream.Collectors;
 
-/** What a user may do with a topic or group. */
+/** A permission on a topic or group. */
 public enum Right {
-    /** Sends messages to a topic. */
+    /** Send messages to a topic. */
     SEND(1),
-    /** Reads messages of a topic; consumes as a member of a group. */
+    /** Read a topic, or consume as a member of a group. */
     RECEIVE(2),
-    /** Makes, changes and deletes a topic or group. */
+    /** Create, update and delete a topic or group. */
     MANAGE(4);
 
     final int bit;
@@ -19,12 +19,12 @@ public enum Right {
         this.bit = bit;
     }
 
-    /** @return the word that people use, such as {@code send} */
+    /** Returns the user-facing name, such as {@code send}. */
     public String word() {
         return name().toLowerCase(Locale.ROOT);
     }
 
-    /** @return the right of that word; throws {@link IllegalArgumentException} when there is none */
+    /** Parses a right, ignoring case. Throws {@link IllegalArgumentException} if it is unknown. */
     public static Right parse(String word) {
         for (Right right : values()) {
             if (right.word().equals(word.toLowerCase(Locale.ROOT))) {

@@ -4,28 +4,27 @@ import java.util.Arrays;
 import java.util.Locale;
 import java.util.stream.Collectors;
 
-/** What a user may do everywhere. Grants add to it. In the order of power. */
+/** A user's server-wide permissions, in ascending order. Grants add to the role. */
 public enum Role {
-    /** Nothing but what is granted: for applications. */
+    /** Only what is granted explicitly. For applications. */
     APPLICATION,
-    /** Looks at everything, messages included, and changes nothing. */
+    /** Read-only access to everything, including messages. */
     READER,
-    /** Sends, receives and changes everything but users. */
+    /** May send, receive and change everything except users. */
     OPERATOR,
-    /** Does everything. */
+    /** Full access. */
     ADMIN;
 
-    /** @return the word that people use, such as {@code reader} */
+    /** Returns the user-facing name, such as {@code reader}. */
     public String word() {
         return name().toLowerCase(Locale.ROOT);
     }
 
-    /** @return whether it may do what the other may */
     public boolean includes(Role other) {
         return compareTo(other) >= 0;
     }
 
-    /** @return the role of that word; throws {@link IllegalArgumentException} when there is none */
+    /** Parses a role, ignoring case. Throws {@link IllegalArgumentException} if it is unknown. */
     public static Role parse(String word) {
         for (Role role : values()) {
             if (role.word().equals(word.toLowerCase(Locale.ROOT))) {

@@ -10,7 +10,10 @@ import javax.crypto.Mac;
 import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
-/** Encrypts secrets that have to be readable, since signatures are made with them: by AES-GCM, each bound to its user's name. Thread-safe. */
+/**
+ * Encrypts signing secrets, which cannot be hashed because verifying a signature needs the plain text. Uses AES-GCM
+ * with the user name as associated data. Thread-safe.
+ */
 final class SecretBox {
     private static final String CIPHER = "AES/GCM/NoPadding";
     private static final int IV_BYTES = 12;
@@ -22,7 +25,7 @@ final class SecretBox {
     SecretBox(byte[] key) {
         if (key.length != SecretKeys.KEY_BYTES) {
             throw new IllegalArgumentException(
-                    "key of secrets: " + key.length + " bytes (expected: " + SecretKeys.KEY_BYTES + ")");
+                    "encryption key: " + key.length + " bytes (expected: " + SecretKeys.KEY_BYTES + ")");
         }
         this.key = key.clone();
     }
@@ -40,7 +43,7 @@ final class SecretBox {
         }
     }
 
-    /** @throws GeneralSecurityException when it was sealed with another key, or for somebody else */
+    /** @throws GeneralSecurityException if the secret was encrypted with another key or for another name */
     byte[] open(String name, String sealed) throws GeneralSecurityException {
         byte[] whole = Base64.getDecoder().decode(sealed);
         return cipher(Cipher.DECRYPT_MODE, name, Arrays.copyOf(whole, IV_BYTES))
@@ -54,7 +57,7 @@ final class SecretBox {
         return cipher;
     }
 
-    /** @return by which one tells keys apart, and learns nothing of them */
+    /** Returns a value that identifies the key without revealing it. */
     String fingerprint() {
         try {
             Mac mac = Mac.getInstance("HmacSHA256");

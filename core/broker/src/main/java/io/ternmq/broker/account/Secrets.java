@@ -7,7 +7,7 @@ import java.security.SecureRandom;
 import java.util.Base64;
 import java.util.HexFormat;
 
-/** Makes secrets, and compares them. Thread-safe. */
+/** Generates, validates and compares secrets. Thread-safe. */
 public final class Secrets {
     private static final int RANDOM_BYTES = 24;
     private static final int CHARS_MIN = 6;
@@ -15,14 +15,17 @@ public final class Secrets {
 
     private Secrets() {}
 
-    /** @return 32 letters, digits, - and _ that nobody can guess */
+    /** Returns 32 cryptographically random URL-safe Base64 characters. */
     public static String random() {
         byte[] bytes = new byte[RANDOM_BYTES];
         new SecureRandom().nextBytes(bytes);
         return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
     }
 
-    /** Throws {@link IllegalArgumentException}, without the value, when it is too short or long, or has signs that clients cannot send. */
+    /**
+     * Throws {@link IllegalArgumentException} if the secret has an invalid length or control characters. The message
+     * omits the value.
+     */
     static String checked(String what, String secret) {
         if (secret.length() < CHARS_MIN || secret.length() > CHARS_MAX) {
             throw new IllegalArgumentException(
@@ -34,7 +37,7 @@ public final class Secrets {
         return secret;
     }
 
-    /** @return what stands for a random secret where only its equality matters */
+    /** Returns a fast digest, sufficient for random secrets that are only compared for equality. */
     static String digest(String secret) {
         return HexFormat.of().formatHex(sha256(secret));
     }
@@ -48,6 +51,6 @@ public final class Secrets {
     }
 
     static boolean areEqual(byte[] one, byte[] other) {
-        return MessageDigest.isEqual(one, other); // takes as long whatever differs
+        return MessageDigest.isEqual(one, other); // constant time
     }
 }

@@ -9,22 +9,20 @@ import java.util.Objects;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Stands for a user where a program has no other way to say who it is. The log has a digest of it only.
+ * A bearer token that authenticates a program as a user. Only its digest is stored in the log.
  *
- * @param digest of the token
- * @param user whom it stands for
- * @param label what it is for, in its owner's words
- * @param createdMs when it was made, in milliseconds since 1970
- * @param expiresMs when it ends, in the same; {@link Long#MAX_VALUE} for never
+ * @param label the owner's description of its purpose
+ * @param createdMs the creation time in epoch milliseconds
+ * @param expiresMs the expiry time in epoch milliseconds; {@link Long#MAX_VALUE} for never
  */
 public record Token(String digest, String user, String label, long createdMs, long expiresMs) {
-    /** With this all begin, so that one is known for what it is wherever it turns up. */
+    /** The prefix of every token, which makes a leaked token recognisable. */
     public static final String PREFIX = "tern_";
 
     private static final int ID_CHARS = 12;
     private static final int LABEL_CHARS_MAX = 200;
 
-    /** Throws {@link IllegalArgumentException} when the label is too long, or no text of one line. */
+    /** Throws {@link IllegalArgumentException} if the label is too long or not a single line. */
     public Token {
         if (label.length() > LABEL_CHARS_MAX || label.chars().anyMatch(Character::isISOControl)) {
             throw new IllegalArgumentException("label: " + label.length()
@@ -32,17 +30,16 @@ public record Token(String digest, String user, String label, long createdMs, lo
         }
     }
 
-    /** @return what people name it by; says nothing of the token itself */
+    /** Returns a short public id that does not reveal the token. */
     public String id() {
         return digest.substring(0, ID_CHARS);
     }
 
-    /** @return where the log has the token of that digest */
     public static SettingKey key(String digest) {
         return new SettingKey(SettingKey.ACCOUNT_TOKENS, digest);
     }
 
-    /** @return it as the value of its setting */
+    /** Serialises the token as a setting value. */
     public String format() {
         Map<String, String> fields = new LinkedHashMap<>();
         fields.put("user", user);
@@ -54,7 +51,6 @@ public record Token(String digest, String user, String label, long createdMs, lo
         return new String(MessageProperties.format(fields), StandardCharsets.UTF_8);
     }
 
-    /** @return the token of that digest and setting */
     public static Token parse(String digest, String text) {
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
         Map<String, String> fields = MessageProperties.parse(new UnsafeBuffer(bytes), 0, bytes.length);

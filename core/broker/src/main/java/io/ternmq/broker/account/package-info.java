@@ -1,17 +1,17 @@
 /**
- * Who may do what: users, their rights, and how they prove who they are.
- *
+ * Authentication and authorization: users, their permissions and their credentials.
  * <pre>
- *   way in:  Accounts.signedBy / login / byToken / anonymous  ──► Principal  ──► Client.principal()
- *   door:    client.principal().toSend(topic), toReceive(topic, group), toManageTopic(topic), toLook(), …
+ *   adapter:    Authentication.signedBy / login / byToken / anonymous  ──► Principal  ──► Client.principal()
+ *   broker API: client.principal().requireSend(topic), requireReceive(topic, group), requireRead(), …
  * </pre>
  *
- * <p>The door asks where a command is made, so a way in only has to say who its client is. While there is no user, and nothing requires
- * access control, everybody is {@link io.ternmq.broker.account.Principal#OWNER}, who may do everything. With the first user all ways in
- * are closed to those who do not say who they are.
+ * <p>The broker API checks permissions where it creates a command, so a protocol adapter only has to authenticate its
+ * client. While no user exists and access control is not required, every client may do everything, like
+ * {@link io.ternmq.broker.account.Principal#OWNER}. Once the first user exists, all adapters reject unauthenticated
+ * clients.
  *
- * <p>Users are settings of the log, so that every node of a cluster has them. They are changed through {@link
- * io.ternmq.broker.manage.Desk#accounts()}.
+ * <p>Users are stored as settings in the log, so every node of a cluster has them. Change them through
+ * {@link io.ternmq.broker.manage.Desk#accounts()}.
  */
 @NullMarked
 package io.ternmq.broker.account;

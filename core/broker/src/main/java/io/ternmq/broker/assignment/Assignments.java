@@ -19,56 +19,51 @@ import io.ternmq.broker.request.LoopAnswer;
 import java.util.List;
 import java.util.Optional;
 
-/** Shares the queues of topics out among the members of groups, as somebody has set for each. Thread-safe. */
+/** Assigns the queues of a topic to the members of a group, according to the configured request mode. Thread-safe. */
 public final class Assignments {
     private final Broker broker;
     private final ConsumerRules rules;
 
-    /** @param rules know the groups */
     public Assignments(Broker broker, ConsumerRules rules) {
         this.broker = broker;
         this.rules = rules;
     }
 
     /**
-     * Who asks for queues.
+     * A member's request for its assignment.
      *
-     * @param topic of this topic
-     * @param group the member's group
-     * @param clientId the member
-     * @param strategy how its group shares queues: AVG or AVG_BY_CIRCLE
-     * @param isBroadcasting whether each member of the group gets every message
+     * @param strategy the allocation strategy: AVG or AVG_BY_CIRCLE
+     * @param isBroadcasting whether every member of the group receives every message
      */
     public record Question(String topic, String group, String clientId, String strategy, boolean isBroadcasting) {}
 
     /**
      * A queue of the topic.
      *
-     * @param brokerName of another shard; empty for this one
-     * @param id its number there, or {@link Take#ANY_QUEUE}
+     * @param brokerName the name of another shard; empty for this shard
+     * @param id the queue id in that shard, or {@link Take#ANY_QUEUE}
      */
     public record Queue(String brokerName, int id) {}
 
     /**
-     * What a member gets.
+     * A member's assignment.
      *
-     * @param queues some, or one for each shard that stands for all of that shard
-     * @param mode {@link RequestMode#PULL} by offset, {@link RequestMode#POP} by lease
+     * @param queues specific queues, or one wildcard queue per shard
+     * @param mode {@link RequestMode#PULL} (by offset) or {@link RequestMode#POP} (by lease)
      */
     public record Assigned(List<Queue> queues, String mode) {}
 
     /**
-     * Says what a member gets.
+     * Returns the member's assignment; empty if the topic or group is not known yet, in which case the member retries.
      *
-     * @return nothing where it is not known yet, and the member asks again
-     * @throws RefusedException when there is no such strategy
+     * @throws RefusedException if the strategy is unknown
      */
     public Optional<Assigned> of(Client client, Question asked) {
         client.principal().toReceive(asked.topic, asked.group);
         Topic topic = broker.catalog().topic(asked.topic);
         ConsumerGroupView group = broker.membership().consumers(asked.group);
         if (topic == null || (group == null && !asked.isBroadcasting)) {
-            return Optional.empty(); // a member asks again after its heartbeat
+            return Optional.empty(); // the member retries after its heartbeat
         }
         ClusterQueues queues = new ClusterQueues(broker, topic);
         if (group == null || asked.isBroadcasting) {
@@ -104,11 +99,11 @@ public final class Assignments {
     }
 
     /**
-     * Sets how the members of a group get a topic's messages, and has those that are there ask again.
+     * Sets a group's request mode for a topic and makes the connected members rebalance.
      *
      * @param mode {@link RequestMode#PULL} or {@link RequestMode#POP}
-     * @param sharedCount by lease: with how many other members a member shares its queues; 0 for with all
-     * @param answer given once it is durable
+     * @param sharedCount for POP, the number of other members that a member shares its queues with; 0 for all
+     * @param answer called once the setting is durable
      */
     public void set(Client client, String topic, String group, String mode, int sharedCount, Answer<String> answer) {
         client.principal().toManageGroup(group);
@@ -146,10 +141,8 @@ public final class Assignments {
     }
 
     /**
-     * What comes back to a group's retry topic is handed out with the other messages, unless the group consumes another topic
-     * by offset: then its members read the retry topic.
-     *
-     * @return whether members read it
+     * Returns whether the group's members read its retry topic themselves. They do if the group pulls any topic by
+     * offset; otherwise retries are delivered together with the other messages.
      */
     public boolean readsRetries(String group) {
         ConsumerGroupView members = broker.membership().consumers(group);

@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/** The queues that a topic has in all shards, in the same order whichever shard is asked. */
+/** A topic's queues across all shards, in an order that is the same on every shard. */
 final class ClusterQueues {
     private static final String HERE = "";
 
@@ -21,7 +21,7 @@ final class ClusterQueues {
             add(HERE, broker.readableQueues(topic));
             return;
         }
-        int number = 0; // the one that the others leave
+        int number = 0; // this shard's number is the gap in the peer numbers
         for (OtherShard other : others) {
             if (other.number() > number && !brokers.contains(HERE)) {
                 add(HERE, topic.queueCount());
@@ -50,7 +50,9 @@ final class ClusterQueues {
         return queues;
     }
 
-    /** @param indexes 0 to {@link #count}-1, or {@link Take#ANY_QUEUE} alone, which stands for those of each shard */
+    /**
+     * @param indexes 0 to {@link #count}-1, or only {@link Take#ANY_QUEUE}, which yields one wildcard queue per shard
+     */
     List<Assignments.Queue> at(List<Integer> indexes) {
         return indexes.equals(List.of(Take.ANY_QUEUE))
                 ? brokers.stream()

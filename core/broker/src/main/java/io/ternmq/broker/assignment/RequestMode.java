@@ -3,14 +3,13 @@ package io.ternmq.broker.assignment;
 import io.ternmq.broker.catalog.SettingKey;
 
 /**
- * How the members of a group get the messages of a topic. It is kept as a key-value setting, so in the log.
+ * How a group's members fetch a topic's messages. Stored as a setting in the log.
  *
- * @param byLease by lease; else by offset
- * @param sharedCount where messages are taken by lease: with how many other members a member shares its queues; 0 for
- *     with all
+ * @param byLease true for POP, false for PULL
+ * @param sharedCount for POP, the number of other members that a member shares its queues with; 0 for all
  */
 record RequestMode(boolean byLease, int sharedCount) {
-    /** What counts until something else is said. */
+    /** The default. */
     static final RequestMode BY_OFFSET = new RequestMode(false, 0);
 
     static final String POP = "POP";
@@ -18,22 +17,20 @@ record RequestMode(boolean byLease, int sharedCount) {
     private static final String NAMESPACE = "TERN_MESSAGE_REQUEST_MODE";
     private static final char SEPARATOR = ' ';
 
-    /** @return under which name it is kept; neither topics nor groups have a space in theirs */
+    /** Returns the setting key. The separator is safe because topic and group names contain no spaces. */
     static SettingKey key(String topic, String group) {
         return new SettingKey(NAMESPACE, topic + SEPARATOR + group);
     }
 
-    /** @return the word that clients know */
     String word() {
         return byLease ? POP : PULL;
     }
 
-    /** @return the setting's value */
     String encode() {
         return word() + SEPARATOR + sharedCount;
     }
 
-    /** @return what the setting says; another one than {@link #encode} writes says nothing */
+    /** Parses a setting value. A malformed value yields the default. */
     static RequestMode decode(String value) {
         String prefix = POP + SEPARATOR;
         if (!value.startsWith(prefix)) {

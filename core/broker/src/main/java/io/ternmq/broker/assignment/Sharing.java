@@ -4,9 +4,11 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** How the members of a group share queues, under the names that clients know. All members come to the same result. */
+/**
+ * Queue allocation strategies, under the names that clients use. Deterministic, so all members get consistent results.
+ */
 enum Sharing {
-    /** Each gets queues in a row, as many as the others or one more. */
+    /** Contiguous ranges whose sizes differ by at most one. */
     AVERAGE("AVG") {
         @Override
         List<Integer> share(int member, int memberCount, int queueCount) {
@@ -18,7 +20,7 @@ enum Sharing {
         }
     },
 
-    /** The queues are dealt out like cards. */
+    /** Round robin. */
     CIRCLE("AVG_BY_CIRCLE") {
         @Override
         List<Integer> share(int member, int memberCount, int queueCount) {
@@ -35,7 +37,7 @@ enum Sharing {
         this.word = word;
     }
 
-    /** @return null when there is none of that name */
+    /** Returns the named strategy, or null if it is unknown. */
     static @Nullable Sharing of(String word) {
         for (Sharing sharing : values()) {
             if (sharing.word.equals(word)) {
@@ -46,14 +48,13 @@ enum Sharing {
     }
 
     /**
-     * Shares queues out.
+     * Returns the indexes of the member's queues.
      *
-     * @param member a number in 0..{@code memberCount}-1
-     * @return the numbers of the member's queues, of 0..{@code queueCount}-1
+     * @param member the member's index, 0 to {@code memberCount}-1
      */
     abstract List<Integer> share(int member, int memberCount, int queueCount);
 
-    /** Shares queues out so that a member has the queues of those that follow it, too. */
+    /** Returns the member's queues plus those of the next {@code followingCount} members. */
     List<Integer> shareWithFollowing(int followingCount, int member, int memberCount, int queueCount) {
         if (memberCount > queueCount) {
             return List.of(member % queueCount);

@@ -6,15 +6,13 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * A user, without what is secret.
+ * A user without credentials.
  *
- * @param name unique; clients of RocketMQ call it access key
- * @param role what he may do everywhere
- * @param enabled whether he may do anything at all
- * @param hasPassword whether he can log in by a password
- * @param hasSecret whether applications can sign in his name
- * @param grants what he may do besides his role
- * @param createdAt when he was made
+ * @param name unique; RocketMQ clients call it the access key
+ * @param role the global role
+ * @param hasPassword whether the user can log in with a password
+ * @param hasSecret whether applications can sign as this user
+ * @param grants permissions in addition to the role
  */
 public record AccountView(
         String name,

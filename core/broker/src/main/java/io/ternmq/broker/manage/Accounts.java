@@ -21,7 +21,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Users, their rights and tokens: for administrators. What was changed is durable, and counts, when a method returns. Management threads only. */
+/**
+ * Admin operations on users, grants and tokens. A change is durable and in effect when its method returns. Admin
+ * threads only.
+ */
 public final class Accounts {
     private static final Logger LOG = LoggerFactory.getLogger(Accounts.class);
 
@@ -30,8 +33,8 @@ public final class Accounts {
     private final Desk desk;
 
     /**
-     * @param shard refuses changes of who may not make them
-     * @param desk notes those that were made
+     * @param shard enforces the caller's permissions
+     * @param desk writes the audit log
      */
     Accounts(ShardAccess shard, Desk desk) {
         this.shard = shard;
@@ -39,7 +42,7 @@ public final class Accounts {
         this.records = shard.broker().authentication().records();
     }
 
-    /** @return all users, by name */
+    /** Returns all users, sorted by name. */
     public List<AccountView> list() {
         shard.who().toAdminister();
         List<AccountView> found = new ArrayList<>();
@@ -52,7 +55,7 @@ public final class Accounts {
         return found;
     }
 
-    /** @return the user; refuses when there is none. Everybody may look at himself */
+    /** Returns the user, or throws if there is none. Users may always view their own account. */
     public AccountView get(String name) {
         if (!shard.who().name().equals(name)) {
             shard.who().toAdminister();
@@ -65,13 +68,13 @@ public final class Accounts {
     }
 
     /**
-     * Makes or changes a user. The first one has to be an administrator, and one always stays: otherwise nobody could change anything.
+     * Creates or updates a user. The first user must be an administrator, and one administrator must always remain.
      *
-     * @param mode whether there may, or must, be such a user before
+     * @param mode whether the user may or must already exist
      */
     public AccountView put(String name, AccountChange change, Topics.Mode mode) {
         shard.who().toAdminister();
-        AccountRecords.Prepared prepared = records.prepare(name, change); // hashes, which takes its time
+        AccountRecords.Prepared prepared = records.prepare(name, change); // slow: hashes the password
         return changed(
                 "user put",
                 change.toString(),
@@ -79,13 +82,13 @@ public final class Accounts {
                         records.put(decision, prepared, mode != Topics.Mode.CHANGE, mode != Topics.Mode.CREATE)));
     }
 
-    /** Gives a user rights; what he had on the same name is replaced. */
+    /** Adds a grant, replacing any grant of the same kind and pattern. */
     public AccountView grant(String name, Grant grant) {
         shard.who().toAdminister();
         return changed("user grant", grant.toString(), change(decision -> records.grant(decision, name, grant)));
     }
 
-    /** Takes all rights on a name away that were granted on exactly that; refuses when there are none. */
+    /** Removes the grant with exactly this kind and pattern, or throws if there is none. */
     public AccountView revoke(String name, Grant.Kind kind, String pattern) {
         shard.who().toAdminister();
         return changed(
@@ -94,13 +97,16 @@ public final class Accounts {
                 change(decision -> records.revoke(decision, name, kind, pattern)));
     }
 
-    /** Deletes a user with his tokens; refuses when there is none, or he is the last administrator. @return what he was */
+    /**
+     * Deletes a user and the user's tokens, and returns the deleted user. Throws if the user does not exist or is the
+     * last administrator.
+     */
     public AccountView delete(String name) {
         shard.who().toAdminister();
         return changed("user delete", "", change(decision -> records.delete(decision, name)));
     }
 
-    /** @param user whose; null for all; @return tokens, the oldest first */
+    /** Returns the tokens of a user, or of all users if null, oldest first. */
     public List<TokenView> tokens(@Nullable String user) {
         shard.who().toAdminister();
         return tokens().stream()
@@ -110,13 +116,13 @@ public final class Accounts {
     }
 
     /**
-     * A token that was made.
+     * A newly created token.
      *
-     * @param token what programs send; it is told this once
-     * @param view the rest
+     * @param token the secret value, which is revealed only this once
+     * @param view its metadata
      */
     public record NewToken(String token, TokenView view) {
-        /** Without what is secret. */
+        /** Omits the secret. */
         @Override
         public String toString() {
             return view.toString();
@@ -124,10 +130,9 @@ public final class Accounts {
     }
 
     /**
-     * Makes a token that stands for a user.
+     * Creates a token for a user.
      *
-     * @param label what it is for
-     * @param expiresAt when it ends; null for never
+     * @param expiresAt null for never
      */
     public NewToken createToken(String user, String label, @Nullable Instant expiresAt) {
         shard.who().toAdminister();
@@ -138,7 +143,7 @@ public final class Accounts {
         return new NewToken(secret, viewOf(made));
     }
 
-    /** Deletes a token; refuses when there is none. */
+    /** Deletes a token, or throws if it does not exist. */
     public void deleteToken(String id) {
         shard.who().toAdminister();
         Token found = tokens().stream()
@@ -166,14 +171,14 @@ public final class Accounts {
         return view(account);
     }
 
-    /** It is done by now, and what cannot be noted is in the log of the server. */
+    /** Writes the audit entry. The change is already committed, so a failure is only logged. */
     private void note(String action, String subject, String what) {
         String who = shard.who().name().isEmpty() ? "owner" : shard.who().name();
         try {
             desk.note(
                     action, subject, who + "@" + AuditText.address(desk.client().address()), Map.of("what", what));
         } catch (RefusedException notNoted) {
-            LOG.warn("Not noted in {}: {} {} by {}: {}", Audit.TOPIC, action, subject, who, notNoted.detail());
+            LOG.warn("Failed to write the audit entry to {}: {} {} by {}: {}", Audit.TOPIC, action, subject, who, notNoted.detail());
         }
     }
 

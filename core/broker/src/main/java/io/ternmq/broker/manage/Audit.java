@@ -10,11 +10,11 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What operators did: messages of a topic of its own, so that it is kept as everything is. A body is a JSON object with when, who, action,
- * subject, and what else there is to say; the command line writes the same. Management threads only.
+ * The audit log, stored as messages of an internal topic so that it is replicated and retained like other data. Each
+ * body is a JSON object with {@code when}, {@code who}, {@code action}, {@code subject} and further details; the CLI
+ * writes the same format. Admin threads only.
  */
 public final class Audit {
-    /** Where it lies. */
     public static final String TOPIC = "TERN_AUDIT";
 
     private final ShardAccess shard;
@@ -22,7 +22,9 @@ public final class Audit {
     private final ShardAccess reader;
     private final Messages messages;
 
-    /** @param reader looks at what was noted; noting is not for him to refuse */
+    /**
+     * @param reader the caller's access, used only for listing; writing does not depend on the caller's permissions
+     */
     Audit(ShardAccess shard, Operator operator, ShardAccess reader) {
         this.shard = shard;
         this.operator = operator;
@@ -31,10 +33,10 @@ public final class Audit {
     }
 
     /**
-     * Notes something; durable when it returns.
+     * Appends an entry, which is durable on return.
      *
-     * @param action what was done, such as {@code group reset}
-     * @param subject the topic or group that it was about; empty for the whole server
+     * @param action such as {@code group reset}
+     * @param subject the affected topic or group; empty for the whole server
      * @param line the JSON object
      */
     public void note(String action, String subject, byte[] line) {
@@ -49,7 +51,11 @@ public final class Audit {
                 new Resent(TOPIC, properties, line, 0, 0, shard.shard().timeMs()));
     }
 
-    /** @param text the line contains it; null for all; @return a page of lines, the newest first */
+    /**
+     * Returns a page of entries, newest first.
+     *
+     * @param text a substring to match; null for all
+     */
     public Page<MessageView> list(@Nullable String text, Page.Request page) {
         reader.who().toLook();
         if (shard.catalog().topic(TOPIC) == null) {

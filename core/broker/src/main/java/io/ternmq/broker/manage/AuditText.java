@@ -5,11 +5,11 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Map;
 
-/** A line of the audit trail: a JSON object whose values are texts. */
+/** Formats an audit log entry as a JSON object with string values. */
 final class AuditText {
     private AuditText() {}
 
-    /** @return without the port, which is another one each time */
+    /** Returns the IP address without the ephemeral port. */
     static String address(HostAddress address) {
         return address.toSocketAddress().getAddress().getHostAddress();
     }

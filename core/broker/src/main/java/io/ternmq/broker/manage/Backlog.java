@@ -14,11 +14,11 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How far all groups are behind in all topics: for metrics, history and warnings. The shard is asked in many small steps, so that nobody
- * else waits for it. Management threads only.
+ * Computes the lag of all groups on all topics, for metrics, history and alerts. Queries the shard in small steps so
+ * as not to delay other commands. Admin threads only.
  */
 public final class Backlog {
-    /** An answer to many who ask is as old as this at most, or as it took twenty times, if that is more. */
+    /** A result is cached for this long, or for twenty times its computation time if that is longer. */
     private static final long AGE_MS_MAX = 1_000;
 
     private static final int AGE_OF_COST = 20;
@@ -33,46 +33,41 @@ public final class Backlog {
     }
 
     /**
-     * How far a group is behind in a topic. Messages for a retry count for the group's retry topic.
+     * A group's lag on a topic. Retries count towards the group's retry topic.
      *
-     * @param group the group
-     * @param topic the topic
-     * @param ready messages that wait to be given to it
-     * @param inFlight messages that its members have and did not acknowledge
-     * @param waitingMs how long the oldest of them has been there; 0 when there is none
+     * @param ready messages waiting for delivery
+     * @param inFlight messages delivered but not acknowledged
+     * @param waitingMs the age of the oldest of these messages; 0 if there is none
      */
     public record Lag(String group, String topic, long ready, long inFlight, long waitingMs) {
-        /** @return whether these are messages that failed before */
         public boolean isRetry() {
             return Names.isRetryTopic(topic);
         }
 
-        /** @return all that the group has not done */
+        /** Returns the number of ready and in-flight messages. */
         public long messages() {
             return ready + inFlight;
         }
     }
 
     /**
-     * How far all groups were behind a moment ago.
+     * A cached snapshot of the lag of all groups.
      *
-     * @param lags a row for each group and topic
-     * @param byTopic the same by topic
-     * @param byGroup the same by group
+     * @param lags one row per group and topic
      */
     public record Recent(
             List<Lag> lags, Map<String, List<Lag>> byTopic, Map<String, List<Lag>> byGroup, long freshUntilMs) {
-        /** @return messages of the topic that groups have not done, all groups together */
+        /** Returns the topic's lag in messages, summed over all groups. */
         public long ofTopic(String topic) {
             return sum(byTopic.get(topic));
         }
 
-        /** @return messages that the group has not done, in all topics */
+        /** Returns the group's lag in messages, summed over all topics. */
         public long ofGroup(String group) {
             return sum(byGroup.get(group));
         }
 
-        /** @return how long the oldest message has waited that the group has not done, in milliseconds */
+        /** Returns the age of the group's oldest unacknowledged message. */
         public long waitingMs(String group) {
             return byGroup.getOrDefault(group, List.of()).stream()
                     .mapToLong(Lag::waitingMs)
@@ -87,10 +82,13 @@ public final class Backlog {
 
     private record Queue(String group, String topic, int queueId) {}
 
-    /** What leases say of a queue: behind {@code nextOffset} nothing was given out, before it so many are not done. */
+    /**
+     * The lease state of a queue: nothing from {@code nextOffset} on was delivered, and {@code openCount} earlier
+     * messages are unacknowledged.
+     */
     private record Leased(long nextOffset, int openCount) {}
 
-    /** @return the same as {@link #lags}, perhaps a second or more old: for what is asked again and again */
+    /** Returns a cached result of {@link #lags}, possibly a second or more old. For frequent polling. */
     public synchronized Recent recent() {
         long nowMs = shard.shard().timeMs();
         if (recent == null || nowMs >= recent.freshUntilMs) {
@@ -105,7 +103,7 @@ public final class Backlog {
         return recent;
     }
 
-    /** @return a row for each group and topic where the group has come somewhere, without order */
+    /** Returns one row per group and topic with committed offsets, in no particular order. */
     public synchronized List<Lag> lags() {
         storeTimes.beginRound();
         Map<Queue, Leased> leased = shard.ask(outcome -> new StateCommand<Map<Queue, Leased>>(

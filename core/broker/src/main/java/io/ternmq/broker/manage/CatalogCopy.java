@@ -14,16 +14,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gives another shard the topics and groups of the first one: what is made, changed or deleted there, is here as well, soon. A topic that only
- * this shard has is left alone. One thread at a time.
+ * Replicates topics and groups, including their deletion, from the metadata shard to another shard. Topics that exist
+ * only in the target shard are left alone. Not thread-safe.
  */
 public final class CatalogCopy {
-    /** So often it is looked for changes. */
+    /** The polling interval. */
     public static final long EVERY_MS = 200;
 
     private static final Logger LOG = LoggerFactory.getLogger(CatalogCopy.class);
     private static final String NAMESPACE = "TERN_SHARDS";
-    /** Where the first shard's log has the newest deletions that were copied: a node that has less of that log must not copy from it. */
+    /**
+     * The position in the metadata shard's log of the last replicated deletion. A node whose replica of that log is
+     * shorter must not replicate from it.
+     */
     private static final SettingKey TOPICS_DELETED = new SettingKey(NAMESPACE, "topics-deleted");
 
     private static final SettingKey GROUPS_DELETED = new SettingKey(NAMESPACE, "groups-deleted");
@@ -32,12 +35,11 @@ public final class CatalogCopy {
     private long seenThere = -1;
     private long seenHere = -1;
 
-    /** @param first from which it copies */
     public CatalogCopy(FirstShard first) {
         this.first = first;
     }
 
-    /** Copies what has changed. */
+    /** Replicates pending changes. */
     public void work(Desk desk) {
         ShardAccess shard = desk.shard();
         long position = first.position();
@@ -56,7 +58,7 @@ public final class CatalogCopy {
                 .forEach(topic -> put(desk, topic));
         there.groups().forEach(group -> put(desk, group));
         seenThere = versionThere;
-        seenHere = versionHere; // what was changed just now is looked at once more
+        seenHere = versionHere; // changes made in this round are compared once more in the next
     }
 
     private static long copied(Catalog here, SettingKey key) {
@@ -85,16 +87,18 @@ public final class CatalogCopy {
         try {
             change.run();
         } catch (RefusedException e) {
-            LOG.warn("This shard cannot have the {} as the first one has it: {}", what, e.getMessage());
+            LOG.warn("Cannot replicate the {} from the metadata shard: {}", what, e.getMessage());
         }
     }
 
-    /** A deletion. */
     private interface Deletion {
         void decide(Decision decision, String name);
     }
 
-    /** Each is noted together with what it does, so that it is done once: the name may be in use again soon. */
+    /**
+     * Records each deletion's position atomically with the deletion, so that it is applied only once: the name may be
+     * reused soon.
+     */
     private static void delete(ShardAccess shard, SettingKey noted, Deletions there, Deletion deletion) {
         Map<String, Long> newer = there.after(copied(shard.catalog(), noted));
         newer.forEach((name, position) -> {
@@ -117,7 +121,7 @@ public final class CatalogCopy {
         }
     }
 
-    /** Its progress stays, or a group that is made anew could pass messages over. */
+    /** Keeps the group's offsets; otherwise a recreated group could skip messages. */
     private static void deleteGroup(Decision decision, String name) {
         decision.state().groups().decideDelete(name).ifPresent(decision::append);
     }

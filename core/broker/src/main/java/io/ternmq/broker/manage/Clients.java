@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/** Who is connected. Management threads only. */
+/** Lists connected clients. Admin threads only. */
 public final class Clients {
     private static final char SEPARATOR = ' ';
 
@@ -20,10 +20,9 @@ public final class Clients {
     }
 
     /**
-     * Lists who is connected.
+     * Returns a page of connected consumers and producers. A client appears once per group.
      *
-     * @param only members of this group, consumers and producers; empty for all
-     * @return a page of members; one that belongs to several groups is in each
+     * @param only a group to filter by; empty for all
      */
     public Page<MemberView> list(String only, Page.Request page) {
         Membership membership = shard.broker().membership();
@@ -40,13 +39,12 @@ public final class Clients {
         return Page.byName(all, Clients::key, page);
     }
 
-    /** @return how many consumers of the group are connected */
+    /** Returns the number of connected consumers of the group. */
     public int consumerCount(String group) {
         ConsumerGroupView found = shard.broker().membership().consumers(group);
         return (found == null ? 0 : found.members().size()) + pollers(group).size();
     }
 
-    /** @return the consumers of the group that are connected */
     List<MemberView> consumers(String group) {
         ConsumerGroupView found = shard.broker().membership().consumers(group);
         List<MemberView> all = new ArrayList<>();

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 
-/** How the server is, in figures. Management threads only. */
+/** Server-wide statistics. Admin threads only. */
 public final class Condition {
     private final ShardAccess shard;
 
@@ -18,17 +18,16 @@ public final class Condition {
     }
 
     /**
-     * What waits in the broker itself.
+     * Counts of the messages that the broker holds back.
      *
-     * @param timed timed messages by topic
-     * @param undecided transactional messages that nobody has decided on
-     * @param deadLetters that are kept, by group, those included that were sent again
-     * @param buried how many messages became dead letters at any time, by group
+     * @param timed scheduled messages, by topic
+     * @param undecided pending transactional (half) messages
+     * @param deadLetters retained dead letters by group, including redriven ones
+     * @param buried the total ever dead-lettered, by group
      */
     public record Waiting(
             Map<String, Long> timed, long undecided, Map<String, Long> deadLetters, Map<String, Long> buried) {}
 
-    /** @return what waits */
     public Waiting waiting() {
         Map<String, Long> timed = shard.ask(StateCommands::countTimers);
         long undecided = shard.ask(outcome -> new StateCommand<Long>(
@@ -52,12 +51,13 @@ public final class Condition {
                 .sum();
     }
 
-    /** @return the log and what clients do with it */
     public ShardFigures figures() {
         return shard.shard().figures();
     }
 
-    /** @return when the oldest part of the log that is kept was written, in milliseconds since 1970; -1 when it cannot be read */
+    /**
+     * Returns the write time of the oldest retained part of the log in epoch milliseconds; -1 if it cannot be read.
+     */
     public long oldestMs() {
         return shard.shard().reader().oldestMs(shard.scratch());
     }

@@ -16,7 +16,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** How far groups have come, partition by partition. Management threads only. */
+/** Reads the offsets of consumer groups per partition. Admin threads only. */
 public final class Consumption {
     private final ShardAccess shard;
 
@@ -25,33 +25,30 @@ public final class Consumption {
     }
 
     /**
-     * How far a group has come in a partition.
+     * A group's position in a partition.
      *
-     * @param topic the topic
-     * @param partition its number there
-     * @param committed the offset of the message that the group said comes next; negative while it has said nothing
-     * @param inFlight messages that its members have and did not acknowledge
-     * @param begin the offset of the oldest message that is kept
+     * @param committed the committed offset; negative if there is none
+     * @param inFlight messages delivered but not acknowledged
+     * @param begin the offset of the oldest retained message
      * @param end the offset that the next message will get
      */
     public record Standing(String topic, int partition, long committed, long inFlight, long begin, long end) {
-        /** @return whether the group has begun here */
+        /** Returns whether the group has a committed offset. */
         public boolean hasBegun() {
             return committed >= 0;
         }
 
-        /** @return the offset of the message that really comes next: what has expired is passed over */
+        /** Returns the offset of the next message to consume, skipping messages deleted by retention. */
         public long next() {
             return Math.max(begin, committed);
         }
 
-        /** @return how many messages the group has not done */
         public long lag() {
             return Math.max(0, end - next());
         }
     }
 
-    /** @return how far the group is in each partition of these topics that consumers read; topics that do not exist are left out */
+    /** Returns the group's position in each readable partition of the topics. Unknown topics are skipped. */
     public List<Standing> of(String group, Collection<String> topics) {
         List<Topic> known = topics.stream()
                 .sorted()
@@ -60,7 +57,7 @@ public final class Consumption {
         return shard.ask(outcome -> StateCommands.readProgress(progress -> read(progress, group, known), outcome));
     }
 
-    /** Shard thread. */
+    /** Runs on the shard thread. */
     private List<Standing> read(PendingProgress progress, String group, List<Topic> topics) {
         QueueIndex queues = shard.shard().queues();
         List<Standing> standings = new ArrayList<>();
@@ -80,14 +77,14 @@ public final class Consumption {
         return standings;
     }
 
-    /** @return the topics in which the group has come somewhere */
+    /** Returns the topics in which the group has committed offsets. */
     public Set<String> topics(String group) {
         return shard.ask(outcome -> StateCommands.readProgress(progress -> progress.topics(group), outcome));
     }
 
     /**
-     * @return the topics that the group consumes: what its members subscribe to, and what it gets again. What it has left behind counts no more.
-     *     Where nobody says, all in which it has come somewhere
+     * Returns the topics with committed offsets that the group still consumes: its subscribed topics and retry topics.
+     * If no subscription is known, returns all of them.
      */
     public List<String> consumed(String group) {
         ConsumerGroupView members = shard.broker().membership().consumers(group);
@@ -99,7 +96,7 @@ public final class Consumption {
                 .toList();
     }
 
-    /** @return the groups that have come somewhere in the topic, or whose members subscribe to it, by name */
+    /** Returns the groups that have committed offsets in the topic or subscribe to it, sorted by name. */
     public Set<String> groups(String topic) {
         Set<String> groups = new TreeSet<>(
                 shard.<Set<String>>ask(outcome -> StateCommands.readProgress(all -> all.groups(topic), outcome)));
@@ -111,13 +108,13 @@ public final class Consumption {
         return groups;
     }
 
-    /** @return when the message at that offset of the partition was stored, in milliseconds since 1970; {@link StoreTimes#NONE} where there is none */
+    /** Returns the store time of the message at the offset in epoch milliseconds, or {@link StoreTimes#NONE}. */
     public long storedMs(Standing partition, long offset) {
         Topic topic = shard.topic(partition.topic);
         return new StoreTimes(shard.shard(), shard.scratch()).at(topic.queueNo(partition.partition), offset);
     }
 
-    /** @return for how long the group's next message has been there, in milliseconds; 0 when there is none */
+    /** Returns the age of the group's next message; 0 if there is none. */
     public long waitingMs(Standing partition) {
         long sinceMs = partition.lag() == 0 ? StoreTimes.NONE : storedMs(partition, partition.next());
         return sinceMs == StoreTimes.NONE ? 0 : Math.max(0, shard.shard().timeMs() - sinceMs);

@@ -23,15 +23,15 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Messages that groups could not consume: shown, sent again one by one or all, purged. What was sent again is marked in a setting of the log,
- * the same that the command line keeps. Management threads only.
+ * Lists, redrives and purges dead letters. Redriven messages are marked in a setting of the log, which the CLI uses
+ * too. Admin threads only.
  */
 public final class DeadLetters {
     private static final String NAMESPACE = "TERN_DLQ_REDRIVEN";
-    /** So many are sent again at most by a run after one that was cut short. */
+    /** Marks are saved after this many messages, which bounds the duplicates after an interrupted run. */
     private static final int KEEP_EVERY = 100;
 
-    /** The dead letters of so many groups are looked through together at most. */
+    /** The maximum number of groups in one search. */
     private static final int SEARCHED_MAX = 512;
 
     private static final ReadLimits ONE = new ReadLimits(1, 1, 1);
@@ -43,8 +43,8 @@ public final class DeadLetters {
     private final Lock marking;
 
     /**
-     * @param brokerName by which the marks of a queue are kept
-     * @param marking held by who sends dead letters again, from reading the marks to keeping them; the same for all
+     * @param brokerName part of the key under which a queue's marks are stored
+     * @param marking shared by all instances; held during a redrive, from reading the marks until they are saved
      */
     DeadLetters(ShardAccess shard, Operator operator, String brokerName, Lock marking) {
         this.shard = shard;
@@ -55,26 +55,22 @@ public final class DeadLetters {
     }
 
     /**
-     * The dead letters of a group.
+     * A group's dead-letter counts.
      *
-     * @param group the group
-     * @param count how many are kept
-     * @param left how many of them were not sent again
+     * @param count the retained dead letters
+     * @param left those not yet redriven
      */
     public record Summary(String group, long count, long left) {}
 
     /**
      * A dead letter.
      *
-     * @param group whose it is
-     * @param message as it is kept
-     * @param originTopic where it came from; null when it does not say
-     * @param isRedriven whether it was sent again
+     * @param originTopic its original topic; null if unknown
      */
     public record DeadLetter(
             String group, MessageView message, @Nullable String originTopic, boolean isRedriven) {}
 
-    /** @return the groups that have dead letters, by name */
+    /** Returns the groups that have dead letters, sorted by name. */
     public List<Summary> summaries() {
         return shard.catalog().topics().stream()
                 .map(Topic::name)
@@ -85,7 +81,7 @@ public final class DeadLetters {
                 .toList();
     }
 
-    /** @return how many dead letters the group has; none for one that never had any */
+    /** Returns the group's dead-letter counts, which are zero if it never had any. */
     public Summary summary(String group) {
         Topic topic = shard.catalog().topic(Names.deadLetterTopic(group));
         if (topic == null) {
@@ -98,12 +94,11 @@ public final class DeadLetters {
         return new Summary(group, end - begin, Math.max(0, end - Math.max(begin, marks.floor()) - marks.aheadCount()));
     }
 
-    /** @return a page of the group's dead letters, newest first unless the query says otherwise */
     public Page<DeadLetter> list(String group, boolean newestFirst, MessageQuery.Filter filter, Page.Request page) {
         return list(group, newestFirst, filter, page, Integer.MAX_VALUE);
     }
 
-    /** @param bodyBytesMax so much of each body at most; @return a page of the group's dead letters */
+    /** Returns a page of the group's dead letters, with bodies truncated to {@code bodyBytesMax}. */
     public Page<DeadLetter> list(
             String group, boolean newestFirst, MessageQuery.Filter filter, Page.Request page, int bodyBytesMax) {
         Topic topic = topic(group);
@@ -113,10 +108,9 @@ public final class DeadLetters {
     }
 
     /**
-     * Looks through the dead letters of all groups, the newest first.
+     * Searches dead letters, newest first. With a filter, a page may be empty and still have a next page.
      *
-     * @param group of this one only; null for all
-     * @return a page, which with a filter may be empty and have a next one
+     * @param group null for all groups
      */
     public Page<DeadLetter> search(@Nullable String group, MessageQuery.Filter filter, Page.Request page) {
         List<Topic> topics = group != null
@@ -127,7 +121,7 @@ public final class DeadLetters {
                         .toList();
         if (topics.size() > SEARCHED_MAX) {
             throw Refuse.illegal("group: none (expected: one, since " + topics.size()
-                    + " have dead letters and at most " + SEARCHED_MAX + " are looked through together)");
+                    + " have dead letters and at most " + SEARCHED_MAX + " can be searched together)");
         }
         MessageQuery query = new MessageQuery("", 0, true, null, null, null, filter, Integer.MAX_VALUE);
         Map<String, RedriveMarks> marks = new HashMap<>();
@@ -142,29 +136,28 @@ public final class DeadLetters {
                 > shard.shard().queues().minOffset(topic.queueNo(0));
     }
 
-    /** @return the dead letter of that id; refuses when the group has none */
+    /** Returns the dead letter with this id, or throws if the group has none. */
     public DeadLetter get(String group, String id) {
         Topic topic = topic(group);
         return view(messages.get(topic.name(), id), marks(topic));
     }
 
     /**
-     * Changes of a message that is sent again; null leaves a part as it is.
+     * Changes to apply when a message is resent. A null component is left unchanged.
      *
-     * @param topic another topic than it came from
-     * @param body another body
-     * @param properties more properties, by the protocol's names; an empty value takes one away
+     * @param topic a different target topic
+     * @param body a replacement body
+     * @param properties additional properties, under their wire names; an empty value removes a property
      */
-    @SuppressWarnings("ArrayRecordComponent") // sent, never compared
+    @SuppressWarnings("ArrayRecordComponent")
     public record Edit(
             @Nullable String topic,
             byte @Nullable [] body,
             @Nullable Map<String, String> properties) {
-        /** As it is. */
         public static final Edit NONE = new Edit(null, null, null);
     }
 
-    /** Sends a dead letter again, changed or not, and marks it. @return it, as it was */
+    /** Redrives one dead letter, marks it, and returns it as it was before. */
     public DeadLetter redrive(String group, String id, Edit edit) {
         DeadLetter dead = get(group, id);
         Topic topic = topic(group);
@@ -174,8 +167,8 @@ public final class DeadLetters {
             if (!redrive(topic, dead.message.offset(), marks, edit)) {
                 throw new RefusedException(
                         Refusal.BUSY,
-                        "dead letters that were sent again one by one: " + marks.aheadCount() + " behind offset "
-                                + marks.floor() + " (expected: fewer; send that one again, or all)");
+                        "individually redriven dead letters: " + marks.aheadCount() + " after offset "
+                                + marks.floor() + " (expected: fewer; redrive the one at that offset, or all)");
             }
             keep(topic, marks);
         } finally {
@@ -184,10 +177,10 @@ public final class DeadLetters {
         return dead;
     }
 
-    /** A message as it lies in the log, ready to be sent again, and its position, by which it is marked. */
+    /** A message ready to be resent, and the log position that identifies it in the marks. */
     private record Found(Resent resent, long position) {}
 
-    /** @return false when there is no room for one more mark; refuses what cannot be sent */
+    /** Returns false if no more marks fit. Throws if the message cannot be sent. */
     private boolean redrive(Topic dead, long offset, RedriveMarks marks, Edit edit) {
         if (offset > marks.floor() && !marks.hasRoom()) {
             return false;
@@ -200,7 +193,7 @@ public final class DeadLetters {
         return true;
     }
 
-    /** @return null when there is no message at the offset */
+    /** Returns null if there is no message at the offset. */
     private @Nullable Found read(int queueNo, long offset, Edit edit) {
         Found[] found = {null};
         ReadResult unused = shard.shard()
@@ -224,7 +217,7 @@ public final class DeadLetters {
     private static Resent resent(MessageRecord record, Edit edit) {
         String topic = edit.topic == null ? originTopic(record::property) : edit.topic;
         if (topic == null) {
-            throw Refuse.illegal("topic: none (expected: one, since the dead letter does not say where it came from)");
+            throw Refuse.illegal("topic: none (expected: one, since the dead letter has no origin topic)");
         }
         String id = new OffsetMessageId(record.storeHost(), record.position()).encode();
         return Resent.of(record, topic)
@@ -238,10 +231,9 @@ public final class DeadLetters {
     }
 
     /**
-     * Begins to send all dead letters of a group again that were not yet, the oldest first.
+     * Starts a job that redrives all of a group's remaining dead letters, oldest first. Track it through {@link Jobs}.
      *
-     * @param perSecond so many at most
-     * @return how far it has come; ask {@link Jobs} for more
+     * @param perSecond the rate limit
      */
     public Jobs.Job redriveAll(String group, int perSecond, Jobs jobs) {
         shard.who().toOperate();
@@ -262,7 +254,7 @@ public final class DeadLetters {
                     public boolean step() {
                         marking.lock();
                         try {
-                            marks.add(marks(topic)); // some may be sent again one by one meanwhile
+                            marks.add(marks(topic)); // some may have been redriven individually in the meantime
                             return next();
                         } finally {
                             marking.unlock();
@@ -279,7 +271,7 @@ public final class DeadLetters {
                             if (!isThere && marks.floor() == at) {
                                 marks.nothingBefore(offset);
                             } else if (isThere && marks.isDone(at, entries.position(0))) {
-                                marks.done(at, entries.position(0)); // it was sent again by itself before
+                                marks.done(at, entries.position(0)); // already redriven individually
                             } else if (isThere) {
                                 sendNext(at);
                                 return true;
@@ -291,7 +283,7 @@ public final class DeadLetters {
                     private void sendNext(long at) {
                         if (!redrive(topic, at, marks, Edit.NONE)) {
                             throw new RefusedException(
-                                    Refusal.BUSY, "offset " + at + ": too many before it could not be sent again");
+                                    Refusal.BUSY, "offset " + at + ": too many earlier dead letters could not be redriven");
                         }
                         if (++notKept >= KEEP_EVERY) {
                             notKept = 0;
@@ -313,11 +305,9 @@ public final class DeadLetters {
     }
 
     /**
-     * Begins to send some dead letters of a group again.
+     * Starts a job that redrives the given dead letters in order. Track it through {@link Jobs}.
      *
-     * @param ids of the messages, in this order
-     * @param perSecond so many at most
-     * @return how far it has come; ask {@link Jobs} for more
+     * @param perSecond the rate limit
      */
     public Jobs.Job redriveSome(String group, List<String> ids, int perSecond, Jobs jobs) {
         shard.who().toOperate();
@@ -341,12 +331,12 @@ public final class DeadLetters {
 
             @Override
             public void end() {
-                // each is marked by itself
+                // each step has already saved its mark
             }
         });
     }
 
-    /** Deletes all dead letters of a group; refuses when it never had any. @return what there was */
+    /** Deletes all of a group's dead letters and returns the previous counts. Throws if the group never had any. */
     public Summary purge(String group) {
         Topic topic = topic(group);
         Summary was = summary(group);
@@ -373,7 +363,7 @@ public final class DeadLetters {
                 marks.isDone(message.offset(), position));
     }
 
-    /** @return what was sent again; nothing where the marks are of an earlier queue of that name */
+    /** Loads the redrive marks, discarding a floor that belongs to an earlier queue of the same name. */
     private RedriveMarks marks(Topic topic) {
         String kept = shard.catalog().setting(key(topic));
         RedriveMarks marks = RedriveMarks.parse(kept == null ? "" : kept);

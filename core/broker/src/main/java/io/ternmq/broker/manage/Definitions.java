@@ -9,9 +9,9 @@ import java.util.Objects;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** All topics and groups as one document. Management threads only. */
+/** Exports and imports all topics and groups as one document. Admin threads only. */
 public final class Definitions {
-    /** The form of the document. */
+    /** The version of the document format. */
     static final int VERSION = 1;
 
     private final Topics allTopics;
@@ -22,7 +22,7 @@ public final class Definitions {
         this.allGroups = allGroups;
     }
 
-    /** @return whether applications have neither a topic nor a group yet */
+    /** Returns whether no application topic or group exists. */
     public boolean isEmpty() {
         Page.Request one = Page.Request.first(1);
         return allGroups.list("", one).items().isEmpty()
@@ -30,11 +30,9 @@ public final class Definitions {
     }
 
     /**
-     * Topics and groups of applications.
+     * The application topics and groups, sorted by name.
      *
-     * @param version of this form; 1
-     * @param topics by name
-     * @param groups by name
+     * @param version the format version, currently 1
      */
     public record Document(
             @Nullable Integer version,
@@ -42,11 +40,10 @@ public final class Definitions {
             @Nullable List<GroupDefinition> groups) {}
 
     /**
-     * A topic.
+     * A topic definition.
      *
-     * @param name its name
-     * @param partitions how many it has; 8 when it is not given
-     * @param permission the sum of 4 to read and 2 to write; both when it is not given
+     * @param partitions defaults to 8
+     * @param permission a bit mask of 4 (read) and 2 (write); defaults to both
      * @param attributes its settings by name
      */
     public record TopicDefinition(
@@ -56,14 +53,13 @@ public final class Definitions {
             @Nullable Map<String, String> attributes) {}
 
     /**
-     * A group; what is not given has its default.
+     * A group definition. Missing values take their defaults.
      *
-     * @param name its name
-     * @param consumeEnabled whether its members get messages at all
-     * @param broadcastEnabled whether each of its members may get all messages
-     * @param ordered whether it is declared to consume in order
-     * @param retriesMax how often a failed message is given again
-     * @param retryDelaysMs how long it waits before each retry, in milliseconds; null for the classic levels
+     * @param consumeEnabled whether its members may consume
+     * @param broadcastEnabled whether broadcast consumption is allowed
+     * @param ordered whether it consumes in order
+     * @param retriesMax the maximum number of redeliveries
+     * @param retryDelaysMs the delay before each retry; null for the classic delay levels
      * @param attributes its settings by name
      */
     public record GroupDefinition(
@@ -75,15 +71,9 @@ public final class Definitions {
             @Nullable List<Long> retryDelaysMs,
             @Nullable Map<String, String> attributes) {}
 
-    /**
-     * What a document has changed.
-     *
-     * @param topics how many it has
-     * @param groups how many it has
-     */
+    /** The numbers of imported topics and groups. */
     public record Imported(int topics, int groups) {}
 
-    /** @return everything that applications have */
     public Document export() {
         List<TopicDefinition> topics = allTopics.ofApplications().stream()
                 .map(topic ->
@@ -110,7 +100,7 @@ public final class Definitions {
                 group.attributes());
     }
 
-    /** Makes or changes what the document has; everything is checked before anything is changed. @return how much that was */
+    /** Creates or updates everything in the document. Validates all of it before changing anything. */
     public Imported read(Document document) {
         if (Objects.requireNonNullElse(document.version, VERSION) != VERSION) {
             throw Refuse.illegal("version: " + document.version + " (expected: " + VERSION + ")");
@@ -126,7 +116,7 @@ public final class Definitions {
         return new Imported(topics.size(), groups.size());
     }
 
-    /** A parsed document may lack any member. */
+    /** Any field of a parsed document may be missing. */
     private static void requireName(String list, @Nullable String name) {
         if (name == null) {
             throw Refuse.illegal("name: missing (expected: a name for each of the " + list + ")");
@@ -136,7 +126,7 @@ public final class Definitions {
     private static TopicConfig config(TopicDefinition topic) {
         requireName("topics", topic.name);
         if (Topics.Purpose.of(topic.name) != Topics.Purpose.NORMAL) {
-            throw Refuse.illegal("topic: " + topic.name + " (expected: one of an application)");
+            throw Refuse.illegal("topic: " + topic.name + " (expected: an application topic)");
         }
         int partitions = Objects.requireNonNullElse(topic.partitions, Topics.PARTITIONS_DEFAULT);
         TopicConfig defaults = TopicConfig.of(topic.name, partitions);

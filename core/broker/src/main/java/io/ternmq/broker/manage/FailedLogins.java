@@ -3,17 +3,17 @@ package io.ternmq.broker.manage;
 import io.ternmq.broker.account.Attempts;
 import java.util.Map;
 
-/** Notes logins that failed in the audit trail, those from one address in one name together. */
+/** Writes failed logins to the audit log, aggregated by address and user name. */
 public final class FailedLogins {
-    /** So often they are noted. */
+    /** The reporting interval. */
     public static final long EVERY_MS = 10_000;
 
-    /** So many lines at most each time: who guesses names must not fill the disk. */
+    /** The limit on entries per report, so that an attacker who guesses names cannot fill the disk. */
     private static final int LINES_MAX = 20;
 
     private FailedLogins() {}
 
-    /** Notes those since the last time. */
+    /** Writes the failures since the previous call. */
     public static void note(Desk desk) {
         int lines = 0;
         for (Attempts.Failure failure : desk.failedLogins()) {

@@ -2,11 +2,14 @@ package io.ternmq.broker.manage;
 
 import io.ternmq.broker.catalog.Catalog;
 
-/** The first shard of a cluster, as this node has it. Thread-safe. */
+/** This node's view of the cluster's metadata shard. Thread-safe. */
 public interface FirstShard {
-    /** @return its committed topics, groups and settings; another one now and then */
+    /** Returns its committed topics, groups and settings. The instance may change between calls. */
     Catalog catalog();
 
-    /** @return up to where its log is committed here, in bytes; what the catalog shows then, has at least that */
+    /**
+     * Returns its locally committed log position in bytes. A catalog obtained afterwards reflects at least this
+     * position.
+     */
     long position();
 }

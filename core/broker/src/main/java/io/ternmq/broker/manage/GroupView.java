@@ -7,19 +7,17 @@ import org.jspecify.annotations.Nullable;
 /**
  * A consumer group.
  *
- * @param name its name
- * @param members how many consumers of it are connected
- * @param lagMessages how many messages wait for it, in all topics
- * @param lagSeconds how long the oldest of them has waited; 0 when none waits
- * @param givenPerSecond messages that it was given in the last minute, for each second of it
- * @param deadLetters how many messages it could not consume, those included that were sent again
- * @param consumeEnabled whether its members get messages at all
- * @param broadcastEnabled whether each of its members may get all messages
- * @param ordered whether it was declared to consume in order
- * @param retriesMax how often a failed message is given again before it becomes a dead letter
- * @param retryDelays how long it waits before each retry, the first ones
- * @param attributes all settings that it has by name
- * @param topics what it consumes
+ * @param members the number of connected consumers
+ * @param lagMessages the lag over all topics
+ * @param lagSeconds the age of the oldest waiting message; 0 if there is none
+ * @param givenPerSecond the delivery rate over the last minute
+ * @param deadLetters the number of dead letters, including redriven ones
+ * @param consumeEnabled whether its members may consume
+ * @param broadcastEnabled whether broadcast consumption is allowed
+ * @param ordered whether it is declared to consume in order
+ * @param retriesMax the number of redeliveries before a message is dead-lettered
+ * @param retryDelays the delays of the first few retries
+ * @param attributes its settings by name
  */
 public record GroupView(
         String name,
@@ -37,13 +35,11 @@ public record GroupView(
         List<TopicProgress> topics) {
 
     /**
-     * How far a group is in a topic.
+     * A group's lag on a topic.
      *
-     * @param topic the topic
-     * @param lagMessages how many messages wait for it there
-     * @param lagSeconds how long the oldest of them has waited; 0 when none waits
-     * @param filter which messages its members want; null while none of them is connected
-     * @param partitions each partition; null where several groups are listed
+     * @param lagSeconds the age of the oldest waiting message; 0 if there is none
+     * @param filter the subscription filter; null while no member is connected
+     * @param partitions the details per partition; null in a list of groups
      */
     public record TopicProgress(
             String topic,
@@ -53,14 +49,12 @@ public record GroupView(
             @Nullable List<PartitionProgress> partitions) {}
 
     /**
-     * How far a group is in a partition.
+     * A group's lag on a partition.
      *
-     * @param partition its number
-     * @param offset of the message that comes next; null while the group has none
-     * @param endOffset that the next message of the partition will get
-     * @param lagMessages how many wait
-     * @param lagSeconds how long the oldest of them has waited; 0 when none waits
-     * @param reader host and port of the member that reads the partition by offset; null where none does
+     * @param offset the committed offset; null if there is none
+     * @param endOffset the offset that the next message will get
+     * @param lagSeconds the age of the oldest waiting message; 0 if there is none
+     * @param reader host and port of the member that pulls the partition by offset; null if there is none
      */
     public record PartitionProgress(
             int partition,

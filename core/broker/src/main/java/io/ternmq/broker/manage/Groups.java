@@ -28,7 +28,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Consumer groups: lists, shows, makes, changes and deletes them. Management threads only. */
+/** Lists, describes, creates, updates and deletes consumer groups. Admin threads only. */
 public final class Groups {
     private static final String LANES = "TERN_LANES";
     private static final int DELAYS_SHOWN = 5;
@@ -37,7 +37,6 @@ public final class Groups {
     private final Backlog backlog;
     private final Consumption consumption;
 
-    /** @param backlog says which are behind */
     Groups(ShardAccess shard, Backlog backlog) {
         this.shard = shard;
         this.clients = new Clients(shard);
@@ -45,20 +44,26 @@ public final class Groups {
         this.consumption = new Consumption(shard);
     }
 
-    /** Which groups come first. */
     public enum Sort {
-        /** By name. */
         NAME,
-        /** Those that most messages wait for. */
+        /** Highest lag first. */
         LAG
     }
 
-    /** @param text their names contain it, whatever the case; empty for all; @return a page of groups, by name */
+    /**
+     * Returns a page of groups, sorted by name.
+     *
+     * @param text a case-insensitive substring of the name; empty for all
+     */
     public Page<GroupView> list(String text, Page.Request page) {
         return list(text, Sort.NAME, page);
     }
 
-    /** @param text their names contain it, whatever the case; empty for all; @return a page of groups in that order */
+    /**
+     * Returns a page of groups in the given order.
+     *
+     * @param text a case-insensitive substring of the name; empty for all
+     */
     public Page<GroupView> list(String text, Sort sort, Page.Request page) {
         String part = text.toLowerCase(Locale.ROOT);
         Collection<GroupConfig> groups = shard.catalog().groups().stream()
@@ -74,42 +79,36 @@ public final class Groups {
         return found.map(group -> view(group, false));
     }
 
-    /** @return the group with its progress in each partition; refuses when there is none */
+    /** Returns the group with its offsets per partition, or throws if it does not exist. */
     public GroupView get(String name) {
         return view(shard.group(name), true);
     }
 
-    /** @return whether there is such a group */
     public boolean exists(String name) {
         return shard.findGroup(name) != null;
     }
 
-    /** @return the settings of the group; refuses when there is none */
+    /** Returns the group's configuration, or throws if the group does not exist. */
     public GroupConfig config(String name) {
         return shard.group(name);
     }
 
-    /** @return the settings of all groups, by name */
+    /** Returns the configuration of all groups, sorted by name. */
     public List<GroupConfig> configs() {
         return shard.catalog().groups().stream()
                 .sorted(Comparator.comparing(GroupConfig::name))
                 .toList();
     }
 
-    /** @return the members of the group that are connected; refuses when there is no such group */
+    /** Returns the group's connected members, or throws if the group does not exist. */
     public List<MemberView> members(String name) {
         return clients.consumers(shard.group(name).name());
     }
 
-    /**
-     * A lane that a group has open.
-     *
-     * @param topic whose messages go by it
-     * @param lane its name
-     */
+    /** An open lane of a group on a topic. */
     public record LaneView(String topic, String lane) {}
 
-    /** @return the open lanes of the group, by topic and name; refuses when there is no such group */
+    /** Returns the group's open lanes, sorted by topic and name, or throws if the group does not exist. */
     public List<LaneView> lanes(String name) {
         String prefix = shard.group(name).name() + " ";
         return shard.broker().catalog().settings().keySet().stream()
@@ -123,14 +122,10 @@ public final class Groups {
     }
 
     /**
-     * What a group shall be; null leaves a part as it is, or at its default.
+     * A partial update of a group. A null component keeps the current or default value.
      *
-     * @param consumeEnabled whether its members get messages at all
-     * @param broadcastEnabled whether each of its members may get all messages
-     * @param ordered whether it is declared to consume in order
-     * @param retriesMax how often a failed message is given again before it becomes a dead letter
-     * @param retryPolicy how long a failed message waits
-     * @param attributes more settings by name; an empty value takes one away
+     * @param retriesMax the number of redeliveries before a message is dead-lettered
+     * @param attributes settings to add; an empty value removes a setting
      */
     public record Change(
             @Nullable Boolean consumeEnabled,
@@ -140,7 +135,7 @@ public final class Groups {
             @Nullable RetryPolicy retryPolicy,
             @Nullable Map<String, String> attributes) {}
 
-    /** Makes or changes a group, with its retry topic; durable when it returns. @return the group as it is now */
+    /** Creates or updates a group and its retry topic, and returns the result. Durable on return. */
     public GroupView put(String name, Change change) {
         GroupConfig known = shard.findGroup(name);
         GroupConfig base = known == null ? GroupConfig.of(name) : known;
@@ -163,10 +158,8 @@ public final class Groups {
     }
 
     /**
-     * Makes or changes a group as a whole; durable when it returns. With its retry topic it can be shown and reset before its first consumer
-     * comes.
-     *
-     * @return the settings as they are now
+     * Creates or replaces a group; durable on return. Also creates its retry topic, so that the group can be described
+     * and reset before its first consumer connects.
      */
     public GroupConfig put(GroupConfig config) {
         GroupConfig made = shard.changeGroup(config.name(), outcome -> StateCommands.putGroup(config, outcome));
@@ -175,7 +168,10 @@ public final class Groups {
         return made;
     }
 
-    /** Deletes a group with its progress; refuses when there is none. Its dead letters stay. @return what it was */
+    /**
+     * Deletes a group and its offsets, but not its dead letters, and returns the deleted group. Throws if it does not
+     * exist.
+     */
     public GroupView delete(String name) {
         GroupView was = get(name);
         boolean unused = remove(name, true);
@@ -183,10 +179,9 @@ public final class Groups {
     }
 
     /**
-     * Deletes a group, if there is one.
+     * Deletes a group and returns whether it existed.
      *
-     * @param withProgress whether it begins anew should it ever come back
-     * @return whether there was one
+     * @param withProgress whether to delete its committed offsets too
      */
     public boolean remove(String name, boolean withProgress) {
         return shard.<Boolean>changeGroup(name, outcome -> StateCommands.deleteGroup(name, withProgress, outcome));
@@ -225,7 +220,7 @@ public final class Groups {
                 List.copyOf(topics.values()));
     }
 
-    /** @return how many messages of these topics the group was given in each second of the last minute */
+    /** Returns the group's delivery rate on these topics over the last minute. */
     public double givenPerSecond(String group, Collection<String> topics) {
         return topics.stream()
                 .mapToDouble(topic -> shard.broker()

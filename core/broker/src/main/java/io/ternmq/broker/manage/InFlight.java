@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Messages that groups were given and have not done: who has which, and how a poisonous one is passed over. Management threads only. */
+/** Lists a group's in-flight (unacknowledged) messages and skips poison messages. Admin threads only. */
 public final class InFlight {
     private final ShardAccess shard;
     private final Resets resets;
@@ -23,16 +23,13 @@ public final class InFlight {
     }
 
     /**
-     * A message that a group was given and has not done.
+     * A delivered but unacknowledged message.
      *
-     * @param topic its topic
-     * @param partition its partition
-     * @param offset its number there
-     * @param attempts how often it was given
-     * @param standing what happens to it
-     * @param since when it was given last; null when that was before a restart
-     * @param until when others may get it, while it is held or delayed
-     * @param holder host and port of who was given it last; null when that was before a restart
+     * @param attempts the number of deliveries
+     * @param standing its lease state
+     * @param since the time of the last delivery; null if that was before a restart
+     * @param until when it becomes visible again, while it is held or delayed
+     * @param holder host and port of the last consumer; null if the delivery was before a restart
      */
     public record Given(
             String topic,
@@ -58,14 +55,14 @@ public final class InFlight {
         }
     }
 
-    /** @return what members of the group were given by lease, the oldest first; refuses when there is no such group */
+    /** Returns the group's leased messages, oldest first, or throws if the group does not exist. */
     public List<Given> list(String group, int countMax) {
         String name = shard.group(group).name();
         List<OpenLease> open = shard.ask(outcome -> shard.shard().leases().list(name, countMax, outcome));
         return open.stream().map(Given::of).toList();
     }
 
-    /** @return how the message stands that the group takes by lease; null when it is not open */
+    /** Returns the lease state of a message; null if it is not in flight. */
     @Nullable
     Given find(QueueRef queue, long offset) {
         Optional<OpenLease> open = shard.ask(outcome -> shard.shard().leases().find(queue, offset, outcome));
@@ -73,8 +70,8 @@ public final class InFlight {
     }
 
     /**
-     * Has a group never get a message again that its members cannot handle: one that they were given by lease, or the next one of the
-     * partition. It stays in its topic.
+     * Makes a group skip a poison message: either a leased message or the partition's next one. The message stays in
+     * its topic.
      */
     public void skip(String group, String topicName, int partition, long offset) {
         Topic topic = shard.topic(topicName);
@@ -94,7 +91,7 @@ public final class InFlight {
         long first = Math.max(next, shard.shard().queues().minOffset(topic.queueNo(partition)));
         if (offset != first) {
             throw Refuse.illegal("offset: " + offset + " (expected: " + first
-                    + ", the next one of the group, or one that its members were given and have not done)");
+                    + ", the group's next offset, or that of an unacknowledged message)");
         }
         resets.goOnAt(queue.group(), List.of(new CommittedOffset(queue.group(), topic.name(), partition, offset + 1)));
     }

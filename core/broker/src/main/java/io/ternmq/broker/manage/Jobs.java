@@ -13,15 +13,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Work that takes its time, step by step at a rate, on the management threads. It ends with the process. Thread-safe. */
+/**
+ * Runs long admin jobs step by step, rate-limited, on the admin threads. Jobs do not survive a restart. Thread-safe.
+ */
 public final class Jobs {
-    /** So many run at a time. */
     static final int RUNNING_MAX = 16;
-    /** So many that have ended are remembered. */
+    /** The number of finished jobs that are retained. */
     static final int ENDED_MAX = 100;
-    /** So many steps that failed are told with the job. */
+    /** The number of failures reported with a job. */
     static final int FAILURES_MAX = 20;
-    /** What became of so many steps of a job is remembered, of the first ones. */
+    /** Outcomes are retained for this many initial steps of a job. */
     static final int OUTCOMES_MAX = 1_000;
 
     private static final int TICKS_A_SECOND = 10;
@@ -32,47 +33,44 @@ public final class Jobs {
     private final LongSupplier clockMs;
     private long lastId;
 
-    /** @param clockMs the time, in milliseconds since 1970 */
+    /** @param clockMs epoch milliseconds */
     Jobs(ScheduledExecutorService threads, LongSupplier clockMs) {
         this.threads = threads;
         this.clockMs = clockMs;
     }
 
-    /** What a job does. On one management thread at a time. */
+    /** The work of a job. Called by one admin thread at a time. */
     interface Work {
-        /** Does the next thing; a {@link RefusedException} says that this one cannot be done. @return false when nothing was left */
+        /**
+         * Performs the next step, or returns false if none is left. A {@link RefusedException} fails only this step.
+         */
         boolean step();
 
-        /** @return what the last step was about, such as a message's id */
+        /** Returns the subject of the last step, such as a message id. */
         String subject();
 
-        /** Nothing more will be done. */
+        /** Called once after the last step. */
         void end();
     }
 
-    /** How a job is. */
     public enum State {
-        /** It goes on. */
         RUNNING,
-        /** All was tried. */
+        /** All steps were attempted. */
         DONE,
-        /** Somebody stopped it. */
+        /** Stopped by an operator. */
         STOPPED,
-        /** It could not go on. */
+        /** Aborted by an error. */
         FAILED
     }
 
     /**
-     * How far a job has come.
+     * The status of a job.
      *
-     * @param id names it
-     * @param name what it does
-     * @param state how it is
-     * @param total how many steps there were to do when it began
-     * @param done how many were done
-     * @param failed how many could not be done
-     * @param failures why, the first ones
-     * @param started when it began
+     * @param name its description
+     * @param total the number of steps at the start
+     * @param done the successful steps
+     * @param failed the failed steps
+     * @param failures the reasons of the first failures
      */
     public record Job(
             long id,
@@ -85,22 +83,22 @@ public final class Jobs {
             Instant started) {}
 
     /**
-     * What became of a step.
+     * The outcome of a step.
      *
-     * @param subject what it was about, such as a message's id
-     * @param problem why it could not be done; null when it was
+     * @param subject such as a message id
+     * @param problem why the step failed; null if it succeeded
      */
     public record StepOutcome(String subject, @Nullable String problem) {}
 
-    /** @return what became of each step, the first {@value #OUTCOMES_MAX}; refuses when the job is not known any more */
+    /** Returns the outcomes of the first {@value #OUTCOMES_MAX} steps, or throws if the job is unknown. */
     public List<StepOutcome> outcomes(long id) {
         return find(id).outcomes();
     }
 
     /**
-     * Begins with the work.
+     * Starts a job.
      *
-     * @param perSecond so many steps at most
+     * @param perSecond the maximum number of steps per second
      */
     synchronized Job start(String name, long total, int perSecond, Work work) {
         if (perSecond < 1) {
@@ -110,7 +108,7 @@ public final class Jobs {
                 runs.values().stream().filter(run -> run.state == State.RUNNING).count();
         if (running >= RUNNING_MAX) {
             throw new RefusedException(
-                    Refusal.BUSY, "jobs: " + running + " run (expected: fewer than " + RUNNING_MAX + ")");
+                    Refusal.BUSY, "jobs: " + running + " running (expected: fewer than " + RUNNING_MAX + ")");
         }
         Run run = new Run(++lastId, name, total, perSecond, work, Instant.ofEpochMilli(clockMs.getAsLong()));
         runs.put(run.id, run);
@@ -124,7 +122,7 @@ public final class Jobs {
         return run.view();
     }
 
-    /** @return all that are known, the newest first */
+    /** Returns all retained jobs, newest first. */
     public synchronized List<Job> list() {
         return runs.values().stream()
                 .map(Run::view)
@@ -132,12 +130,11 @@ public final class Jobs {
                 .toList();
     }
 
-    /** @return the job; refuses when it is not known any more */
+    /** Returns the job, or throws if it is unknown. */
     public Job get(long id) {
         return find(id).view();
     }
 
-    /** Has a job do nothing more. @return how far it has come */
     Job stop(long id) {
         Run run = find(id);
         run.stops = true;
@@ -148,12 +145,12 @@ public final class Jobs {
         Run run = runs.get(id);
         if (run == null) {
             throw new RefusedException(
-                    Refusal.UNKNOWN_MESSAGE, "job: " + id + " (expected: one that runs or ended lately)");
+                    Refusal.UNKNOWN_MESSAGE, "job: " + id + " (expected: a running or recently finished job)");
         }
         return run;
     }
 
-    /** A job that runs: a tenth of a second's steps at a time. */
+    /** A running job. Each tick performs the steps of 100 ms. */
     private final class Run {
         private final long id;
         private final String name;

@@ -1,13 +1,12 @@
 package io.ternmq.broker.manage;
 
 /**
- * Which messages are looked for.
+ * A message search by key or tag.
  *
- * @param topic their topic
- * @param byTag whether the key is their tag
- * @param key one of their keys, or their unique key
- * @param fromMs stored then or later, in milliseconds since 1970
- * @param toMs stored then or before, in milliseconds since 1970
- * @param countMax at most so many
+ * @param byTag whether {@code key} is a tag
+ * @param key a message key or unique key
+ * @param fromMs the earliest store time, inclusive, in epoch milliseconds
+ * @param toMs the latest store time, inclusive
+ * @param countMax the maximum number of results
  */
 public record KeyQuery(String topic, boolean byTag, String key, long fromMs, long toMs, int countMax) {}

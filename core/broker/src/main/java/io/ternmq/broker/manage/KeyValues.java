@@ -9,8 +9,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Texts that tools and clients keep in the log, by namespace and key. What the broker keeps there of its own is refused: it may be secret.
- * Management threads only.
+ * The key-value settings that tools and clients store in the log, by namespace. The broker's internal namespaces are
+ * rejected because they may hold secrets. Admin threads only.
  */
 public final class KeyValues {
     private final ShardAccess shard;
@@ -19,13 +19,11 @@ public final class KeyValues {
         this.shard = shard;
     }
 
-    /** @return the value, if there is one */
     public Optional<String> get(SettingKey key) {
         refuseOwn(key.namespace());
         return Optional.ofNullable(shard.catalog().setting(key));
     }
 
-    /** @return all values of a namespace, by key */
     public Map<String, String> in(String namespace) {
         refuseOwn(namespace);
         Map<String, String> found = new TreeMap<>();
@@ -37,13 +35,13 @@ public final class KeyValues {
         return found;
     }
 
-    /** Keeps a value, in the place of an earlier one; durable when it returns. @return the value */
+    /** Stores and returns the value. Durable on return. */
     public String put(SettingKey key, String value) {
         refuseOwn(key.namespace());
         return shard.ask(outcome -> StateCommands.putSetting(key, value, outcome));
     }
 
-    /** @return whether there was such a value */
+    /** Removes the value and returns whether it existed. */
     public boolean remove(SettingKey key) {
         refuseOwn(key.namespace());
         return shard.<Boolean>ask(outcome -> StateCommands.deleteSetting(key, outcome));
@@ -52,7 +50,7 @@ public final class KeyValues {
     private static void refuseOwn(String namespace) {
         if (SettingKey.isOwn(namespace)) {
             throw new RefusedException(
-                    Refusal.NOT_PERMITTED, "namespace: " + namespace + " (expected: one of clients)");
+                    Refusal.NOT_PERMITTED, "namespace: " + namespace + " (expected: one that is not internal)");
         }
     }
 }

@@ -19,11 +19,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Answers operators and their tools. A request is a function of {@link Desk}; it runs on one of two threads of its own, which may wait for the
- * shard and the disk, and are started by the first request. Thread-safe.
+ * Executes admin requests. A request is a function of {@link Desk} and runs on one of two admin threads, which may
+ * block on the shard and the disk. The threads start with the first request. Thread-safe.
  */
 public final class Management implements AutoCloseable {
-    /** So many requests wait at most; more are refused. */
+    /** The queue capacity; further requests are rejected. */
     public static final int WAITING_MAX = 1_024;
 
     private static final int THREADS = 2;
@@ -38,9 +38,8 @@ public final class Management implements AutoCloseable {
     private final ScheduledThreadPoolExecutor threads = new ScheduledThreadPoolExecutor(THREADS, this::thread);
 
     /**
-     * @param broker the shard and who is connected to it
-     * @param terms of messages that operators send again
-     * @param brokerName that clients see
+     * @param terms the options for messages that operators resend
+     * @param brokerName the name that clients see
      */
     public Management(Broker broker, SendTerms terms, String brokerName) {
         this.clockMs = broker.shard()::timeMs;
@@ -55,48 +54,47 @@ public final class Management implements AutoCloseable {
     }
 
     /**
-     * Asks something.
+     * Submits a request.
      *
-     * @param client who asks
-     * @param request must not outlive the call: what it returns is a copy
-     * @param answer given in the client's event loop
+     * @param request must return a copy of its data and keep no reference after the call
+     * @param answer called on the client's event loop
      */
     public <T> void ask(Client client, Function<Desk, T> request, Answer<? super T> answer) {
         if (threads.getQueue().size() >= WAITING_MAX || threads.isShutdown()) {
             answer.refused(RefusedException.busy());
         } else {
-            Principal who = client.principal(); // that of this request: the next one may be another's
+            Principal who = client.principal(); // captured now: the client's next request may have another principal
             threads.execute(() -> client.replies().run(answered(new Desk(client, who, shared), request, answer)));
         }
     }
 
-    /** Asks on the calling thread, which may wait as management threads do: for who starts a server. @return the answer */
+    /** Runs a request as the owner on the calling thread, which may block. For server startup. */
     public <T> T askHere(Function<Desk, T> request) {
         return request.apply(new Desk(shared.operator(), Principal.OWNER, shared));
     }
 
-    /** @return how many requests wait, those included that are to be done later */
+    /** Returns the number of queued requests, including scheduled tasks. */
     public int waitingCount() {
         return threads.getQueue().size();
     }
 
-    /** @return the time as the log has it, in milliseconds since 1970 */
+    /** Returns the shard's time in epoch milliseconds. */
     public long timeMs() {
         return clockMs.getAsLong();
     }
 
     /**
-     * Does something again and again, from now on until it is closed. What fails once is tried again the next time. The first time comes
-     * soon: so the archive of loaded classes has what it needs, which is made while a server runs for a second.
+     * Runs a task periodically until this executor is closed, even after a failure. The first run comes early, so that
+     * its classes are in the CDS archive, which is recorded during a one-second server run.
      */
     public void every(long periodMs, Consumer<Desk> work) {
         var unused = threads.scheduleWithFixedDelay(
                 () -> {
                     try {
                         work.accept(new Desk(shared.operator(), Principal.OWNER, shared));
-                    } catch (RuntimeException failed) { // or it would never be done again
+                    } catch (RuntimeException failed) { // otherwise the executor would cancel the task
                         if (!isStopped(failed)) {
-                            LOG.warn("What is done every {} ms failed: {}", periodMs, failed.toString());
+                            LOG.warn("A periodic admin task failed, retrying in {} ms: {}", periodMs, failed.toString());
                         }
                     }
                 },
@@ -105,7 +103,7 @@ public final class Management implements AutoCloseable {
                 TimeUnit.MILLISECONDS);
     }
 
-    /** Its log says why by itself; in a cluster another node goes on. */
+    /** A stopped shard logs the reason itself, and in a cluster another node takes over. */
     private static boolean isStopped(RuntimeException failed) {
         return failed instanceof RefusedException refused && refused.refusal() == Refusal.STOPPED;
     }
@@ -118,14 +116,14 @@ public final class Management implements AutoCloseable {
             return told(() -> answer.refused(why), answer);
         } catch (IllegalArgumentException wrong) {
             return told(() -> answer.refused(Refuse.illegal(String.valueOf(wrong.getMessage()))), answer);
-        } catch (Throwable failed) { // be it an error, such as no memory for a large answer: who asked must hear of it
-            LOG.error("A request of '{}' failed", desk.client().id(), failed);
-            return () -> answer.unknown("the server's log says why");
+        } catch (Throwable failed) { // the caller must get a response even after an Error, such as running out of memory for a large response
+            LOG.error("An admin request from '{}' failed", desk.client().id(), failed);
+            return () -> answer.unknown("see the server log");
         }
     }
 
     private static Completion told(Completion step, Answer<?> answer) {
-        return step.otherwise(() -> answer.unknown("the answer could not be made"));
+        return step.otherwise(() -> answer.unknown("the response could not be built"));
     }
 
     private Thread thread(Runnable work) {
@@ -134,7 +132,10 @@ public final class Management implements AutoCloseable {
         return thread;
     }
 
-    /** Lets what runs end and drops what waits. Without an interrupt, which would close the file that is read, for the shard as well. */
+    /**
+     * Waits for running requests and drops queued ones. Does not interrupt, because that would close the file channel
+     * shared with the shard.
+     */
     @Override
     public void close() {
         threads.getQueue().clear();

@@ -6,7 +6,7 @@ import io.ternmq.protocol.message.PropertyNames;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** Lets pass what really has the key or tag: different ones may have one hash. */
+/** Passes on only the records that really have the key or tag, filtering out hash collisions. */
 final class MatchingRecords implements RecordSink {
     private final KeyQuery query;
     private final RecordSink next;

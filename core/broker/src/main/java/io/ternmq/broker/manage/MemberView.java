@@ -4,15 +4,12 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client that belongs to a group.
+ * A client in a group.
  *
- * @param group the group's name
- * @param role whether it consumes or produces
- * @param clientId what it calls itself
- * @param address host and port that it connects from
- * @param language the language that it is written in
- * @param version its version, as its protocol counts
- * @param since when it joined its first group; null when it has just left
+ * @param address its remote host and port
+ * @param language the language of its client library
+ * @param version its protocol-specific version number
+ * @param since when it joined its first group; null if it has just left
  */
 public record MemberView(
         String group,
@@ -22,11 +19,8 @@ public record MemberView(
         String language,
         int version,
         @Nullable Instant since) {
-    /** What a member does. */
     public enum Role {
-        /** It takes messages. */
         CONSUMER,
-        /** It sends messages. */
         PRODUCER
     }
 }

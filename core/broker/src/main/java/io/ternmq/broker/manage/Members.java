@@ -5,7 +5,7 @@ import io.ternmq.broker.access.ConsumerTrial;
 import io.ternmq.protocol.message.OffsetMessageId;
 import java.util.concurrent.CompletableFuture;
 
-/** Consumers that are connected, asked themselves. Management threads only; they do not wait for what a consumer answers. */
+/** Sends admin requests to connected consumers. Admin threads only; they do not block on the response. */
 public final class Members {
     private final ShardAccess shard;
 
@@ -14,20 +14,19 @@ public final class Members {
     }
 
     /**
-     * Asks a member how it is.
+     * Requests a member's runtime status. Throws if it is not connected; the future fails if it does not respond.
      *
-     * @param withThreads whether it also tells what its threads do
-     * @return what it says; refuses when it is not connected, and fails with a refusal when it does not answer
+     * @param withThreads whether to include a thread dump
      */
     public CompletableFuture<ConsumerReport> describe(String group, String clientId, boolean withThreads) {
         return shard.broker().consumerQuestions().describe(group, clientId, withThreads);
     }
 
     /**
-     * Has a member handle a message out of turn. The group's progress stays as it is.
+     * Makes a member consume a message directly, without changing the group's offsets. Throws if the message or member
+     * does not exist; the future fails if the member does not respond.
      *
-     * @param id given by the message's sender, or its offset id
-     * @return how it went; refuses when there is no such message or member, and fails with a refusal when it does not answer
+     * @param id the producer-assigned id or the offset id
      */
     public CompletableFuture<ConsumerTrial> consume(String group, String clientId, String topic, String id) {
         shard.who().toOperate();

@@ -8,9 +8,9 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Goes through several queues together, in the order in which their messages were stored. One thread. */
+/** Merges the scans of several queues in store-time order. Not thread-safe. */
 final class MergedWalk {
-    /** Bodies of a page take so much together, unless the first alone is larger. */
+    /** The limit on the total body size of a page. A single message may exceed it. */
     static final int PAGE_BYTES_MAX = 4 * 1024 * 1024;
 
     private static final String SEPARATOR = ".";
@@ -18,19 +18,19 @@ final class MergedWalk {
     private final List<PartitionWalk> walks;
     private final boolean newestFirst;
 
-    /** @param walks of different queues, all in that direction */
+    /** @param walks scans of distinct queues, all in the same direction */
     MergedWalk(List<PartitionWalk> walks, boolean newestFirst) {
         this.walks = walks;
         this.newestFirst = newestFirst;
     }
 
-    /** @return the next messages, at most so many; next is null when nothing more comes */
+    /** Returns the next page. Its cursor is null at the end. */
     Page<MessageView> page(int limit) {
         List<MessageView> found = take(limit);
         return new Page<>(found, walks.stream().allMatch(PartitionWalk::isOver) ? null : cursor());
     }
 
-    /** @return the next messages, at most so many; fewer also when enough was looked at */
+    /** Returns up to {@code limit} messages; fewer if the scan budget runs out. */
     List<MessageView> take(int limit) {
         List<MessageView> found = new ArrayList<>();
         long bytes = 0;
@@ -47,7 +47,7 @@ final class MergedWalk {
         return found;
     }
 
-    /** @return the walk that has the next message; null when none has, or it is not known as too much was looked at */
+    /** Returns the scan that has the next message; null at the end or if the scan budget has run out. */
     private @Nullable PartitionWalk next() {
         PartitionWalk next = null;
         MessageView best = null;
@@ -69,14 +69,14 @@ final class MergedWalk {
         return newestFirst ? order > 0 : order < 0;
     }
 
-    /** @return with which {@link #positions} knows where each queue can be gone on with */
+    /** Encodes each queue's position; {@link #positions} decodes it. */
     String cursor() {
         return walks.stream()
                 .map(walk -> walk.queueNo() + "-" + walk.position())
                 .collect(Collectors.joining(SEPARATOR));
     }
 
-    /** @return by queue, where a walk goes on; refuses what is no cursor */
+    /** Decodes a cursor into positions by queue number, or throws if it is malformed. */
     static Map<Integer, Long> positions(String cursor) {
         Map<Integer, Long> positions = new HashMap<>();
         for (String part : cursor.isEmpty() ? new String[0] : cursor.split("\\.", -1)) {
@@ -93,6 +93,6 @@ final class MergedWalk {
     }
 
     private static RefusedException wrong(String cursor) {
-        return Refuse.illegal("cursor: " + cursor + " (expected: what the page before gave as next)");
+        return Refuse.illegal("cursor: " + cursor + " (expected: the 'next' value of the previous page)");
     }
 }

@@ -13,16 +13,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which messages of a topic are looked at, and in which order.
+ * Selects and orders the messages of a topic for browsing.
  *
- * @param topic their topic
- * @param partition the only partition, or null for all
- * @param newestFirst whether the newest come first
- * @param from stored then or later; null for the oldest that are kept
- * @param to stored before then; null for the newest
- * @param offset of the first one; only with a partition, else null
- * @param filter which of them
- * @param bodyBytesMax so much of each body at most
+ * @param partition null for all
+ * @param from the earliest store time, inclusive; null for no limit
+ * @param to the latest store time, exclusive; null for no limit
+ * @param offset the offset to start at, which requires a partition; may be null
+ * @param bodyBytesMax bodies are truncated to this size
  */
 public record MessageQuery(
         String topic,
@@ -34,7 +31,6 @@ public record MessageQuery(
         Filter filter,
         int bodyBytesMax) {
 
-    /** Checks that the parts fit together. */
     public MessageQuery {
         if (offset != null && partition == null) {
             throw Refuse.illegal("partition: none (expected: one, since there is an offset)");
@@ -42,22 +38,19 @@ public record MessageQuery(
     }
 
     /**
-     * Which messages pass; null lets all pass.
+     * Conditions that a message must meet. A null component matches everything.
      *
-     * @param tag their tag
-     * @param sql an SQL92 expression over their properties
-     * @param text their body contains it, in UTF-8
-     * @param key one of their keys
+     * @param sql an SQL92 expression over the properties
+     * @param text a substring of the UTF-8 body
+     * @param key one of the message's keys
      */
     public record Filter(
             @Nullable String tag,
             @Nullable String sql,
             @Nullable String text,
             @Nullable String key) {
-        /** Everything. */
         public static final Filter ALL = new Filter(null, null, null);
 
-        /** A filter that passes any key. */
         public Filter(@Nullable String tag, @Nullable String sql, @Nullable String text) {
             this(tag, sql, text, null);
         }
@@ -66,7 +59,7 @@ public record MessageQuery(
             return tag == null ? 0 : TagHash.of(tag);
         }
 
-        /** @return what looks at records, for one thread; refuses an expression that cannot be understood */
+        /** Compiles the filter for use by one thread. Throws if the SQL expression is invalid. */
         Test test() {
             try {
                 RecordMatcher matcher =
@@ -98,7 +91,6 @@ public record MessageQuery(
         }
     }
 
-    /** Looks at a record. */
     @FunctionalInterface
     interface Test {
         boolean passes(MessageRecord record);

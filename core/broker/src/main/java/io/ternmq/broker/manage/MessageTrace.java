@@ -5,37 +5,34 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The way of one message: what each group made of it, and what clients have told about it.
+ * The trace of one message: its state in each group, and the trace events that clients reported.
  *
- * @param message as it is stored
- * @param groups those that consume its topic, by name
- * @param reports of clients that have tracing switched on, the oldest first
- * @param isReported whether any client has reported on the message; where not, clients do not trace, or what they said is gone
+ * @param groups the groups that consume its topic, sorted by name
+ * @param reports events from clients with tracing enabled, oldest first
+ * @param isReported false if clients do not trace or their events have been deleted
  */
 public record MessageTrace(MessageView message, List<GroupTrace> groups, List<Report> reports, boolean isReported) {
-    /** How a message stands for a group. */
+    /** The state of a message in a group. */
     public enum Standing {
-        /** It was not given to the group yet. */
+        /** Not yet delivered. */
         WAITING,
-        /** A member has it. */
+        /** Delivered and not yet acknowledged. */
         HELD,
-        /** It failed, and is given again later. */
+        /** Failed and waiting for redelivery. */
         RETRYING,
-        /** It is done: handled, or not wanted by the group's filter. */
+        /** Acknowledged or filtered out. */
         DONE,
-        /** It failed too often. */
+        /** Dead-lettered. */
         DEAD
     }
 
     /**
-     * What a group made of it.
+     * The message's history in one group.
      *
-     * @param group its name
-     * @param standing how it stands
-     * @param attempts how often it was given and not done, as far as is known
-     * @param failures when it came back, the oldest first
-     * @param holder host and port of who has it; null when nobody has, or who took it by offset
-     * @param until when it is given again, or leaves its holder; null where that is not known
+     * @param attempts the known number of unacknowledged deliveries
+     * @param failures oldest first
+     * @param holder host and port of the consumer that holds the lease; null if there is none or it pulled by offset
+     * @param until when it is redelivered or its lease expires; null if unknown
      */
     public record GroupTrace(
             String group,
@@ -46,13 +43,13 @@ public record MessageTrace(MessageView message, List<GroupTrace> groups, List<Re
             @Nullable Instant until) {}
 
     /**
-     * A member of the group could not handle it.
+     * A failed delivery.
      *
-     * @param time when it came back
-     * @param attempt which attempt had failed, from 1
-     * @param consumer host and port of the member; null when it is not known
-     * @param reason why, as the member's client says; null where it does not
-     * @param isLast whether it became a dead letter
+     * @param time when the message was sent back
+     * @param attempt the attempt number, from 1
+     * @param consumer host and port of the consumer; null if unknown
+     * @param reason as reported by the client; may be null
+     * @param isLast whether the message was then dead-lettered
      */
     public record Failure(
             Instant time,
@@ -61,25 +58,24 @@ public record MessageTrace(MessageView message, List<GroupTrace> groups, List<Re
             @Nullable String reason,
             boolean isLast) {}
 
-    /** What a client was about to do, or had done. */
+    /** The type of a client's trace event. */
     public enum Deed {
-        /** It sent the message. */
+        /** The message was sent. */
         SENT,
-        /** It began to handle it. */
+        /** Processing began. */
         BEGAN,
-        /** It handled it. */
+        /** Processing ended. */
         HANDLED
     }
 
     /**
-     * What a client told about the message.
+     * A trace event reported by a client.
      *
-     * @param time by its clock
-     * @param deed what it did
-     * @param group of the client
-     * @param client its host; null where it does not say
-     * @param tookMs how long it took; null for what had only begun
-     * @param isSuccess whether it went well; null for what had only begun
+     * @param time by the client's clock
+     * @param deed the event type
+     * @param client its host; null if not reported
+     * @param tookMs the duration; null for a start event
+     * @param isSuccess null for a start event
      */
     public record Report(
             Instant time,

@@ -13,25 +13,22 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A message as it lies in a queue.
+ * A stored message.
  *
- * @param id that its sender gave it, or its offset id
- * @param offsetId the id that says where it lies
- * @param topic its topic
- * @param partition its partition
- * @param offset its number there
- * @param key its keys with blanks between; null without any
- * @param tag its tag; null without one
- * @param sent when it was made, by its sender's clock
- * @param stored when it was stored
- * @param sender host and port that it was sent from
- * @param attempts how often it failed to be consumed
- * @param properties everything that its sender and the server noted on it
- * @param bodyBytes the length of its body as it was sent
- * @param body as it was sent, unpacked where that is possible; of a long one the beginning, where that was asked for
- * @param packed whether the body is still packed, in a way that is not known here
+ * @param id the producer-assigned id, or else the offset id
+ * @param offsetId the id that encodes its log position
+ * @param key its keys, separated by spaces; null if none
+ * @param tag null if none
+ * @param sent the creation time by the producer's clock
+ * @param stored the store time
+ * @param sender host and port of the producer
+ * @param attempts the number of failed deliveries
+ * @param properties user and system properties
+ * @param bodyBytes the length of the whole body
+ * @param body decompressed if possible, and truncated if requested
+ * @param packed whether the body is still compressed, with an unsupported codec
  */
-@SuppressWarnings("ArrayRecordComponent") // messages are shown, never compared
+@SuppressWarnings("ArrayRecordComponent")
 public record MessageView(
         String id,
         String offsetId,
@@ -49,7 +46,7 @@ public record MessageView(
         byte[] body,
         boolean packed) {
 
-    /** @return a copy of a record that was checked, with so much of its body at most */
+    /** Copies a validated record, truncating its body to {@code bodyBytesMax}. */
     public static MessageView of(MessageRecord record, int bodyBytesMax) {
         Map<String, String> properties = new LinkedHashMap<>();
         record.forEachProperty(properties::put);
@@ -75,7 +72,6 @@ public record MessageView(
                 isPacked);
     }
 
-    /** @return its keys; none when it has none */
     List<String> keys() {
         return key == null ? List.of() : List.of(key.split(" ", -1));
     }

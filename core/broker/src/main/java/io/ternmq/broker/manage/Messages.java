@@ -30,14 +30,14 @@ import java.util.stream.IntStream;
 import org.agrona.collections.LongArrayList;
 import org.jspecify.annotations.Nullable;
 
-/** Messages: looks through them and finds single ones. Management threads only. */
+/** Browses and looks up messages. Admin threads only. */
 public final class Messages {
-    /** So many partitions are looked through together at most. */
+    /** The maximum number of partitions in one scan. */
     static final int PARTITIONS_MAX = 256;
-    /** For one page so many messages are looked at at most, in search of those that pass a filter. */
+    /** The maximum number of messages examined for one filtered page. */
     static final int SCAN_COUNT_MAX = 50_000;
 
-    /** In so many topics a message is looked for at the same time. */
+    /** The maximum number of topics in a search across all topics. */
     static final int TOPICS_MAX = 10_000;
 
     private static final long SCAN_BYTES_MAX = 64L * 1024 * 1024;
@@ -50,23 +50,27 @@ public final class Messages {
     }
 
     /**
-     * Looks through the messages of a topic, in the order in which they were stored.
-     *
-     * @return a page; with a filter it may be empty and have a next one, since a page looks at a limited number of messages
+     * Browses a topic in store-time order. The scan per page is limited, so a filtered page may be empty and still
+     * have a next page.
      */
     public Page<MessageView> browse(MessageQuery query, Page.Request page) {
         return walk(List.of(shard.topic(query.topic())), query, page.after()).page(page.limit());
     }
 
     /**
-     * Messages of a topic that have come lately.
+     * Newly arrived messages.
      *
-     * @param items the oldest first
-     * @param cursor with which the next ones are asked for
+     * @param items oldest first
+     * @param cursor to pass to the next call
      */
     public record News(List<MessageView> items, String cursor) {}
 
-    /** @param query oldest first; @return what has come since the cursor was given; with an empty one nothing, only where to go on */
+    /**
+     * Returns the messages stored since the cursor was issued. An empty cursor yields no messages, only a cursor at
+     * the end.
+     *
+     * @param query must be oldest first
+     */
     public News news(MessageQuery query, String cursor, int limit) {
         Topic topic = shard.topic(query.topic());
         if (!cursor.isEmpty()) {
@@ -80,14 +84,13 @@ public final class Messages {
         return new News(List.of(), ends);
     }
 
-    /** @return the newest messages of a topic */
     public Page<MessageView> newest(String topic, Page.Request page) {
         MessageQuery all =
                 new MessageQuery(topic, null, true, null, null, null, MessageQuery.Filter.ALL, Integer.MAX_VALUE);
         return browse(all, page);
     }
 
-    /** @param topics all are looked through together, whatever topic the query names */
+    /** @param topics scanned together; the query's topic is ignored */
     MergedWalk walk(List<Topic> topics, MessageQuery query, String cursor) {
         Map<Integer, Long> positions = MergedWalk.positions(cursor);
         var budget = new PartitionWalk.Budget(SCAN_COUNT_MAX, SCAN_BYTES_MAX);
@@ -112,7 +115,7 @@ public final class Messages {
         int count = shard.readableQueues(topic);
         if (count > PARTITIONS_MAX) {
             throw Refuse.illegal("partition: none (expected: one, since the topic has " + count + " and at most "
-                    + PARTITIONS_MAX + " are looked through together)");
+                    + PARTITIONS_MAX + " can be browsed together)");
         }
         return IntStream.range(0, count).toArray();
     }
@@ -139,7 +142,11 @@ public final class Messages {
         return shard.shard().reader().offsetOfTime(queueNo, time.toEpochMilli(), shard.scratch());
     }
 
-    /** @param id given by its sender, or its offset id; @return the whole message; refuses when the topic has none */
+    /**
+     * Returns the whole message, or throws if the topic does not have it.
+     *
+     * @param id the producer-assigned id or the offset id
+     */
     public MessageView get(String topic, String id) {
         return find(topic, id).orElseThrow(() -> unknown(topic, id));
     }
@@ -159,7 +166,7 @@ public final class Messages {
                 : Optional.of(found.get(0));
     }
 
-    /** @return the message whose offset id that is, of whichever topic */
+    /** Returns the message with this offset id, in any topic. */
     Optional<MessageView> atOffsetId(String id) {
         try {
             return Optional.ofNullable(at(OffsetMessageId.decode(id).position(), Integer.MAX_VALUE));
@@ -168,7 +175,7 @@ public final class Messages {
         }
     }
 
-    /** @return the messages of the topic that have the key, newest first, at most so many; refuses when there is no such topic */
+    /** Returns the topic's messages with this key, newest first. Throws if the topic does not exist. */
     public List<MessageView> byKey(String topic, String key, int countMax, int bodyBytesMax) {
         return withKey(
                 shard.topic(topic).name(),
@@ -179,16 +186,15 @@ public final class Messages {
     }
 
     /**
-     * Looks in all topics; refuses when there are too many for that.
+     * Searches all topics, newest first. Throws if there are too many topics.
      *
      * @param text an id or a key
-     * @return the messages that have it, newest first, at most so many
      */
     public List<MessageView> anywhere(String text, int countMax, int bodyBytesMax) {
         Collection<Topic> topics = shard.catalog().topics();
         if (topics.size() > TOPICS_MAX) {
             throw Refuse.illegal("topics: " + topics.size() + " (expected: at most " + TOPICS_MAX
-                    + ", to look for a message in all of them; look in one)");
+                    + " for a search across all topics; specify a topic)");
         }
         Map<String, MessageView> found = new LinkedHashMap<>();
         atOffsetId(text).ifPresent(message -> found.put(message.offsetId(), message));
@@ -208,7 +214,7 @@ public final class Messages {
                 .toList();
     }
 
-    /** @return the messages of the topic that have the id, newest first, without their bodies; at most so many */
+    /** Returns the topic's messages with this id, newest first, without their bodies. */
     List<MessageView> byId(String topic, String id, int countMax) {
         return withKey(topic, id, countMax, 0, message -> message.id().equals(id));
     }
@@ -233,9 +239,9 @@ public final class Messages {
     }
 
     /**
-     * Finds messages that have a key or tag, or whose sender gave them that id; newest first.
+     * Finds messages by key, tag or producer-assigned id, newest first.
      *
-     * @param sink takes their records, until it returns false
+     * @param sink receives the records until it returns false
      */
     public void find(KeyQuery query, RecordSink sink) {
         long[] positions = query.byTag() ? positionsByTag(query) : positionsByKey(query);
@@ -269,19 +275,18 @@ public final class Messages {
         return positions.toLongArray();
     }
 
-    /** What the index knows of a partition's messages. */
+    /** Index entries of a partition, with its offset range. */
     public record Indexed(long begin, long end, List<IndexedMessage> messages) {}
 
     /**
-     * What the index knows of a message.
+     * An index entry.
      *
-     * @param position where its record lies in the log
-     * @param sizeBytes how long that is; 0 where there is no message any more
-     * @param tagHash of its tag
+     * @param position the record's log position
+     * @param sizeBytes the record size; 0 if the message no longer exists
      */
     public record IndexedMessage(long position, int sizeBytes, int tagHash) {}
 
-    /** @return what the index knows of so many messages, from that offset on; refuses when there is no such partition */
+    /** Returns index entries starting at an offset. Throws if the partition does not exist. */
     public Indexed index(String topicName, int partition, long from, int countMax) {
         Topic topic = shard.topic(topicName);
         int queueNo = topic.queueNo(partitions(topic, partition)[0]);
@@ -297,13 +302,11 @@ public final class Messages {
     }
 
     /**
-     * Shows the messages that a group gets next, taken by its members or not.
+     * Reads the messages from a group's committed offsets on, whether leased or not, without consuming them.
      *
-     * @param partition the only one, or null for all
-     * @param countMax so many at most
-     * @param bytesMax so many bytes of each partition at most
-     * @param sink takes their records
-     * @return how many are behind those that were shown
+     * @param partition null for all
+     * @param bytesMax the limit per partition
+     * @return the number of messages remaining after those read
      */
     public long peek(
             String group, String topicName, @Nullable Integer partition, int countMax, int bytesMax, RecordSink sink) {
@@ -328,7 +331,7 @@ public final class Messages {
         return rest;
     }
 
-    /** @return the message whose record began there once; null when there is none any more */
+    /** Returns the message originally stored at this position; null if it no longer exists. */
     @Nullable
     MessageView at(long position, int bodyBytesMax) {
         MessageView[] found = {null};
@@ -341,10 +344,9 @@ public final class Messages {
     }
 
     /**
-     * Reads the message whose id names a position, wherever it was moved since; one that is not decided, too.
+     * Reads the message originally stored at this position, even if it was relocated or is a half message.
      *
-     * @param sink takes its record
-     * @return false when there is none any more
+     * @return false if it no longer exists
      */
     public boolean read(long position, RecordSink sink) {
         if (shard.broker().readMessage(position, sink, shard.scratch())) {

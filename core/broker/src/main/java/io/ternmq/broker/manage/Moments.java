@@ -3,11 +3,11 @@ package io.ternmq.broker.manage;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
-/** Times of the log as operators see them. */
+/** Converts log timestamps for admin responses. */
 final class Moments {
     private Moments() {}
 
-    /** @return the moment of so many milliseconds since 1970; null for a negative number, which says that there is none */
+    /** Converts epoch milliseconds; a negative value means none and yields null. */
     static @Nullable Instant of(long timeMs) {
         return timeMs < 0 ? null : Instant.ofEpochMilli(timeMs);
     }

@@ -2,11 +2,11 @@ package io.ternmq.broker.manage;
 
 import io.ternmq.broker.command.RefusedException;
 
-/** Reads numbers that callers wrote. */
+/** Parses numeric request parameters. */
 final class Numbers {
     private Numbers() {}
 
-    /** Refuses what is no number from {@code min} to {@code max}. */
+    /** Throws unless the text is an integer from {@code min} to {@code max}. */
     static int parse(String name, String text, int min, int max) {
         try {
             int value = Integer.parseInt(text);

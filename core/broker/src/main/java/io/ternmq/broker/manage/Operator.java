@@ -22,7 +22,10 @@ import io.ternmq.protocol.message.PropertyNames;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
-/** Who sends messages again for an operator, or by the clock. It has no event loop: answers are given on the shard's thread. Thread-safe. */
+/**
+ * The broker's internal producer, used for resends, audit entries and schedules. It has no event loop, so callbacks
+ * run on the shard thread. Thread-safe.
+ */
 public final class Operator implements Client {
     private final Shard shard;
     private final HostAddress address;
@@ -31,7 +34,6 @@ public final class Operator implements Client {
     private final Principal principal;
     private final MemoryLimit.Share memory = new MemoryLimit(Long.MAX_VALUE, Long.MAX_VALUE).newShare();
 
-    /** @param terms of the messages that are sent */
     public Operator(Broker broker, SendTerms terms) {
         this.shard = broker.shard();
         this.address = terms.storeHost();
@@ -48,12 +50,12 @@ public final class Operator implements Client {
         this.principal = principal;
     }
 
-    /** @return one who may do no more than who has asked for it */
+    /** Returns a producer restricted to the given principal's permissions. */
     Operator of(Principal who) {
         return who == principal ? this : new Operator(this, who);
     }
 
-    /** Sends a message and waits until it is stored. Management threads only. @return where it lies */
+    /** Sends a message and blocks until it is stored. Admin threads only. */
     public SentMessage send(Draft draft) {
         CompletableFuture<SentMessage> stored = new CompletableFuture<>();
         sending.send(this, draft, new SendAnswer() {
@@ -103,7 +105,7 @@ public final class Operator implements Client {
 
     @Override
     public void later(long delayMs, Completion step) {
-        step.finish(); // only who waits for messages asks for this
+        step.finish(); // only long polls use a delay
     }
 
     @Override

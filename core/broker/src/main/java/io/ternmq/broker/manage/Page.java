@@ -10,34 +10,29 @@ import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A part of a list that may be long.
+ * One page of a list.
  *
- * @param items in their order
- * @param next with which the next part is asked for; null when this was the last
- * @param <T> what is listed
+ * @param next the cursor of the next page; null on the last page
  */
 public record Page<T>(List<T> items, @Nullable String next) {
-    /** Larger pages are cut to this. */
+    /** The maximum page size. */
     public static final int LIMIT_MAX = 1_000;
 
-    /** Keeps a copy of the list. */
     public Page {
         items = List.copyOf(items);
     }
 
     /**
-     * Which part is wanted.
+     * A page request.
      *
-     * @param after what came as {@link Page#next} with the part before; empty for the first
-     * @param limit at most so many; 1 to {@value #LIMIT_MAX}
+     * @param after the {@link Page#next} of the previous page; empty for the first page
+     * @param limit 1 to {@value #LIMIT_MAX}
      */
     public record Request(String after, int limit) {
-        /** The beginning. */
         public static Request first(int limit) {
             return new Request("", limit);
         }
 
-        /** Checks the limit. */
         public Request {
             if (limit < 1 || limit > LIMIT_MAX) {
                 throw Refuse.illegal("limit: " + limit + " (expected: 1.." + LIMIT_MAX + ")");
@@ -45,7 +40,7 @@ public record Page<T>(List<T> items, @Nullable String next) {
         }
     }
 
-    /** Cuts a page out of what has no order yet, by name, without sorting all of it. */
+    /** Selects a page in name order from an unsorted collection, without sorting all of it. */
     public static <S> Page<S> byName(Collection<S> all, Function<S, String> name, Request request) {
         Comparator<S> order = Comparator.comparing(name);
         PriorityQueue<S> first = new PriorityQueue<>(request.limit + 1, order.reversed());
@@ -66,7 +61,6 @@ public record Page<T>(List<T> items, @Nullable String next) {
         return new Page<>(part, name.apply(part.get(part.size() - 1)));
     }
 
-    /** An item and what it is ranked by. */
     private record Ranked<S>(S item, double value, String name) {
         static final Comparator<Ranked<?>> HIGHEST_FIRST =
                 Comparator.<Ranked<?>>comparingDouble(one -> -one.value).thenComparing(Ranked::name);
@@ -76,7 +70,10 @@ public record Page<T>(List<T> items, @Nullable String next) {
         }
     }
 
-    /** Cuts a page out of a ranking, highest first. What moves in it between two pages may be missed or come twice. */
+    /**
+     * Selects a page in descending order of value. An item whose value changes between pages may be missed or
+     * repeated.
+     */
     static <S> Page<S> byValue(
             Collection<S> all, ToDoubleFunction<S> value, Function<S, String> name, Request request) {
         Ranked<?> last = request.after.isEmpty() ? null : ranked(request.after);
@@ -99,11 +96,10 @@ public record Page<T>(List<T> items, @Nullable String next) {
             return new Ranked<>(
                     "", Double.parseDouble(cursor.substring(0, Math.max(0, blank))), cursor.substring(blank + 1));
         } catch (NumberFormatException e) {
-            throw Refuse.illegal("cursor: " + cursor + " (expected: what came as next)");
+            throw Refuse.illegal("cursor: " + cursor + " (expected: the 'next' value of the previous page)");
         }
     }
 
-    /** @return the same part of the list, each item as something else */
     public <R> Page<R> map(Function<T, R> view) {
         return new Page<>(items.stream().map(view).toList(), next);
     }

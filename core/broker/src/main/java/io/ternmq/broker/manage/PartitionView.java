@@ -6,14 +6,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * A partition of a topic.
  *
- * @param partition its number, from 0
- * @param firstOffset of the oldest message that is kept
- * @param endOffset that the next message will get
- * @param messages how many it holds
- * @param readable whether consumers are sent there; one that is not is only drained
- * @param writable whether producers are sent there
- * @param oldest when its first message was stored; null when it has none
- * @param newest when its last message was stored; null when it has none
+ * @param firstOffset the offset of the oldest retained message
+ * @param endOffset the offset that the next message will get
+ * @param readable whether routes offer it to consumers; if not, it is only being drained
+ * @param writable whether routes offer it to producers
+ * @param oldest the store time of its first message; null if it is empty
+ * @param newest the store time of its last message; null if it is empty
  */
 public record PartitionView(
         int partition,

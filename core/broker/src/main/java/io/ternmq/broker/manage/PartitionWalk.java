@@ -10,13 +10,15 @@ import io.ternmq.protocol.message.MessageRecord;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** Goes through a partition, from one message that passes a filter to the next, forwards or backwards. One thread. */
+/** Scans a partition forwards or backwards for messages that match a filter. Not thread-safe. */
 final class PartitionWalk {
     private static final int STEP_COUNT = 256;
     private static final int STEP_BYTES = 1024 * 1024;
     private static final ReadLimits ONE = new ReadLimits(1, 1, 1);
 
-    /** Every partition of a query holds its next message, so only this much of each body is kept until it is taken. */
+    /**
+     * Every partition of a query buffers its next message, so only this much of each body is kept until it is taken.
+     */
     private static final int PEEKED_BYTES_MAX = 16 * 1024;
 
     private final LogReader reader;
@@ -32,7 +34,7 @@ final class PartitionWalk {
     private long at;
     private @Nullable MessageView found;
 
-    /** What may still be looked at for one request, by all its walks. */
+    /** The remaining scan budget of one request, shared by all its scans. */
     static final class Budget {
         private long count;
         private long bytes;
@@ -53,15 +55,15 @@ final class PartitionWalk {
     }
 
     /**
-     * A way through a queue.
+     * An offset range of a queue.
      *
-     * @param queueNo the shard's number of the queue
-     * @param begin the first offset that is looked at
-     * @param end behind the last one
+     * @param queueNo the shard-wide queue number
+     * @param begin inclusive
+     * @param end exclusive
      */
     record Way(int queueNo, long begin, long end) {}
 
-    /** @param at forwards the first offset, backwards behind the first */
+    /** @param at the start offset: inclusive when scanning forwards, exclusive when scanning backwards */
     PartitionWalk(LogReader reader, ReadScratch scratch, Way way, long at, MessageQuery query, Budget budget) {
         this.reader = reader;
         this.scratch = scratch;
@@ -76,7 +78,7 @@ final class PartitionWalk {
         this.budget = budget;
     }
 
-    /** @return the next message, which stays the next until it is taken; null when there is none, or the budget is spent */
+    /** Returns the next message without consuming it; null at the end or if the budget is spent. */
     @Nullable
     MessageView peek() {
         while (found == null && !isOver() && !budget.isSpent()) {
@@ -89,28 +91,26 @@ final class PartitionWalk {
         return found;
     }
 
-    /** @return whether nothing more comes */
     boolean isOver() {
         return found == null && (query.newestFirst() ? at <= begin : at >= end);
     }
 
-    /** @return the shard's number of the queue */
     int queueNo() {
         return queueNo;
     }
 
-    /** @return the size of the body that {@link #take} returns for a peeked message */
+    /** Returns the size of the body that {@link #take} returns for a peeked message. */
     int bodyBytes(MessageView peeked) {
         return Math.min(peeked.bodyBytes(), query.bodyBytesMax());
     }
 
-    /** Consumes the peeked message. @return it, with as much of its body as the query asks for */
+    /** Consumes the peeked message and returns it with as much of its body as the query requests. */
     MessageView take(MessageView peeked) {
         found = null;
         MessageView[] whole = {peeked};
         if (peeked.body().length < bodyBytes(peeked)) {
             RecordSink sink = (buffer, index, length, offset) -> {
-                if (offset == peeked.offset()) { // else it was deleted meanwhile, and stays truncated
+                if (offset == peeked.offset()) { // otherwise it was deleted in the meantime, and stays truncated
                     whole[0] = MessageView.of(record.wrap(buffer, index, length), query.bodyBytesMax());
                 }
                 return true;
@@ -120,7 +120,7 @@ final class PartitionWalk {
         return whole[0];
     }
 
-    /** @return with which the walk can be gone on with later */
+    /** Returns the offset at which a later scan can resume. */
     long position() {
         if (found == null) {
             return at;
@@ -137,7 +137,7 @@ final class PartitionWalk {
         at = isStuck ? at + 1 : result.nextOffset();
     }
 
-    /** Takes one record and leaves the one behind it. */
+    /** Accepts records up to the first match and declines the following one. */
     private boolean look(DirectBuffer buffer, int index, int length, long offset) {
         if (found != null || offset >= end) {
             return false;

@@ -6,17 +6,17 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Which dead letters of a queue were sent again: all before an offset, the floor, and single ones behind it. As text:
+ * Records which dead letters of a queue were redriven: all below an offset (the floor), and individual ones above it.
+ * Text format:
  * <pre>
- *   floor | witness | single ones           7|6:4096|9:8192,12:9000      offset:position of each
+ *   floor | fence | individual marks        7|6:4096|9:8192,12:9000      each mark is offset:position
  * </pre>
- * A message is known by its offset and by where its record lies, which no other message ever shares. So a mark that outlived
- * its message marks nothing: a single one by itself, the floor by its witness, the last message that was sent again below
- * it. One thread.
+ * A message is identified by its offset and its log position, which is never reused, so a mark that outlives its
+ * message matches nothing. The floor is validated by the fence: the last redriven message below it. Not thread-safe.
  */
 public final class RedriveMarks {
 
-    /** So many single ones may lie behind the first that was not sent again. */
+    /** The maximum number of individual marks above the floor. */
     public static final int AHEAD_MAX = 1_000;
 
     private static final long NO_OFFSET = -1;
@@ -29,10 +29,10 @@ public final class RedriveMarks {
     private RedriveMarks() {}
 
     /**
-     * Takes what was kept.
+     * Parses stored marks.
      *
-     * @param text as {@link #text} wrote it; empty for nothing
-     * @throws IllegalArgumentException when it is something else
+     * @param text the result of {@link #text}; empty for no marks
+     * @throws IllegalArgumentException if the text is malformed
      */
     public static RedriveMarks parse(String text) {
         var marks = new RedriveMarks();
@@ -70,7 +70,7 @@ public final class RedriveMarks {
         return Long.parseLong(mark.substring(mark.indexOf(':') + 1));
     }
 
-    /** @return to be kept */
+    /** Returns the stored form. */
     public String text() {
         String witness = witnessOffset == NO_OFFSET ? "" : witnessOffset + ":" + witnessPosition;
         return floor + "|" + witness + "|"
@@ -81,44 +81,46 @@ public final class RedriveMarks {
         return mark.getKey() + ":" + mark.getValue();
     }
 
-    /** @return the first offset that is not known to be done */
+    /** Returns the first offset that is not known to be redriven. */
     public long floor() {
         return floor;
     }
 
-    /** @return the offset of the message that says whether {@link #floor} is about these messages; negative for none */
+    /**
+     * Returns the offset of the fence message, which proves that {@link #floor} refers to this queue; negative if
+     * there is none.
+     */
     public long witnessOffset() {
         return witnessOffset;
     }
 
-    /** @return where that message lay */
+    /** Returns the log position of the fence message. */
     public long witnessPosition() {
         return witnessPosition;
     }
 
-    /** The witness is another message: the queue is not the one that the floor was about. */
+    /** Call when the fence does not match, which means that the queue was recreated. */
     public void forgetFloor() {
         floor = 0;
         witnessOffset = NO_OFFSET;
     }
 
-    /** @return how many single ones lie behind {@link #floor} */
+    /** Returns the number of individual marks above {@link #floor}. */
     public int aheadCount() {
         return positionAhead.size();
     }
 
-    /** @return whether that message was sent again */
     public boolean isDone(long offset, long position) {
         Long marked = positionAhead.get(offset);
         return offset < floor || (marked != null && marked == position);
     }
 
-    /** @return whether one more may be marked that is not the first one */
+    /** Returns whether another individual mark fits. */
     public boolean hasRoom() {
         return positionAhead.size() < AHEAD_MAX;
     }
 
-    /** The message was sent again; or it was before, and its turn has come. */
+    /** Marks a message as redriven. Also called for an already marked message when the floor reaches it. */
     public void done(long offset, long position) {
         if (offset == floor) {
             floor++;
@@ -130,7 +132,7 @@ public final class RedriveMarks {
         }
     }
 
-    /** Takes over what others have marked in the same queue meanwhile. */
+    /** Merges the marks that others have set in the same queue in the meantime. */
     public void add(RedriveMarks others) {
         if (others.floor > floor) {
             floor = others.floor;
@@ -141,7 +143,7 @@ public final class RedriveMarks {
         forgetBelowFloor();
     }
 
-    /** There is no message from the floor up to this offset, whoever took it. */
+    /** Advances the floor over offsets whose messages no longer exist. */
     public void nothingBefore(long offset) {
         floor = Math.max(floor, offset);
         forgetBelowFloor();

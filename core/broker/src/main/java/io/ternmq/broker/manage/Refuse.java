@@ -3,11 +3,11 @@ package io.ternmq.broker.manage;
 import io.ternmq.broker.command.Refusal;
 import io.ternmq.broker.command.RefusedException;
 
-/** Refusals that several subjects share. */
+/** Creates the rejections that several admin operations share. */
 final class Refuse {
     private Refuse() {}
 
-    /** @param detail names the thing, its value and what was expected */
+    /** @param detail in the form {@code name: value (expected: ...)} */
     static RefusedException illegal(String detail) {
         return new RefusedException(Refusal.ILLEGAL, detail);
     }

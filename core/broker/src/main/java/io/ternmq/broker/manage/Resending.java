@@ -6,7 +6,7 @@ import io.ternmq.protocol.message.PropertyNames;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** Sends messages once more that a topic has, changed or not. Management threads only. */
+/** Resends stored messages, optionally modified. Admin threads only. */
 public final class Resending {
     private final ShardAccess shard;
     private final Messages messages;
@@ -18,11 +18,7 @@ public final class Resending {
         this.operator = operator;
     }
 
-    /**
-     * Sends a message again; all groups of the topic get it, under an id of its own.
-     *
-     * @return where the new one lies; refuses when the topic has no such message
-     */
+    /** Resends a message under a new id, to all groups of the topic. Throws if the topic does not have the message. */
     public SentMessage send(String topic, String id, DeadLetters.Edit edit) {
         MessageView message = messages.get(topic, id);
         Map<String, String> properties = new LinkedHashMap<>(edit.properties() == null ? Map.of() : edit.properties());

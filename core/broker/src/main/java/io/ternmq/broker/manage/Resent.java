@@ -13,25 +13,24 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A message that is in the log and is sent once more: same body and properties, without what its way so far left on it.
+ * A stored message prepared for resending: the same body and properties, without its delivery metadata.
  *
- * @param topic where it is sent to
- * @param properties of the new message
- * @param body as it is stored, packed or not
- * @param flag what the sending application put there
- * @param sysFlag how the body is packed
- * @param bornMs when it was made
+ * @param topic the target topic
+ * @param body as stored, possibly compressed
+ * @param flag the application-defined flag
+ * @param sysFlag the compression flags
+ * @param bornMs the original creation time
  */
-@SuppressWarnings("ArrayRecordComponent") // sent, never compared
+@SuppressWarnings("ArrayRecordComponent")
 record Resent(String topic, Map<String, String> properties, byte[] body, int flag, int sysFlag, long bornMs)
         implements Draft {
 
-    /** Notes on a message that is sent again which dead letter it was: its offset id. */
+    /** The property that holds the offset id of the message that this one is a copy of. */
     static final String REDRIVEN_FROM = "REDRIVEN_FROM";
 
     private static final int KEPT_FLAGS = SysFlag.COMPRESSED | SysFlag.MULTI_TAGS | SysFlag.COMPRESSION_MASK;
 
-    /** What its failures left on it, and what would keep it from being delivered at once. */
+    /** Properties left by failed deliveries, and those that would delay delivery. */
     private static final Set<String> LEFT_BEHIND = Set.of(
             PropertyNames.RETRY_TOPIC,
             PropertyNames.ORIGIN_MESSAGE_ID,
@@ -58,7 +57,7 @@ record Resent(String topic, Map<String, String> properties, byte[] body, int fla
                 topic, properties, record.body(), record.flag(), record.sysFlag() & KEPT_FLAGS, record.bornTimestamp());
     }
 
-    /** @return it with another body, or the same for null, and more properties */
+    /** Returns a copy with additional properties and, unless null, a new body. */
     Resent with(byte @Nullable [] newBody, Map<String, String> more) {
         Map<String, String> all = new LinkedHashMap<>(properties);
         all.putAll(more);

@@ -16,7 +16,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Has groups go on elsewhere. Management threads only. */
+/** Resets the offsets of consumer groups. Admin threads only. */
 public final class Resets {
     private final ShardAccess shard;
 
@@ -24,22 +24,19 @@ public final class Resets {
         this.shard = shard;
     }
 
-    /** An end of a queue. */
     public enum Edge {
-        /** The oldest message that is kept. */
+        /** The oldest retained message. */
         EARLIEST,
-        /** Behind the newest message. */
+        /** After the newest message. */
         LATEST
     }
 
     /**
-     * Where a group shall go on: at an edge, a time or an offset, of which exactly one is given.
+     * The target of a reset. Exactly one of edge, time and offset must be given.
      *
-     * @param topic in which topic
-     * @param partition in this partition only, or null for all
-     * @param edge at that end
-     * @param time with the first message that was stored then or later
-     * @param offset with this message; only with a partition
+     * @param partition null for all
+     * @param time resets to the first message stored at or after this time
+     * @param offset requires a partition
      */
     public record Target(
             String topic,
@@ -47,7 +44,6 @@ public final class Resets {
             @Nullable Edge edge,
             @Nullable Instant time,
             @Nullable Long offset) {
-        /** Checks that exactly one place is given. */
         public Target {
             long places = Stream.<@Nullable Object>of(edge, time, offset)
                     .filter(Objects::nonNull)
@@ -62,32 +58,27 @@ public final class Resets {
     }
 
     /**
-     * What a reset comes to.
+     * The effect of a reset.
      *
-     * @param group the group
-     * @param topic the topic
-     * @param again how many messages it gets that it had consumed
-     * @param skipped how many messages it does not get that wait for it
-     * @param isDone whether it was done; false for a preview
-     * @param partitions each partition
+     * @param again the number of consumed messages that will be redelivered
+     * @param skipped the number of waiting messages that will be skipped
+     * @param isDone false for a preview
      */
     public record Reset(
             String group, String topic, long again, long skipped, boolean isDone, List<PartitionReset> partitions) {}
 
     /**
-     * What a reset comes to in a partition.
+     * The effect of a reset on one partition.
      *
-     * @param partition its number
-     * @param from where the group was; null when it had not begun
-     * @param to where it goes on
+     * @param from the previous committed offset; null if there was none
+     * @param to the new offset
      */
     public record PartitionReset(int partition, @Nullable Long from, long to) {}
 
     /**
-     * Has a group go on elsewhere, and tells its members.
+     * Resets a group's offsets durably and notifies its members.
      *
-     * @param isPreview whether nothing is changed
-     * @return what it comes to; durable unless it is a preview
+     * @param isPreview whether to only compute the effect
      */
     public Reset reset(String group, Target target, boolean isPreview) {
         Reset plan = plan(group, target);
@@ -103,10 +94,9 @@ public final class Resets {
     }
 
     /**
-     * Has a group go on elsewhere, also while members are connected that read by offset: the caller tells them where.
+     * Resets a group's offsets durably, even while pull consumers are connected. The caller must notify them.
      *
-     * @param maySkip whether it may go ahead of where it is; where it may not, it stays in the partitions where it would
-     * @return what was done; durable
+     * @param maySkip whether offsets may move forward; if not, such partitions stay unchanged
      */
     public Reset resetReaders(String group, Target target, boolean maySkip) {
         Reset plan = plan(group, target);
@@ -118,7 +108,10 @@ public final class Resets {
         return store(new Reset(plan.group, plan.topic, plan.again, plan.skipped, false, partitions));
     }
 
-    /** Has a group go on where another one is, in one topic or, for null, in all. Where the other has not begun it stays. */
+    /**
+     * Copies one group's offsets to another, for one topic or, if null, for all. Partitions without a source offset
+     * stay unchanged.
+     */
     public void copy(String from, String to, @Nullable String onlyTopic) {
         Consumption consumption = new Consumption(shard);
         Collection<String> topics = onlyTopic == null ? consumption.topics(from) : List.of(onlyTopic);
@@ -168,27 +161,27 @@ public final class Resets {
                 shard.changeGroup(group, outcome -> StateCommands.resetOffsets(offsets, outcome));
     }
 
-    /** Members that pull keep their place themselves and take no other one from the server. */
+    /** Pull consumers track their own position and ignore a reset from the server. */
     private void refusePullers(String group) {
         ConsumerGroupView members = shard.broker().membership().consumers(group);
         if (members != null && members.kind().fetch() == ConsumerKind.Fetch.PULL) {
             throw Refuse.illegal(
                     "members of " + group + ": " + members.members().size()
-                            + " are connected that pull, and would go on where they are (expected: none)");
+                            + " pull consumers are connected and would ignore the reset (expected: none)");
         }
     }
 
-    /** Members that read by offset would soon say again where they are. */
+    /** Members that read by offset would soon overwrite the new offset with their next commit. */
     private void refuseReaders(String group) {
         ConsumerGroupView members = shard.broker().membership().consumers(group);
         if (members != null && members.kind().fetch() != ConsumerKind.Fetch.LEASE) {
             throw Refuse.illegal(
                     "members of " + group + ": " + members.members().size()
-                            + " are connected that read by offset (expected: none; a reset tells them where to go on)");
+                            + " are connected that read by offset (expected: none; use an offset reset, which notifies them)");
         }
     }
 
-    /** Durable when it returns; refuses while members would undo it. */
+    /** Stores the offsets durably. Throws while members that would overwrite them are connected. */
     void goOnAt(String group, List<CommittedOffset> offsets) {
         refuseReaders(group);
         store(group, offsets);

@@ -19,7 +19,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The shard as a management thread sees it: it waits for answers, which nobody else may. */
+/** Blocking, permission-checked access to the shard. Only admin threads may block on the shard like this. */
 public final class ShardAccess {
     private static final long ANSWER_MS_MAX = 30_000;
     private static final int TRIES_MAX = 500;
@@ -29,11 +29,7 @@ public final class ShardAccess {
     private final Principal who;
     private final ThreadLocal<ReadScratch> scratch;
 
-    /**
-     * For what the server does of itself.
-     *
-     * @param broker the shard and who is connected to it
-     */
+    /** Creates an access with owner permissions, for the server's own tasks. */
     public ShardAccess(Broker broker) {
         this(broker, Principal.OWNER, ThreadLocal.withInitial(ReadScratch::new));
     }
@@ -44,12 +40,11 @@ public final class ShardAccess {
         this.scratch = scratch;
     }
 
-    /** @return the same for somebody who may not do everything: it refuses him the rest */
+    /** Returns an access restricted to the principal's permissions. */
     ShardAccess of(Principal principal) {
         return principal == who ? this : new ShardAccess(broker, principal, scratch);
     }
 
-    /** @return who asks */
     Principal who() {
         return who;
     }
@@ -62,32 +57,30 @@ public final class ShardAccess {
         return broker.shard();
     }
 
-    /** @return the committed topics, groups and settings, for who may look at all of them */
+    /** Returns the committed topics, groups and settings. Requires the reader role. */
     public Catalog catalog() {
         who.toLook();
         return broker.shard().catalog();
     }
 
-    /** @return what this thread reads with */
+    /** Returns the calling thread's read buffers. */
     ReadScratch scratch() {
         return scratch.get();
     }
 
-    /** @return the topic; null when there is none */
     @Nullable
     Topic find(String name) {
         who.toSeeTopic(name);
         return broker.catalog().topic(name);
     }
 
-    /** @return the group; null when there is none */
     @Nullable
     GroupConfig findGroup(String name) {
         who.toSeeGroup(name);
         return broker.catalog().group(name);
     }
 
-    /** @return the topic; refuses when there is none */
+    /** Returns the topic, or throws if it does not exist. */
     Topic topic(String name) {
         Topic topic = find(name);
         if (topic == null) {
@@ -96,7 +89,7 @@ public final class ShardAccess {
         return topic;
     }
 
-    /** @return the group; refuses when there is none */
+    /** Returns the group, or throws if it does not exist. */
     GroupConfig group(String name) {
         GroupConfig group = findGroup(name);
         if (group == null) {
@@ -105,23 +98,26 @@ public final class ShardAccess {
         return group;
     }
 
-    /** @return how many queues of the topic consumers read, those included that are only drained */
+    /** Returns the number of readable queues of the topic, including queues that are only being drained. */
     int readableQueues(Topic topic) {
         return broker.readableQueues(topic);
     }
 
-    /** Submits the command and waits for its answer. Throws {@link RefusedException} when it is refused. Changes are for operators. */
+    /**
+     * Submits the command and blocks for its result. Throws {@link RefusedException} if it is rejected. A command that
+     * changes state requires the operator role.
+     */
     public <T> T ask(Function<Outcome<T>, Command> command) {
         return ask(command, false);
     }
 
-    /** Makes, changes or deletes a topic, for who may do that with this one. */
+    /** Executes a command that requires the manage right on the topic. */
     <T> T changeTopic(String name, Function<Outcome<T>, Command> command) {
         who.toManageTopic(name);
         return ask(command, true);
     }
 
-    /** Makes, changes or deletes a group, for who may do that with this one. */
+    /** Executes a command that requires the manage right on the group. */
     <T> T changeGroup(String name, Function<Outcome<T>, Command> command) {
         who.toManageGroup(name);
         return ask(command, true);
@@ -147,7 +143,7 @@ public final class ShardAccess {
         return await(answer);
     }
 
-    /** This thread may wait a little for room in the mailbox. */
+    /** Retries briefly while the shard's mailbox is full. */
     private void submit(Command command) {
         for (int tries = 1; !shard().submit(command); tries++) {
             if (tries == TRIES_MAX) {
@@ -157,7 +153,7 @@ public final class ShardAccess {
         }
     }
 
-    /** @return what the answer completes with; throws what it is refused with */
+    /** Blocks for the future's result, and rethrows a rejection. */
     public static <T> T await(CompletableFuture<T> answer) {
         try {
             return answer.get(ANSWER_MS_MAX, TimeUnit.MILLISECONDS);
@@ -165,12 +161,12 @@ public final class ShardAccess {
             if (e.getCause() instanceof RefusedException refused) {
                 throw refused;
             }
-            throw new IllegalStateException("a request of an operator failed", e.getCause());
+            throw new IllegalStateException("an admin request failed", e.getCause());
         } catch (TimeoutException e) {
             throw busy();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new RefusedException(Refusal.STOPPED, "the server stops");
+            throw new RefusedException(Refusal.STOPPED, "the server is stopping");
         }
     }
 

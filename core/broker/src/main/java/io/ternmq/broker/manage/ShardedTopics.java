@@ -9,33 +9,31 @@ import io.ternmq.broker.request.Completion;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes a topic's route depend on its configuration alone. Clients hash ordering keys over the queues of a route, so a route must not
- * lack a shard that has not yet copied a new topic, or that this node has not opened yet. Thread-safe.
+ * Makes a topic's route depend only on its configuration. Clients hash ordering keys over the queues of a route, so a
+ * route must include shards that have not replicated a new topic yet, or that this node has not opened yet.
+ * Thread-safe.
  */
 public final class ShardedTopics {
-    /** Below the 3 s for which RocketMQ's clients wait for a route. */
+    /** Below the 3 s route timeout of RocketMQ clients. */
     static final long WAIT_MS_MAX = 1_500;
 
     private static final long POLL_MS = 20;
 
     private final Broker broker;
 
-    /** @param broker the shard that answers */
     public ShardedTopics(Broker broker) {
         this.broker = broker;
     }
 
-    /** Runs a step later, on the calling thread's event loop. */
     public interface Scheduler {
-        /** @param delayMs from now */
         void later(long delayMs, Completion step);
     }
 
     /**
-     * Tells how a shard has a topic, or is about to.
+     * Returns the configuration that a topic has, or will soon have, in a shard; null if the shard will not get the
+     * topic.
      *
      * @param shard the catalog of any shard
-     * @return null when the shard does not have the topic and will not get it
      */
     public @Nullable TopicConfig configIn(Catalog shard, String name) {
         TopicConfig shared = shared(name);
@@ -43,10 +41,10 @@ public final class ShardedTopics {
     }
 
     /**
-     * Delays a route until all shards have the topic as the first one has it, so that clients can use every queue at once. A shard
-     * without a leader is not waited for longer than {@value #WAIT_MS_MAX} ms.
+     * Delays a route response until all shards have replicated the topic from the metadata shard, so that clients can
+     * use every queue at once. Waits at most {@value #WAIT_MS_MAX} ms, in case a shard has no leader.
      *
-     * @param answer runs once; on the calling thread when there is nothing to wait for
+     * @param answer runs once; on the calling thread if there is nothing to wait for
      */
     public void whenCopied(String name, Scheduler scheduler, Completion answer) {
         whenCopied(name, scheduler, answer, 0);
@@ -68,7 +66,7 @@ public final class ShardedTopics {
                                 .allMatch(shard -> shared.equals(config(shard.catalog(), name))));
     }
 
-    /** @return the first shard's configuration of a topic that {@link CatalogCopy} gives to all shards */
+    /** Returns the metadata shard's configuration of a topic that {@link CatalogCopy} replicates to all shards. */
     private @Nullable TopicConfig shared(String name) {
         return Topics.Purpose.of(name) == Topics.Purpose.NORMAL
                 ? config(broker.firstShard().map(OtherShard::catalog).orElse(broker.catalog()), name)

@@ -5,8 +5,8 @@ import io.ternmq.log.ReadScratch;
 import org.agrona.collections.Long2LongHashMap;
 
 /**
- * When messages were stored. What was asked in the round before need not be read again: most groups that are behind stand still.
- * One thread at a time.
+ * Caches the store times of messages from one round to the next, because most lagging groups do not move. Not
+ * thread-safe.
  */
 final class StoreTimes {
     private static final long UNKNOWN = Long.MIN_VALUE;
@@ -22,13 +22,13 @@ final class StoreTimes {
         this.reader = reader;
     }
 
-    /** What is not asked in this round will be forgotten. */
+    /** Starts a round. Entries that it does not use are evicted. */
     void beginRound() {
         before = now;
         now = new Long2LongHashMap(UNKNOWN);
     }
 
-    /** @return milliseconds since 1970; -1 when there is no such message */
+    /** Returns the store time in epoch milliseconds; -1 if there is no such message. */
     long of(int queueNo, long offset, ReadScratch scratch) {
         if (queueNo > QUEUE_MAX || offset > OFFSET_MAX) {
             return reader.storeTimeMs(queueNo, offset, scratch);

@@ -9,9 +9,12 @@ import io.ternmq.protocol.message.TagHash;
 import java.util.Arrays;
 import org.agrona.collections.LongArrayList;
 
-/** Finds where the messages of a topic lie that may have a tag: the queue index has a hash of each one's tag. For one search. */
+/**
+ * Finds the log positions of a topic's messages that may have a tag, using the tag hashes in the queue index. One
+ * instance per search.
+ */
 final class TagSearch {
-    /** So many messages are looked at, the newest of each queue first. */
+    /** The maximum number of index entries scanned, newest first in each queue. */
     static final int SCAN_MAX = 4_000_000;
 
     private static final int BLOCK = 1_024;
@@ -27,7 +30,7 @@ final class TagSearch {
         this.scratch = scratch;
     }
 
-    /** @return positions in the log, the newest first; up to as many as wanted of each queue */
+    /** Returns log positions, newest first, up to the requested count per queue. */
     long[] find(Topic topic, KeyQuery query) {
         LongArrayList found = new LongArrayList();
         int scanMax = Math.max(BLOCK, SCAN_MAX / topic.queueCount());

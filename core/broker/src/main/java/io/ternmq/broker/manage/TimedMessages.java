@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Messages that wait for their time: counted, listed, cancelled, moved to another time. Management threads only. */
+/** Counts, lists, cancels and reschedules timed messages. Admin threads only. */
 public final class TimedMessages {
     private static final int BODY_BYTES_MAX = 4 * 1024;
 
@@ -25,7 +25,7 @@ public final class TimedMessages {
     private final Operator operator;
     private final String brokerName;
 
-    /** @param brokerName that handles name */
+    /** @param brokerName encoded in recall handles */
     TimedMessages(ShardAccess shard, Operator operator, String brokerName) {
         this.shard = shard;
         this.messages = new Messages(shard);
@@ -34,26 +34,22 @@ public final class TimedMessages {
     }
 
     /**
-     * A message that waits.
+     * A message waiting for its delivery time.
      *
-     * @param handle names it, also for clients that recall messages; empty for one with a delay level, which cannot be changed
-     * @param topic where it will be delivered
-     * @param deliverAt when
-     * @param message as it is kept
+     * @param handle its recall handle; empty for a message with a delay level, which cannot be changed
+     * @param topic the target topic
      */
     public record TimedMessage(String handle, String topic, Instant deliverAt, MessageView message) {}
 
-    /** @return how many wait, by topic */
+    /** Returns the number of waiting messages by topic. */
     public Map<String, Long> counts() {
         return shard.ask(StateCommands::countTimers);
     }
 
     /**
-     * Lists those that come next.
+     * Lists the next messages in order of delivery time.
      *
-     * @param topic of this one only; null for all
-     * @param countMax at most so many
-     * @return in the order of their times
+     * @param topic null for all
      */
     public List<TimedMessage> next(@Nullable String topic, int countMax) {
         return find(topic == null ? "" : topic, "", countMax).timers().stream()
@@ -63,10 +59,10 @@ public final class TimedMessages {
     }
 
     /**
-     * Finds those that come next, without reading them.
+     * Finds the next timers without reading their messages.
      *
-     * @param topic where they will be delivered; empty for any
-     * @param id that its sender gave to the one that is wanted, with its topic; empty for any
+     * @param topic the target topic; empty for any
+     * @param id a producer-assigned message id, which requires a topic; empty for any
      * @param countMax 1 to {@link NextTimers#COUNT_MAX}
      */
     public NextTimers.Found find(String topic, String id, int countMax) {
@@ -80,7 +76,7 @@ public final class TimedMessages {
                 shard.shard().reader(), shard.shard().queues(), new NextTimers.Wanted(topic, id, countMax), outcome));
     }
 
-    /** @return nothing when it was delivered meanwhile */
+    /** Returns empty if the message was delivered in the meantime. */
     private Optional<TimedMessage> view(NextTimers.Waiting timer) {
         return Optional.ofNullable(messages.at(position(timer), BODY_BYTES_MAX))
                 .map(message -> new TimedMessage(
@@ -94,7 +90,7 @@ public final class TimedMessages {
         return OffsetMessageId.decode(timer.offsetId()).position();
     }
 
-    /** The message will not be delivered; refuses when it does not wait any more. */
+    /** Cancels the delivery. Throws if the message is no longer waiting. */
     public void cancel(String handle) {
         TimerKey key = key(handle);
         if (recall(key) == 0) {
@@ -108,11 +104,10 @@ public final class TimedMessages {
     }
 
     /**
-     * Has a message delivered at another time. It is stored for the new time before the old one is given up, so a crash in between
-     * delivers it twice, never not at all.
+     * Reschedules a message and returns the new time. The new timer is stored before the old one is cancelled, so a
+     * crash in between duplicates the message but never loses it.
      *
-     * @param deliverAt the new time; null for now
-     * @return when it is delivered
+     * @param deliverAt null to deliver now
      */
     public @Nullable Instant move(String handle, @Nullable Instant deliverAt) {
         TimerKey key = key(handle);
@@ -136,7 +131,7 @@ public final class TimedMessages {
             if (copy[0] == null && timer.isTimer() && timer.key().equals(key)) {
                 boolean unused = messages.read(position(timer), (buffer, index, length, offset) -> {
                     copy[0] = Resent.of(new MessageRecord().wrap(buffer, index, length), key.topic())
-                            .with(null, Map.of(Resent.REDRIVEN_FROM, timer.offsetId())); // stored again on purpose
+                            .with(null, Map.of(Resent.REDRIVEN_FROM, timer.offsetId())); // an intentional duplicate
                     return true;
                 });
             }
@@ -147,7 +142,7 @@ public final class TimedMessages {
     private static TimerKey key(String handle) {
         RecallHandle decoded = RecallHandle.decode(handle);
         if (decoded == null) {
-            throw Refuse.illegal("handle: " + handle + " (expected: one that the answer to a timed message had)");
+            throw Refuse.illegal("handle: " + handle + " (expected: the handle returned when the timed message was sent)");
         }
         return decoded.key();
     }

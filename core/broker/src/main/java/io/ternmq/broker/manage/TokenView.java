@@ -4,13 +4,11 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A token, without what is secret.
+ * A token's metadata, without its secret value.
  *
- * @param id what people name it by
- * @param user whom it stands for
- * @param label what it is for, in its owner's words
- * @param createdAt when it was made
- * @param expiresAt when it ends; null for never
+ * @param id the public id
+ * @param label the owner's description of its purpose
+ * @param expiresAt null for never
  */
 public record TokenView(
         String id,

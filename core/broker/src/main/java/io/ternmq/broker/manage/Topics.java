@@ -24,9 +24,8 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Topics: lists, shows, makes, changes and deletes them. Management threads only. */
+/** Lists, describes, creates, updates and deletes topics. Admin threads only. */
 public final class Topics {
-    /** What a topic has when nobody says how many. */
     static final int PARTITIONS_DEFAULT = 8;
 
     private static final int SAMPLES = 8;
@@ -34,24 +33,20 @@ public final class Topics {
     private final ShardAccess shard;
     private final Backlog backlog;
 
-    /** @param backlog says what waits in them */
     Topics(ShardAccess shard, Backlog backlog) {
         this.shard = shard;
         this.backlog = backlog;
     }
 
-    /** What a topic is for. */
     public enum Purpose {
-        /** Messages of applications. */
         NORMAL,
-        /** What a group gets again. */
+        /** A group's retry topic. */
         RETRY,
-        /** What a group could not consume. */
+        /** A group's dead-letter topic. */
         DEAD_LETTERS,
-        /** The broker's own. */
+        /** An internal topic. */
         SYSTEM;
 
-        /** @return what a topic of that name is for */
         public static Purpose of(String topic) {
             if (Names.isSystemTopic(topic) || topic.equals(Audit.TOPIC) || topic.startsWith(SettingKey.MQTT)) {
                 return SYSTEM;
@@ -64,31 +59,28 @@ public final class Topics {
     }
 
     /**
-     * Which topics are listed.
+     * A filter for listing topics.
      *
-     * @param text their names contain it, whatever the case; empty for all
-     * @param all whether those are included that are not of applications
+     * @param text a case-insensitive substring of the name; empty for all
+     * @param all whether to include retry, dead-letter and internal topics
      */
     public record Selection(String text, boolean all) {}
 
-    /** Which topics come first. */
     public enum Sort {
-        /** By name. */
         NAME,
-        /** Those that most messages are sent to at the moment. */
+        /** Highest current send rate first. */
         RATE,
-        /** Those that hold most messages. */
+        /** Most retained messages first. */
         MESSAGES,
-        /** Those in which most messages wait for groups. */
+        /** Highest lag first. */
         WAITING
     }
 
-    /** @return a page of topics, by name */
+    /** Returns a page of topics, sorted by name. */
     public Page<TopicView> list(Selection selection, Page.Request page) {
         return list(selection, Sort.NAME, page);
     }
 
-    /** @return a page of topics in that order */
     public Page<TopicView> list(Selection selection, Sort sort, Page.Request page) {
         String text = selection.text.toLowerCase(Locale.ROOT);
         Collection<Topic> topics = shard.catalog().topics().stream()
@@ -105,17 +97,17 @@ public final class Topics {
         return found.map(topic -> view(topic, waiting));
     }
 
-    /** @return the topic; refuses when there is none */
+    /** Returns the topic, or throws if it does not exist. */
     public TopicView get(String name) {
         return view(shard.topic(name), backlog.recent());
     }
 
-    /** @return the settings of the topic; refuses when there is none */
+    /** Returns the topic's configuration, or throws if the topic does not exist. */
     public TopicConfig config(String name) {
         return shard.topic(name).config();
     }
 
-    /** @return the settings of all topics, by name */
+    /** Returns the configuration of all topics, sorted by name. */
     public List<TopicConfig> configs() {
         return shard.catalog().topics().stream()
                 .map(Topic::config)
@@ -123,14 +115,14 @@ public final class Topics {
                 .toList();
     }
 
-    /** @return the settings of the topics that applications have, by name */
+    /** Returns the configuration of the application topics, sorted by name. */
     public List<TopicConfig> ofApplications() {
         return configs().stream()
                 .filter(topic -> Purpose.of(topic.name()) == Purpose.NORMAL)
                 .toList();
     }
 
-    /** @return the partitions of the topic that clients use, by number; refuses when there is no such topic */
+    /** Returns the partitions that are readable or writable, or throws if the topic does not exist. */
     public List<PartitionView> partitions(String name) {
         Topic topic = shard.topic(name);
         int count = Math.max(topic.config().writeQueues(), shard.readableQueues(topic));
@@ -140,7 +132,6 @@ public final class Topics {
                 .toList();
     }
 
-    /** @return a page of the topic's partitions, by number */
     public Page<PartitionView> partitions(String name, Page.Request page) {
         Topic topic = shard.topic(name);
         int from = page.after().isEmpty() ? 0 : Numbers.parse("cursor", page.after(), 0, topic.queueCount()) + 1;
@@ -170,14 +161,11 @@ public final class Topics {
     }
 
     /**
-     * What a topic shall be; null leaves a part as it is, or at its default.
+     * A partial update of a topic. A null component keeps the current or default value.
      *
-     * @param partitions how many it has
-     * @param type the only kind of messages that it takes: normal, fifo, delay, transaction, priority; "any" for all
-     * @param compacted whether the newest message of each key is kept
-     * @param readable whether consumers may read
-     * @param writable whether producers may write
-     * @param attributes more settings by name; an empty value takes one away
+     * @param type the only message type to accept: normal, fifo, delay, transaction or priority; "any" for all
+     * @param compacted whether the newest message of each key is retained
+     * @param attributes settings to add; an empty value removes a setting
      */
     public record Change(
             @Nullable Integer partitions,
@@ -187,17 +175,17 @@ public final class Topics {
             @Nullable Boolean writable,
             @Nullable Map<String, String> attributes) {}
 
-    /** What happens where a topic of that name exists, or does not. */
+    /** Whether the resource may or must already exist. */
     public enum Mode {
-        /** It is made; refused where there is one. */
+        /** Create; rejected if it exists. */
         CREATE,
-        /** It is made or changed. */
+        /** Create or update. */
         PUT,
-        /** It is changed; refused where there is none. */
+        /** Update; rejected if it does not exist. */
         CHANGE
     }
 
-    /** Makes or changes a topic; durable when it returns. @return the topic as it is now */
+    /** Creates or updates a topic and returns the result. Durable on return. */
     public TopicView put(String name, Change change, Mode mode) {
         Topic known = shard.find(name);
         if (known != null && mode == Mode.CREATE) {
@@ -209,14 +197,14 @@ public final class Topics {
         return view(set(config(name, known == null ? null : known.config(), change)), backlog.recent());
     }
 
-    /** Makes or changes a topic as a whole; durable when it returns. @return the settings as they are now */
+    /** Creates or replaces a topic's whole configuration and returns the result. Durable on return. */
     public TopicConfig put(TopicConfig config) {
         return set(config).config();
     }
 
     private Topic set(TopicConfig config) {
         if (Names.isSystemTopic(config.name())) {
-            throw Refuse.illegal("topic: " + config.name() + " (expected: one that is not the broker's own)");
+            throw Refuse.illegal("topic: " + config.name() + " (expected: one that is not a system topic)");
         }
         return shard.changeTopic(config.name(), outcome -> StateCommands.putTopic(config, outcome));
     }
@@ -272,14 +260,17 @@ public final class Topics {
         throw Refuse.illegal("type: " + type + " (expected: any, normal, fifo, delay, transaction or priority)");
     }
 
-    /** Deletes a topic with its messages and the groups' progress on it; refuses when there is none. @return what it was */
+    /**
+     * Deletes a topic with its messages and committed offsets, and returns the deleted topic. Throws if it does not
+     * exist.
+     */
     public TopicView delete(String name) {
         TopicView was = get(name);
         boolean unused = remove(name);
         return was;
     }
 
-    /** Deletes a topic as {@link #delete} does, if there is one. @return whether there was one */
+    /** Like {@link #delete}, but returns whether the topic existed. */
     public boolean remove(String name) {
         return shard.<Boolean>changeTopic(name, outcome -> StateCommands.deleteTopic(name, outcome));
     }
@@ -317,7 +308,7 @@ public final class Topics {
                 .sum();
     }
 
-    /** Messages of all topics lie in one log: the size of some, spread over each partition, tells about that of all. */
+    /** Estimates the size from a sample of each partition, because all topics share one log. */
     private long bytes(Topic topic) {
         QueueIndex queues = shard.shard().queues();
         IndexEntries entries = new IndexEntries(1);

@@ -9,8 +9,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads what RocketMQ's clients write about messages into the trace topic: reports that end with the character 2, of fields with the
- * character 1 between them. The first field says what a client did; which fields follow has grown over the years.
+ * Parses the trace events that RocketMQ clients write to the trace topic. Events end with the character 0x02 and their
+ * fields are separated by 0x01. The first field is the event type; newer clients append more fields.
  */
 final class TraceReports {
     private static final String FIELD = "\u0001";
@@ -18,7 +18,7 @@ final class TraceReports {
 
     private TraceReports() {}
 
-    /** @return what the body of a trace says about that message; nothing for what cannot be understood */
+    /** Returns the events about one message in a trace body, skipping malformed ones. */
     static List<Report> about(String messageId, byte[] body) {
         List<Report> reports = new ArrayList<>();
         for (String line : new String(body, StandardCharsets.UTF_8).split(REPORT, -1)) {

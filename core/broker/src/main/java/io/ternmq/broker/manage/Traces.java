@@ -19,11 +19,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Follows single messages: from where groups stand, what they hold, the copies that failed ones leave, and the reports of clients that trace.
- * Management threads only.
+ * Builds the trace of a message from group offsets, leases, retry and dead-letter copies, and client trace events.
+ * Admin threads only.
  */
 public final class Traces {
-    /** So many groups are looked at. */
     static final int GROUPS_MAX = 100;
 
     private static final int COPIES_MAX = 64;
@@ -39,7 +38,11 @@ public final class Traces {
         this.inFlight = inFlight;
     }
 
-    /** @param id given by its sender, or its offset id; @return its way so far; refuses when the topic has no such message */
+    /**
+     * Returns the message's trace, or throws if the topic does not have it.
+     *
+     * @param id the producer-assigned id or the offset id
+     */
     public MessageTrace follow(String topic, String id) {
         MessageView message = messages.get(topic, id);
         Map<String, Long> progress = new LinkedHashMap<>();
@@ -94,7 +97,7 @@ public final class Traces {
         return again.stream().anyMatch(copy -> isAhead(group, copy)) ? Standing.RETRYING : Standing.DONE;
     }
 
-    /** @return whether the group has not come to the copy yet */
+    /** Returns whether the group has not reached the copy yet. */
     private boolean isAhead(String group, MessageView copy) {
         long next = shard.ask(
                 outcome -> StateCommands.readProgress(all -> all.get(group, copy.topic(), copy.partition()), outcome));
@@ -113,7 +116,7 @@ public final class Traces {
         return given;
     }
 
-    /** @return the copies of the message in that topic of its group, none when there is no such topic */
+    /** Returns the message's copies in a retry or dead-letter topic; empty if that topic does not exist. */
     private List<MessageView> copies(String topicName, MessageView message) {
         Topic topic = shard.catalog().topic(topicName);
         return topic == null
@@ -131,7 +134,7 @@ public final class Traces {
         String failedMs = copy.properties().get(PropertyNames.FAILURE_MS);
         return new Failure(
                 failedMs == null ? copy.stored() : Instant.ofEpochMilli(Long.parseLong(failedMs)),
-                isLast ? copy.attempts() + 1 : Math.max(1, copy.attempts()), // a dead letter counts its retries
+                isLast ? copy.attempts() + 1 : Math.max(1, copy.attempts()), // a dead letter's count excludes the first attempt
                 copy.sender(),
                 copy.properties().get(PropertyNames.FAILURE),
                 isLast);

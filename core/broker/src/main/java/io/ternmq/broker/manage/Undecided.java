@@ -10,7 +10,7 @@ import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Transactional messages that nobody has decided on. Management threads only. */
+/** Lists and resolves pending transactional (half) messages. Admin threads only. */
 public final class Undecided {
     private static final int BODY_BYTES_MAX = 4 * 1024;
 
@@ -23,14 +23,12 @@ public final class Undecided {
     }
 
     /**
-     * An undecided transaction.
+     * A pending transaction.
      *
-     * @param id names it
-     * @param producerGroup whose members are asked what became of it
-     * @param checks how often they were asked
-     * @param nextCheck when they are asked next
-     * @param topic where the message goes if it is committed; null when it cannot be read
-     * @param message as it is kept; null when it cannot be read
+     * @param producerGroup the group that receives its transaction checks
+     * @param checks the number of checks so far
+     * @param topic the target topic on commit; null if the message is unreadable
+     * @param message null if it is unreadable
      */
     public record Transaction(
             long id,
@@ -40,7 +38,7 @@ public final class Undecided {
             @Nullable String topic,
             @Nullable MessageView message) {}
 
-    /** @return those whose producers are asked next, at most so many */
+    /** Returns pending transactions in the order of their next check. */
     public List<Transaction> list(int countMax) {
         List<HalfMessage> halves = shard.ask(outcome -> new StateCommand<>(
                 false, decision -> decision.state().halfMessages().due(Long.MAX_VALUE, countMax), outcome));
@@ -58,13 +56,9 @@ public final class Undecided {
                 message);
     }
 
-    /**
-     * Decides in the place of its producer; refuses when it is decided already.
-     *
-     * @param commit whether consumers shall see it
-     */
+    /** Commits or rolls back a transaction on behalf of its producer. Throws if it has already ended. */
     public void decide(long id, boolean commit) {
-        // a list, since an answer is never null
+        // a list, because a command's result cannot be null
         List<HalfMessage> found = shard.ask(outcome -> new StateCommand<List<HalfMessage>>(
                 false,
                 decision -> {
@@ -74,7 +68,7 @@ public final class Undecided {
                 outcome));
         if (found.isEmpty()) {
             throw new RefusedException(
-                    Refusal.UNKNOWN_TRANSACTION, "transaction: " + id + " (expected: one that is not decided yet)");
+                    Refusal.UNKNOWN_TRANSACTION, "transaction: " + id + " (expected: one that is still pending)");
         }
         HalfMessage half = found.get(0);
         TransactionEnd.Verdict verdict = commit ? TransactionEnd.Verdict.COMMIT : TransactionEnd.Verdict.ROLL_BACK;

@@ -1,6 +1,7 @@
 /**
- * What operators ask and change: topics, groups, progress, messages, dead letters, timed messages, transactions, clients. Start at
- * {@link io.ternmq.broker.manage.Management}: each way in hands it a function and gets a future, whatever its protocol.
+ * Admin operations on topics, groups, offsets, messages, dead letters, scheduled messages, transactions and clients.
+ * Start at {@link io.ternmq.broker.manage.Management}, which runs the requests of every protocol adapter
+ * asynchronously.
  */
 @NullMarked
 package io.ternmq.broker.manage;

@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** One consumer group that has members. Guarded by the lock of Membership. */
+/** A consumer group with at least one member. Guarded by the lock of Membership. */
 final class ConsumerGroup {
     private final String name;
     private final MemberTable members = new MemberTable();
@@ -35,20 +35,20 @@ final class ConsumerGroup {
         return notifyMembers;
     }
 
-    /** What one of its members said last counts for the group; what each one said, for itself. */
+    /** Records a member's consumer type. The latest heartbeat also determines the type of the group. */
     void describe(Connection member, ConsumerKind newKind, boolean newNotifyMembers) {
         kind = newKind;
         kinds.put(member, newKind);
         notifyMembers = newNotifyMembers;
     }
 
-    /** @return how the member consumes that is behind the connection, or null when there is none */
+    /** Returns the consumer type of the connection's member; null if it is not a member. */
     @Nullable
     ConsumerKind kindOf(Connection member) {
         return kinds.get(member);
     }
 
-    /** @return who it was, or null */
+    /** Returns the removed member, or null. */
     @Nullable
     Member remove(Connection member) {
         kinds.remove(member);
@@ -60,7 +60,7 @@ final class ConsumerGroup {
         return subscriptions.get(topic);
     }
 
-    /** Newer versions of subscriptions that the group has take the place of the older ones. */
+    /** Replaces existing subscriptions with newer versions. */
     void renew(Collection<Subscription> wanted) {
         for (Subscription subscription : wanted) {
             subscriptions.computeIfPresent(
@@ -69,7 +69,10 @@ final class ConsumerGroup {
         heldBytes = MemberMemory.of(subscriptions.values());
     }
 
-    /** The subscriptions of the group are those of its last member to speak. @return whether topics came or went */
+    /**
+     * Replaces the group's subscriptions with those of the latest heartbeat, and returns whether the set of topics
+     * changed.
+     */
     boolean subscribe(Collection<Subscription> wanted) {
         boolean changed = false;
         Set<String> topics = new HashSet<>();
@@ -86,12 +89,12 @@ final class ConsumerGroup {
         return changed;
     }
 
-    /** @return bytes of its subscriptions */
+    /** Returns the memory used by the subscriptions. */
     long heldBytes() {
         return heldBytes;
     }
 
-    /** @return whether a client with that fingerprint must say its subscriptions in full */
+    /** Returns whether the client must resend its full subscriptions. */
     boolean mustHearInFull(ConsumerJoin join) {
         boolean strange = fingerprint != 0 && fingerprint != join.fingerprint();
         boolean missing = join.abridged() && subscriptions.isEmpty();

@@ -4,14 +4,12 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * What one heartbeat says of one consumer group.
+ * The part of a heartbeat that concerns one consumer group.
  *
- * @param group the group's name
- * @param kind how it consumes
- * @param subscriptions all its subscriptions; empty when {@code abridged}
- * @param abridged the client left its subscriptions out, because they have not changed since it sent them
- * @param fingerprint a hash of the client's subscriptions; 0 from clients that do not know it
- * @param notifyMembers whether the group's members want to hear of a change
+ * @param subscriptions all subscriptions; empty if {@code abridged}
+ * @param abridged whether the client omitted its unchanged subscriptions
+ * @param fingerprint a hash of the client's subscriptions; 0 if the client does not support it
+ * @param notifyMembers whether to notify the members of group changes
  */
 public record ConsumerJoin(
         String group,
@@ -20,7 +18,6 @@ public record ConsumerJoin(
         boolean abridged,
         int fingerprint,
         boolean notifyMembers) {
-    /** Keeps a copy of the subscriptions. */
     public ConsumerJoin {
         subscriptions = List.copyOf(subscriptions);
     }

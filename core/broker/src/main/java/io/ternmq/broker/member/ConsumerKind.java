@@ -1,41 +1,38 @@
 package io.ternmq.broker.member;
 
 /**
- * How the members of a group consume, as the last of them said.
+ * How the members of a group consume, according to the latest heartbeat.
  *
- * @param fetch who drives: the application or the client library
- * @param sharing whether members share the messages or each gets all of them
- * @param start where they ask to begin when the group has no offset yet
+ * @param start where to start if the group has no committed offset
  */
 public record ConsumerKind(Fetch fetch, Sharing sharing, Start start) {
-    /** Who asks for messages. */
+    /** How messages are fetched. */
     public enum Fetch {
-        /** The application, when it likes. */
+        /** The application pulls by offset. */
         PULL,
-        /** The client library, which hands them to a listener. */
+        /** The client library pulls by offset and calls a listener. */
         PUSH,
-        /** The client library, by leases. */
+        /** The client library receives by lease (POP). */
         LEASE
     }
 
-    /** Who gets a message. */
+    /** RocketMQ's message model. */
     public enum Sharing {
-        /** One member of the group. */
+        /** Each message goes to one member of the group. */
         CLUSTERING,
-        /** Every member. */
+        /** Each message goes to every member. */
         BROADCASTING
     }
 
-    /** The first message of a group that has no offset. */
+    /** The start position of a group without a committed offset. */
     public enum Start {
-        /** Messages sent from now on. */
         LAST,
-        /** The oldest message that is kept. */
+        /** The oldest retained message. */
         FIRST,
-        /** The first message since a time that the client knows. */
+        /** The first message after a timestamp configured in the client. */
         TIME
     }
 
-    /** What a pushing, sharing consumer says by default. */
+    /** The defaults of a push consumer in clustering mode. */
     public static final ConsumerKind DEFAULT = new ConsumerKind(Fetch.PUSH, Sharing.CLUSTERING, Start.LAST);
 }

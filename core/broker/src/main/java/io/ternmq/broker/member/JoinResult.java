@@ -1,9 +1,9 @@
 package io.ternmq.broker.member;
 
 /**
- * What a heartbeat changed.
+ * The effect of a heartbeat.
  *
- * @param changed a member came, or the group's topics changed
- * @param wantsSubscriptions the client must send its subscriptions in full the next time
+ * @param changed whether a member joined or the group's topics changed
+ * @param wantsSubscriptions whether the client must send its full subscriptions next time
  */
 public record JoinResult(boolean changed, boolean wantsSubscriptions) {}

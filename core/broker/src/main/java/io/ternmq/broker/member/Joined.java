@@ -3,14 +3,14 @@ package io.ternmq.broker.member;
 import java.util.HashMap;
 import java.util.Map;
 
-/** The groups of one connection, each with the bytes of memory that it takes. Guarded by the lock of Membership. */
+/** The groups of one connection, with the memory used for each. Guarded by the lock of Membership. */
 final class Joined {
     private final Map<String, Integer> consumers = new HashMap<>(2);
     private final Map<String, Integer> producers = new HashMap<>(2);
     private final long sinceMs;
     private long heldBytes;
 
-    /** @param sinceMs when the client joined its first group, from no particular moment */
+    /** @param sinceMs when the client joined its first group, in monotonic time */
     Joined(long sinceMs) {
         this.sinceMs = sinceMs;
     }
@@ -35,7 +35,11 @@ final class Joined {
         return heldBytes;
     }
 
-    /** The connection is in that group, one of {@link #consumers} or {@link #producers}, and makes the server keep so much for it. */
+    /**
+     * Records a membership and its memory use.
+     *
+     * @param groups {@link #consumers} or {@link #producers}
+     */
     void put(Map<String, Integer> groups, String group, int bytes) {
         Integer before = groups.put(group, bytes);
         heldBytes += bytes - (before == null ? 0 : before);

@@ -8,25 +8,25 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The members of one group by connection, and when each was last heard of. Guarded by the lock of Membership. */
+/** The members of one group by connection, with their last heartbeat times. Guarded by the lock of Membership. */
 final class MemberTable {
     private final IdentityHashMap<Connection, Entry> byConnection = new IdentityHashMap<>(2);
 
-    /** @return as what it was there before, or null */
+    /** Records a heartbeat and returns the connection's previous member, or null. */
     @Nullable
     Member heardOf(Member member, long nowMs) {
         Entry old = byConnection.put(member.connection(), new Entry(member, nowMs));
         return old == null ? null : old.member;
     }
 
-    /** @return who it was, or null */
+    /** Returns the removed member, or null. */
     @Nullable
     Member remove(Connection connection) {
         Entry old = byConnection.remove(connection);
         return old == null ? null : old.member;
     }
 
-    /** Adds to the list the connections that were last heard of before that time. */
+    /** Adds the connections whose last heartbeat was before the deadline. */
     void collectSilentSince(long deadlineMs, List<Connection> silent) {
         for (Map.Entry<Connection, Entry> entry : byConnection.entrySet()) {
             if (entry.getValue().heardOfMs < deadlineMs) {

@@ -19,17 +19,17 @@ import org.agrona.concurrent.NanoClock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The members of all groups. Thread-safe, with one lock; members are told of changes after it was released.
+ * The members of all groups. Thread-safe with a single lock; members are notified after the lock is released.
  *
- * <p>A member is there from its first heartbeat until it leaves, its connection ends, or it was silent for {@link
- * #SILENCE_MS_MAX}. Whoever remains in a consumer group is told at once of one that came or went, so that the group
- * shares its queues anew.
+ * <p>A client is a member from its first heartbeat until it leaves, disconnects, or sends no heartbeat for
+ * {@link #SILENCE_MS_MAX}. When a consumer joins or leaves, the rest of its group is notified immediately so that it
+ * can rebalance.
  */
 public final class Membership {
-    /** A member that was not heard of for so long has gone, and its connection is closed. */
+    /** A member without a heartbeat for this long is removed and its connection is closed. */
     public static final long SILENCE_MS_MAX = 120_000;
 
-    /** So many groups a client may join over one connection by naming them: each takes memory. See {@link #obstacle}. */
+    /** The maximum number of groups per connection, since each takes memory. See {@link #obstacle}. */
     public static final int GROUPS_PER_CONNECTION_MAX = 1_024;
 
     private static final Joined NOTHING = new Joined(0);
@@ -47,16 +47,14 @@ public final class Membership {
     private long heldBytes;
     private @Nullable MemoryAccount account;
 
-    /** @param clock tells since when a member was not heard of; it never goes back */
+    /** @param clock a monotonic clock for heartbeat timeouts */
     public Membership(NanoClock clock) {
         this(clock, QueueLocks.EXPIRY_MS, MemberMemory.DEFAULT);
     }
 
     /**
-     * The same with limits that somebody wants.
-     *
-     * @param lockExpiryMs how long a queue is locked for a consumer in order that does not renew its lock
-     * @param memory what members may make the server keep
+     * @param lockExpiryMs the timeout of a queue lock that its ordered consumer does not renew
+     * @param memory the memory limits for members
      */
     public Membership(NanoClock clock, long lockExpiryMs, MemberMemory memory) {
         this.clock = clock;
@@ -65,12 +63,11 @@ public final class Membership {
         this.pollers = new Pollers(clock);
     }
 
-    /** @return the consumers that poll by lease without joining their group */
+    /** Returns the consumers that poll by lease without joining their group. */
     public Pollers pollers() {
         return pollers;
     }
 
-    /** Charges members and their subscriptions to the memory budget. Call it before the first member joins. */
     public void chargeTo(MemoryAccount newAccount) {
         synchronized (lock) {
             account = newAccount;
@@ -84,21 +81,23 @@ public final class Membership {
         }
     }
 
-    /** @return which members consume which queues in order */
     public QueueLocks locks() {
         return locks;
     }
 
-    /** From now on this hears of each consumer that has left a group, before the others do: on the thread that found it out. */
+    /**
+     * Registers a listener for consumers that leave a group. It runs on the thread that detects the departure, before
+     * the other members are notified.
+     */
     public void whenConsumerLeft(BiConsumer<String, Connection> departure) {
         departures.add(departure);
     }
 
     /**
-     * Says whether a client may join these groups besides those that it is in.
+     * Checks whether a client may join these additional groups.
      *
-     * @param consumers what it subscribes to, by group; nothing where it is known already
-     * @return why not; null when it may
+     * @param consumers the subscriptions by group; empty for a group whose subscriptions are already known
+     * @return the reason for rejection, or null if the client may join
      */
     public @Nullable String obstacle(
             Connection connection,
@@ -139,7 +138,7 @@ public final class Membership {
         }
     }
 
-    /** A consumer joins a group, or says that it is still there. */
+    /** Adds a consumer to a group or records its heartbeat. */
     public JoinResult joinConsumers(Member member, ConsumerJoin join) {
         member.principal().toReceive(join.group());
         List<Connection> told = List.of();
@@ -170,7 +169,7 @@ public final class Membership {
         return result;
     }
 
-    /** A member said between two heartbeats what it subscribes to: newer versions count from now on. */
+    /** Applies newer subscription versions that a member sent between heartbeats. */
     public void renewSubscriptions(String group, Collection<Subscription> subscriptions) {
         synchronized (lock) {
             ConsumerGroup found = consumers.get(group);
@@ -182,13 +181,13 @@ public final class Membership {
         }
     }
 
-    /** A producer joins a group, or says that it is still there. */
+    /** Adds a producer to a group or records its heartbeat. */
     public void joinProducers(Member member, String group) {
         member.principal().toBeKnown();
         synchronized (lock) {
             Member before = replace(producers.computeIfAbsent(group, name -> new MemberTable()), member, group);
             if (before != null && !before.clientId().equals(member.clientId())) {
-                forgetProducer(before); // it had not said yet what it calls itself
+                forgetProducer(before); // it had not reported its client id yet
             }
             producersById.merge(member.clientId(), member, Membership::replyAddressee);
             Joined own = joined(member.connection());
@@ -196,7 +195,7 @@ public final class Membership {
         }
     }
 
-    /** A consumer leaves; nothing happens if it was not there. */
+    /** Removes a consumer from a group, if it is a member. */
     public void leaveConsumers(Connection connection, String group) {
         List<Connection> told;
         synchronized (lock) {
@@ -207,14 +206,14 @@ public final class Membership {
         }
     }
 
-    /** A producer leaves; nothing happens if it was not there. */
+    /** Removes a producer from a group, if it is a member. */
     public void leaveProducers(Connection connection, String group) {
         synchronized (lock) {
             removeProducer(connection, group);
         }
     }
 
-    /** The connection has ended: whoever was behind it has left all its groups. Takes time by their number. */
+    /** Removes a closed connection from all its groups, in time linear in their number. */
     public void connectionLost(Connection connection) {
         Map<String, List<Connection>> told = new HashMap<>();
         synchronized (lock) {
@@ -230,7 +229,7 @@ public final class Membership {
         told.forEach((group, connections) -> hasLeft(connection, group, connections));
     }
 
-    /** Removes members that were silent too long and closes their connections. @return how many connections */
+    /** Removes members whose heartbeat timed out, closes their connections, and returns the number of connections. */
     public int removeSilent() {
         List<Connection> silent = new ArrayList<>();
         synchronized (lock) {
@@ -246,7 +245,7 @@ public final class Membership {
         return distinct.size();
     }
 
-    /** @return the group, or null when none of its members is there */
+    /** Returns the group, or null if it has no members. */
     public @Nullable ConsumerGroupView consumers(String group) {
         synchronized (lock) {
             ConsumerGroup found = consumers.get(group);
@@ -254,7 +253,7 @@ public final class Membership {
         }
     }
 
-    /** @return every consumer group that has members, by name */
+    /** Returns all consumer groups that have members, sorted by name. */
     public List<ConsumerGroupView> consumerGroups() {
         synchronized (lock) {
             return new TreeMap<>(consumers)
@@ -262,7 +261,6 @@ public final class Membership {
         }
     }
 
-    /** @return the member of a consumer group with that client id, or null */
     public @Nullable Member consumer(String group, String clientId) {
         synchronized (lock) {
             ConsumerGroup found = consumers.get(group);
@@ -270,14 +268,13 @@ public final class Membership {
         }
     }
 
-    /** @return whether a member of the group is there */
     public boolean isOnline(String group) {
         synchronized (lock) {
             return consumers.containsKey(group);
         }
     }
 
-    /** @return whether a member of the group is behind the connection that reads by offset what the group's members share */
+    /** Returns whether the connection is a member of the group that pulls by offset in clustering mode. */
     public boolean sharesByOffset(String group, Connection connection) {
         synchronized (lock) {
             ConsumerGroup found = consumers.get(group);
@@ -288,7 +285,7 @@ public final class Membership {
         }
     }
 
-    /** @return how long the client behind the connection has been in a group, in milliseconds; negative when it is in none */
+    /** Returns the time since the connection joined its first group; negative if it is in none. */
     public long presentMs(Connection connection) {
         synchronized (lock) {
             Joined known = joined.get(connection);
@@ -296,7 +293,7 @@ public final class Membership {
         }
     }
 
-    /** @return what the group wants of that topic, or null when it is not there or does not subscribe to it */
+    /** Returns the group's subscription to the topic; null if there is none or the group has no members. */
     public @Nullable Subscription subscription(String group, String topic) {
         synchronized (lock) {
             ConsumerGroup found = consumers.get(group);
@@ -304,14 +301,13 @@ public final class Membership {
         }
     }
 
-    /** @return bytes of memory that all members take, about */
+    /** Returns the estimated memory used by all members. */
     public long heldBytes() {
         synchronized (lock) {
             return heldBytes;
         }
     }
 
-    /** @return the members of a producer group; empty when none is there */
     public List<Member> producers(String group) {
         synchronized (lock) {
             MemberTable members = producers.get(group);
@@ -319,14 +315,13 @@ public final class Membership {
         }
     }
 
-    /** @return a producer with that client id, of whichever group, or null */
+    /** Returns a producer of any group with this client id, or null. */
     public @Nullable Member producer(String clientId) {
         synchronized (lock) {
             return producersById.get(clientId);
         }
     }
 
-    /** @return the members of all producer groups, by group */
     public Map<String, List<Member>> producerGroups() {
         synchronized (lock) {
             Map<String, List<Member>> all = new TreeMap<>();
@@ -335,17 +330,17 @@ public final class Membership {
         }
     }
 
-    /** Counted from no particular moment. */
+    /** Monotonic time with an arbitrary origin. */
     private long nowMs() {
         return TimeUnit.NANOSECONDS.toMillis(clock.nanoTime());
     }
 
-    /** @return whether a member came that was not there */
+    /** Records a heartbeat and returns whether the member is new. */
     private boolean heardOf(MemberTable members, Member member, String group) {
         return replace(members, member, group) == null;
     }
 
-    /** @return the member as it was behind that connection; null when it was not there */
+    /** Returns the connection's previous member, or null. */
     private @Nullable Member replace(MemberTable members, Member member, String group) {
         Member before = members.heardOf(member, nowMs());
         addBytes(MemberMemory.ofPlace(member.clientId(), group)
@@ -353,7 +348,6 @@ public final class Membership {
         return before;
     }
 
-    /** Replies are addressed by client id, so another user cannot claim an id while its producer is connected. */
     private static Member replyAddressee(Member present, Member joining) {
         String owner = present.principal().name();
         boolean isTakeover = present.connection() != joining.connection()
@@ -371,7 +365,7 @@ public final class Membership {
         return joined.computeIfAbsent(connection, missing -> new Joined(nowMs()));
     }
 
-    /** @return whom to tell that it has left, none when it was the last one; null when it was not there */
+    /** Returns the members to notify, possibly none; null if the connection was not a member. */
     private @Nullable List<Connection> removeConsumer(Connection connection, String name) {
         ConsumerGroup group = consumers.get(name);
         Member left = group == null ? null : group.remove(connection);

@@ -7,23 +7,16 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.agrona.concurrent.NanoClock;
 
-/**
- * Tracks consumers that poll by lease without joining their group, such as HTTP clients and MQTT shared subscribers.
- * Views, metrics and alerts count them as members. They are kept apart from {@link Membership}'s groups because a
- * rebalance would assign them partitions that they never read by offset. Thread-safe.
- */
 public final class Pollers {
-    /** A poller remains a member for this long after its last request ended, in milliseconds. */
     public static final long TIMEOUT_MS = 60_000;
 
-    /** Beyond this count the least recently seen poller is no longer listed; it can still consume. */
     static final int COUNT_MAX = 4_096;
 
     private static final int CLIENT_ID_CHARS_MAX = 255;
 
     private final NanoClock clock;
 
-    /** In the order of the last request. */
+    /** Ordered by last request. */
     private final Map<Key, Presence> present = new LinkedHashMap<>();
 
     private final Map<String, Map<String, Presence>> byGroup = new LinkedHashMap<>();
@@ -31,13 +24,11 @@ public final class Pollers {
     /**
      * A polling consumer.
      *
-     * @param group the consumer group
      * @param clientId identifies it within the group
-     * @param address where it connects from
+     * @param address its remote address
      * @param protocol such as {@code http} or {@code mqtt}
      */
     public record Poller(String group, String clientId, String address, String protocol) {
-        /** Truncates the client id, which bounds the memory of an entry. */
         public Poller {
             clientId = truncated(clientId);
         }
@@ -46,8 +37,7 @@ public final class Pollers {
     /**
      * A poller that currently counts as a member.
      *
-     * @param poller the consumer
-     * @param presentMs time since its first request, in milliseconds
+     * @param presentMs the time since its first request
      */
     public record Active(Poller poller, long presentMs) {}
 
@@ -55,16 +45,10 @@ public final class Pollers {
 
     private record Presence(Poller poller, long sinceMs, long untilMs) {}
 
-    /** @param clock monotonic time */
     public Pollers(NanoClock clock) {
         this.clock = clock;
     }
 
-    /**
-     * Records an authorized request of a consumer.
-     *
-     * @param waitMs how long the request may wait for messages, in milliseconds
-     */
     public synchronized void seen(Poller poller, long waitMs) {
         long nowMs = nowMs();
         long untilMs = nowMs + waitMs + TIMEOUT_MS;
@@ -81,7 +65,6 @@ public final class Pollers {
         }
     }
 
-    /** Removes a consumer that is known to have left; does nothing for an unknown one. */
     public synchronized void remove(String group, String clientId) {
         Key key = new Key(group, truncated(clientId));
         if (present.remove(key) != null) {
@@ -92,12 +75,10 @@ public final class Pollers {
         }
     }
 
-    /** @return the active pollers of a group */
     public synchronized List<Active> of(String group) {
         return active(byGroup.getOrDefault(group, Map.of()).values());
     }
 
-    /** @return the active pollers of all groups */
     public synchronized List<Active> all() {
         return active(present.values());
     }

@@ -9,18 +9,21 @@ import org.agrona.concurrent.NanoClock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which member of a group consumes a queue in order. A lock ends when it is given back or was not renewed for a while, by the time
- * that passes, whatever happens to the clock; not when its holder's connection is lost, since the holder may still be at work on
- * what it has and trusts its lock for 30 s. Thread-safe, with one lock.
+ * The queue locks of ordered consumers. A lock ends when it is released or expires, measured in monotonic time. It
+ * survives the loss of its owner's connection, because the owner may still be processing messages and trusts its lock
+ * for 30 s. Thread-safe.
  */
 public final class QueueLocks {
-    /** A lock that was not renewed for so long is free, unless set otherwise; RocketMQ's consumers renew every 20 s. */
+    /** The default lock timeout. RocketMQ consumers renew every 20 s. */
     public static final long EXPIRY_MS = 60_000;
 
-    /** So many locks are held at most, of all groups together. */
+    /** The maximum number of locks over all groups. */
     public static final int COUNT_MAX = 16_384;
 
-    /** So many change hands at once at most: each is a record. A client that wants more asks again. */
+    /**
+     * The maximum number of owner changes per request, since each writes a record. A client that needs more repeats
+     * its request.
+     */
     static final int CHANGES_MAX = 1_024;
 
     private final Map<String, Map<LockedQueue, Holder>> groups = new HashMap<>();
@@ -28,45 +31,31 @@ public final class QueueLocks {
     private final long expiryNs;
     private int count;
 
-    /**
-     * A queue as its consumers name it.
-     *
-     * @param topic the topic's name
-     * @param queueId the queue of that topic
-     */
     public record LockedQueue(String topic, int queueId) {}
 
-    /**
-     * A queue of a group.
-     *
-     * @param group the group's name
-     * @param queue the queue
-     */
     public record GroupQueue(String group, LockedQueue queue) {}
 
     /**
-     * What became of a wish.
+     * The result of a lock request.
      *
-     * @param queues the client's own now
-     * @param taken those of them that it did not have before
-     * @param full whether there were too many locks for one more
+     * @param queues the requested queues that the client now holds
+     * @param taken those that it newly acquired
+     * @param full whether the lock limit was reached
      */
     public record Locked(List<LockedQueue> queues, List<LockedQueue> taken, boolean full) {}
 
     private record Holder(String clientId, long renewedNs) {}
 
     /**
-     * Nobody holds a queue at first.
-     *
-     * @param clock what passes; it never goes back
-     * @param expiryMs a lock that was not renewed for so long is free
+     * @param clock a monotonic clock
+     * @param expiryMs the timeout of a lock that is not renewed
      */
     public QueueLocks(NanoClock clock, long expiryMs) {
         this.clock = clock;
         this.expiryNs = TimeUnit.MILLISECONDS.toNanos(expiryMs);
     }
 
-    /** Locks or renews what is free or the client's own already. */
+    /** Locks free queues and renews those the client already holds. */
     public synchronized Locked lock(String group, String clientId, List<LockedQueue> queues) {
         long nowNs = clock.nanoTime();
         List<LockedQueue> locked = new ArrayList<>(queues.size());
@@ -93,7 +82,7 @@ public final class QueueLocks {
         return new Locked(locked, taken, full);
     }
 
-    /** Gives back those of the queues that the client holds, {@value #CHANGES_MAX} at most. @return which */
+    /** Releases up to {@value #CHANGES_MAX} of the queues that the client holds, and returns them. */
     public synchronized List<LockedQueue> unlock(String group, String clientId, List<LockedQueue> queues) {
         Map<LockedQueue, Holder> holders = groups.get(group);
         if (holders == null) {
@@ -111,7 +100,7 @@ public final class QueueLocks {
         return freed;
     }
 
-    /** A queue was the client's before a restart: it is as if it had been renewed just now. */
+    /** Restores a lock after a restart, as if it had just been renewed. */
     public synchronized void restore(GroupQueue queue, String clientId) {
         Map<LockedQueue, Holder> holders = groups.computeIfAbsent(queue.group(), name -> new HashMap<>());
         if (count < COUNT_MAX && !holders.containsKey(queue.queue())) {
@@ -120,7 +109,7 @@ public final class QueueLocks {
         forgetIfEmpty(queue.group(), holders);
     }
 
-    /** @return whether a member of the group holds a queue; looks at the group's locks until one is found */
+    /** Returns whether any member of the group holds a lock. Linear in the group's locks. */
     public synchronized boolean isHeldBy(String group) {
         Map<LockedQueue, Holder> holders = groups.get(group);
         if (holders == null) {
@@ -130,7 +119,7 @@ public final class QueueLocks {
         return holders.values().stream().anyMatch(holder -> isHeld(holder, nowNs));
     }
 
-    /** Forgets locks that nobody renews, {@value #CHANGES_MAX} at most. @return which */
+    /** Removes up to {@value #CHANGES_MAX} expired locks and returns them. */
     public synchronized List<GroupQueue> removeExpired() {
         List<GroupQueue> expired = expired(CHANGES_MAX);
         for (GroupQueue queue : expired) {
@@ -141,12 +130,11 @@ public final class QueueLocks {
         return expired;
     }
 
-    /** @return whether there is something to forget */
     public synchronized boolean hasExpired() {
         return !expired(1).isEmpty();
     }
 
-    /** @return how many locks there are, those included that nobody renews */
+    /** Returns the number of locks, including expired ones. */
     public synchronized int count() {
         return count;
     }

@@ -11,18 +11,18 @@ import java.util.TreeSet;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Which messages of a topic a group wants. Immutable. */
+/** A group's subscription to a topic, with its filter. Immutable. */
 public final class Subscription {
-    /** The expression that matches every message. */
     public static final String EVERYTHING = "*";
 
-    /** Expressions of this type are tags, separated by {@code ||}. */
     public static final String TYPE_TAG = "TAG";
 
-    /** Expressions of this type are written in SQL92, over the properties of messages. */
     public static final String TYPE_SQL = "SQL92";
 
-    /** So many characters an expression has at most; one of SQL has fewer. It is kept as long as somebody consumes by it. */
+    /**
+     * The maximum length of an expression, which stays in memory while it is in use. SQL expressions have a lower
+     * limit.
+     */
     public static final int EXPRESSION_CHARS_MAX = 16_384;
 
     private static final int OBJECT_BYTES = 200;
@@ -46,19 +46,19 @@ public final class Subscription {
     }
 
     /**
-     * A subscription by rules that only its protocol knows.
+     * Creates a subscription with a protocol-specific filter.
      *
      * @param expressionType the name of the protocol
-     * @param expression what the client wrote, for people
-     * @param matcher makes what looks at messages, for one thread
+     * @param expression the client's expression, for display
+     * @param matcher creates a filter for use by one thread
      */
     public static Subscription by(
             String topic, String expressionType, String expression, Supplier<RecordFilter> matcher) {
         return new Subscription(topic, expressionType, expression, 0, new Meaning(NO_HASHES, null, null, matcher));
     }
 
-    /** What an expression comes to: tags, or a filter, or the reason why neither. */
-    @SuppressWarnings("ArrayRecordComponent") // never compared
+    /** A compiled expression: tag hashes, a filter, or a parse error. */
+    @SuppressWarnings("ArrayRecordComponent")
     private record Meaning(
             int[] tagHashes,
             @Nullable SqlFilter filter,
@@ -94,9 +94,9 @@ public final class Subscription {
     }
 
     /**
-     * Takes an expression in; one that cannot be understood has a {@link #problem}, and matches nothing.
+     * Parses an expression. An invalid one has a {@link #problem} and matches nothing.
      *
-     * @param expressionType {@link #TYPE_TAG}, which is also meant by an empty one, or {@link #TYPE_SQL}
+     * @param expressionType {@link #TYPE_TAG} (also if empty) or {@link #TYPE_SQL}
      */
     public static Subscription parse(String topic, String expressionType, String expression, long version) {
         if (expression.length() > EXPRESSION_CHARS_MAX) {
@@ -114,64 +114,67 @@ public final class Subscription {
         return new Subscription(topic, TYPE_TAG, expression, version, Meaning.ofTags(tagsOf(expression)));
     }
 
-    /** @return the topic's name */
     public String topic() {
         return topic;
     }
 
-    /** @return in which language it is written; {@link #TYPE_TAG}, {@link #TYPE_SQL} or a name that the client gave */
+    /** Returns {@link #TYPE_TAG}, {@link #TYPE_SQL} or a type name supplied by the client. */
     public String expressionType() {
         return expressionType;
     }
 
-    /** @return the expression as the client wrote it; {@link #EVERYTHING} for none */
+    /** Returns the expression as the client wrote it; {@link #EVERYTHING} if there was none. */
     public String expression() {
         return expression;
     }
 
-    /** @return a number that rises with each change, as the client counts */
+    /** Returns the client-assigned version, which increases with each change. */
     public long version() {
         return version;
     }
 
-    /** @return the tags it wants, sorted; none means that tags do not matter. Found out anew each time: kept, they take ten times the text. */
+    /**
+     * Returns the sorted tags; empty if tags are not filtered. Parsed on each call, because caching would take ten
+     * times the memory of the text.
+     */
     public Set<String> tags() {
         return tagHashes.length == 0 ? Set.of() : tagsOf(expression);
     }
 
-    /** @return about how many bytes of memory it takes */
+    /** Returns the estimated memory use. */
     public int heldBytes() {
         int textBytes = Character.BYTES * (topic.length() + expressionType.length() + expression.length());
         int filterBytes = meaning.filter == null ? 0 : FILTER_BYTES_PER_CHAR * expression.length();
         return OBJECT_BYTES + textBytes + filterBytes + Integer.BYTES * tagHashes.length;
     }
 
-    /** @return the hashes of the tags, ascending; none means that tags do not matter. Not to be written to. */
+    /** Returns the tag hashes in ascending order; empty if tags are not filtered. Do not modify the array. */
     public int[] tagHashes() {
         return tagHashes;
     }
 
-    /** @return whether it may want a message whose tag has that hash */
+    /** Returns whether a message with this tag hash may match. */
     public boolean mayWant(int tagHash) {
         return tagHashes.length == 0 || Arrays.binarySearch(tagHashes, tagHash) >= 0;
     }
 
-    /** @return whether it is made of tags */
     public boolean isByTag() {
         return expressionType.equals(TYPE_TAG);
     }
 
-    /** @return what looks at the properties of messages; null when it is made of tags, or has a {@link #problem} */
+    /** Returns the SQL filter; null for a tag subscription or one with a {@link #problem}. */
     public @Nullable SqlFilter filter() {
         return meaning.filter;
     }
 
-    /** @return makes what looks at messages, for one thread; null when it is made of tags, or has a {@link #problem} */
+    /**
+     * Returns a factory of single-threaded record filters; null for a tag subscription or one with a {@link #problem}.
+     */
     public @Nullable Supplier<RecordFilter> matcher() {
         return meaning.matcher;
     }
 
-    /** @return why the expression cannot be understood; null when it can */
+    /** Returns why the expression is invalid; null if it is valid. */
     public @Nullable String problem() {
         return meaning.problem;
     }

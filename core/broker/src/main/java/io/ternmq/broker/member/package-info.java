@@ -1,9 +1,9 @@
 /**
- * Who is there: the clients that send and consume at the moment, which groups they belong to and what they subscribe
- * to. Nothing of it is kept: members say it again with every heartbeat. It belongs to the process, not to a shard.
+ * Group membership: the connected producers and consumers, their groups and their subscriptions. None of it is
+ * persisted, since clients repeat it in every heartbeat. It belongs to the process, not to a shard.
  *
- * <p>Start at {@link io.ternmq.broker.member.Membership}. Ways in tell it of heartbeats and of lost connections; it
- * tells members, through their {@link io.ternmq.broker.claim.Connection}, when their group has changed.
+ * <p>Start at {@link io.ternmq.broker.member.Membership}. Protocol adapters report heartbeats and lost connections to
+ * it, and it notifies members of group changes through their {@link io.ternmq.broker.claim.Connection}.
  */
 @NullMarked
 package io.ternmq.broker.member;

@@ -9,7 +9,7 @@ import java.util.function.Supplier;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** A second look at what has a wanted hash: different tags may have the same. For one thread. */
+/** Compares the actual tags of records whose tag hash matched, to rule out collisions. Not thread-safe. */
 final class ExactTags implements RecordFilter {
     private final Set<String> tags;
     private final MessageRecord record = new MessageRecord();
@@ -18,7 +18,7 @@ final class ExactTags implements RecordFilter {
         this.tags = tags;
     }
 
-    /** @return what looks at records, for one thread; null when the hash of the tag says enough */
+    /** Returns a single-threaded record filter; null if matching the tag hash is enough. */
     static @Nullable RecordFilter matcher(Subscription subscription, boolean isExact) {
         Supplier<RecordFilter> matcher = subscription.matcher();
         if (matcher != null) {

@@ -12,14 +12,14 @@ import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One read for a group with an expression, or of a queue of which the group has done a part by lease: passes on the records that meet
- * the one and are not in the other, as many as an answer may hold. It reads in
- * steps, as nobody knows how many records must be looked at: the first is as long as if all met the expression, each next one twice as long.
+ * A read that skips records which do not match the group's filter or were already acknowledged by lease, until the
+ * response is full. The number of records to scan is unknown, so it reads in steps: the first assumes that all records
+ * match, and each further step doubles.
  */
 final class FilteredRead implements RecordSink {
-    /** So much is looked at by one read in search of what meets an expression: a moment's work for an event loop. */
+    /** The maximum number of records scanned per read, which keeps it short enough for an event loop. */
     static final int SCAN_COUNT_MAX = 2_048;
-    /** Bytes of the records that are looked at; the last step may go beyond by its own. */
+    /** The maximum bytes scanned per read. The last step may exceed it. */
     static final int SCAN_BYTES_MAX = 2 * 1024 * 1024;
 
     private static final int STEP_COUNT_MIN = 32;
@@ -32,11 +32,10 @@ final class FilteredRead implements RecordSink {
     private boolean full;
 
     /**
-     * Which records are passed on.
+     * Selects the records to pass on.
      *
-     * @param tags by their tags
-     * @param matcher by their properties; null for all
-     * @param done those that are not in here; null for all
+     * @param matcher a filter on properties; null for all
+     * @param done acknowledged offsets to skip; may be null
      */
     record Wanted(
             TagFilter tags,
@@ -49,8 +48,8 @@ final class FilteredRead implements RecordSink {
     }
 
     /**
-     * @param limits of the answer: only what is passed on counts
-     * @param next takes what is passed on
+     * @param limits the limits of the response; only matching records count
+     * @param next receives the matching records
      */
     FilteredRead(Wanted wanted, ReadLimits limits, RecordSink next) {
         this.wanted = wanted;
@@ -58,7 +57,9 @@ final class FilteredRead implements RecordSink {
         this.next = next;
     }
 
-    /** Reads from that offset on. @return what was passed on, and where to go on; why it ends is as of any read */
+    /**
+     * Reads from the offset. The result counts only the records passed on; its end reason is that of the last step.
+     */
     ReadResult read(LogReader log, int queueNo, long offset, ReadScratch scratch) {
         int stepCount = Math.max(STEP_COUNT_MIN, limits.countMax());
         int leftCount = SCAN_COUNT_MAX;

@@ -3,31 +3,34 @@ package io.ternmq.broker.receive;
 import io.ternmq.broker.request.Answer;
 
 /**
- * Gathers the messages of one answer as a protocol writes them, and answers. It is used by one thread at a time: messages may be gathered by
- * a reader thread, everything else happens in the client's event loop.
+ * Collects the messages of one response in a protocol's encoding and sends the response. Used by one thread at a time:
+ * a reader thread may collect the messages, and everything else runs on the client's event loop.
  *
- * @param <S> takes messages
- * @param <T> how the request ended
+ * @param <S> the message sink
+ * @param <T> the result of the request
  */
 public interface Gathering<S, T> extends Answer<T> {
     /**
-     * Begins to gather, perhaps anew: what was gathered before is dropped.
+     * Starts collecting, and discards anything collected before.
      *
-     * @param bytesExpected how long the records will be together, as far as it is known
-     * @param isQuick whether an event loop waits: what takes long, such as unpacking large bodies, is {@link #isLaborious left} then
+     * @param bytesExpected the estimated total size of the records
+     * @param isQuick whether this runs on an event loop; slow work, such as decompressing large bodies, is then
+     *     {@link #isLaborious deferred}
      */
     S begin(int bytesExpected, boolean isQuick);
 
-    /** @return whether there was more to do than an event loop has time for: a reader thread gathers all of it anew */
+    /**
+     * Returns whether the work was too slow for an event loop, so that a reader thread must collect everything again.
+     */
     default boolean isLaborious() {
         return false;
     }
 
-    /** @return whether nobody waits for this answer any more, though the client is there; any thread */
+    /** Returns whether the request was cancelled although the client is still connected. Callable from any thread. */
     default boolean isAbandoned() {
         return false;
     }
 
-    /** Nobody gets what was gathered. */
+    /** Discards the collected messages. */
     void drop();
 }

@@ -19,21 +19,20 @@ import io.ternmq.log.ReadScratch;
 import io.ternmq.log.index.IndexEntries;
 import java.util.function.Function;
 
-/** How far groups are, and where they begin. Thread-safe. */
+/** Commits and queries consumer offsets. Thread-safe. */
 public final class Offsets {
-    /** The group has no offset. */
+    /** The group has no committed offset. */
     public static final long NONE = Progress.NONE;
 
     private final Broker broker;
     private final Shard shard;
 
-    /** @param broker has the queues */
     Offsets(Broker broker) {
         this.broker = broker;
         this.shard = broker.shard();
     }
 
-    /** Takes note of where a group goes on. While others of it take from the queue by lease, a member's word changes nothing. */
+    /** Commits an offset. A member's commit has no effect while other members consume the queue by lease. */
     public void commit(Client client, CommittedOffset offset, Answer<CommittedOffset> answer) {
         client.principal().toReceive(offset.group());
         Connection member = client.member();
@@ -46,7 +45,7 @@ public final class Offsets {
                 answer);
     }
 
-    /** Tells where a group goes on; {@link #NONE} where it has never been. */
+    /** Queries the committed offset; {@link #NONE} if there is none. */
     public void committed(Client client, String group, String topic, int queueId, Answer<Long> answer) {
         client.principal().toSeeGroup(group);
         Receiving.submit(
@@ -56,7 +55,7 @@ public final class Offsets {
                 answer);
     }
 
-    /** Tells how many messages of a topic are still before a group; {@link #NONE} where it has never been. */
+    /** Queries a group's lag on a topic; {@link #NONE} if it has no committed offset there. */
     public void backlog(Client client, String group, String topicName, Answer<Long> answer) {
         client.principal().toSeeGroup(group);
         client.principal().toSeeTopic(topicName);
@@ -82,8 +81,9 @@ public final class Offsets {
     }
 
     /**
-     * Says whether a new group begins with a queue's first message, whatever it asks for: as on RocketMQ only while that message is there
-     * and recent, so that a group which comes late to a busy topic is not given all that is kept.
+     * Returns whether a new group starts at the queue's first message regardless of its start setting. As in RocketMQ,
+     * it does only while that message exists and is recent, so that a late group on a busy topic does not receive the
+     * whole backlog.
      */
     public boolean isFirstMessageRecent(String topicName, int queueId) {
         Topic topic = shard.catalog().topic(topicName);
@@ -98,14 +98,14 @@ public final class Offsets {
     }
 
     /**
-     * What a queue holds.
+     * The offset range of a queue.
      *
-     * @param begin the offset of the oldest message that is kept
+     * @param begin the offset of the oldest retained message
      * @param end the offset that the next message will get
      */
     public record Range(long begin, long end) {}
 
-    /** @return what the queue holds; refuses when there is none */
+    /** Returns the queue's offset range, or throws if the queue does not exist. */
     public Range range(Client client, String topic, int queueId) {
         client.principal().toSeeTopic(topic);
         int queueNo = queueNo(topic, queueId);
@@ -113,9 +113,9 @@ public final class Offsets {
     }
 
     /**
-     * Tells the first message of that time or later.
+     * Queries the offset of the first message stored at or after a time.
      *
-     * @param timeMs in milliseconds since 1970
+     * @param timeMs epoch milliseconds
      */
     public void ofTime(Client client, String topic, int queueId, long timeMs, Answer<Long> answer) {
         client.principal().toSeeTopic(topic);
@@ -123,7 +123,10 @@ public final class Offsets {
         read(client, scratch -> shard.reader().offsetOfTime(queueNo, timeMs, scratch), answer);
     }
 
-    /** Tells when the queue's oldest message was stored, in milliseconds since 1970; {@link StoreTimes#NONE} where it has none. */
+    /**
+     * Queries the store time of the queue's oldest message in epoch milliseconds; {@link StoreTimes#NONE} if the queue
+     * is empty.
+     */
     public void oldestMs(Client client, String topic, int queueId, Answer<Long> answer) {
         client.principal().toSeeTopic(topic);
         int queueNo = queueNo(topic, queueId);

@@ -4,7 +4,7 @@ import io.ternmq.log.RecordSink;
 import io.ternmq.protocol.message.MessageRecord;
 import org.agrona.DirectBuffer;
 
-/** Notes when the first record was stored that passes on to a client. One thread. */
+/** A pass-through sink that records the store time of the first record. Not thread-safe. */
 final class OldestMessage implements RecordSink {
     private final RecordSink records;
     private long storedMs;
@@ -13,7 +13,7 @@ final class OldestMessage implements RecordSink {
         this.records = records;
     }
 
-    /** @return in milliseconds since 1970; 0 when nothing passed */
+    /** Returns epoch milliseconds; 0 if there was no record. */
     long storedMs() {
         return storedMs;
     }

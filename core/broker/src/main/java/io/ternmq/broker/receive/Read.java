@@ -3,18 +3,12 @@ package io.ternmq.broker.receive;
 import io.ternmq.broker.member.Subscription;
 
 /**
- * What somebody wants to read by offset.
+ * A request to read by offset.
  *
- * @param group for which
- * @param topic from which topic
- * @param queueId from which of its queues
- * @param subscription which messages
- * @param isExact whether tags are compared, and not only their hashes: for clients that do not look once more themselves
- * @param offset from which message on
- * @param countMax so many messages at most
- * @param bytesMax so many bytes at most, unless the first message alone has more
- * @param waitMs how long to wait for a message, in milliseconds; 0 not to wait
- * @param committed the offset from which the group goes on, as the same request says; or {@link #NOTHING_COMMITTED}
+ * @param isExact whether to compare tags and not only their hashes, for clients that do not filter again
+ * @param bytesMax the size limit, which a single message may exceed
+ * @param waitMs the long-poll timeout; 0 to return immediately
+ * @param committed a piggybacked offset commit, or {@link #NOTHING_COMMITTED}
  */
 public record Read(
         String group,
@@ -27,6 +21,6 @@ public record Read(
         int bytesMax,
         long waitMs,
         long committed) {
-    /** The request says nothing of the group's progress. */
+    /** The request carries no offset commit. */
     public static final long NOTHING_COMMITTED = -1;
 }

@@ -1,23 +1,24 @@
 package io.ternmq.broker.receive;
 
 /**
- * How a read by offset ended.
+ * The result of a read by offset.
  *
- * @param kind what came of it
- * @param nextOffset from where to go on
- * @param minOffset the first message that the queue has
- * @param maxOffset the next one that it will have
+ * @param nextOffset the offset for the next read
+ * @param minOffset the offset of the queue's oldest message
+ * @param maxOffset the offset that the queue's next message will get
  */
 public record ReadEnd(Kind kind, long nextOffset, long minOffset, long maxOffset) {
-    /** What came of a read. */
     public enum Kind {
-        /** There are messages. */
+        /** Messages were found. */
         FOUND,
-        /** There was none until the time to wait was over. */
+        /** No message arrived before the timeout. */
         NOTHING,
-        /** There are messages that the group does not want, or has done. Told at once, so that its progress goes on. */
+        /**
+         * Only filtered or already acknowledged messages were found. Returned immediately so that the group's offset
+         * advances.
+         */
         PASSED_OVER,
-        /** The offset is one that the queue does not have: its messages have expired, or will come. */
+        /** The offset is outside the queue's range. */
         OUT_OF_RANGE
     }
 }

@@ -25,25 +25,24 @@ import io.ternmq.protocol.filter.RecordFilter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One read by offset, until it is answered:
+ * The lifecycle of one read by offset:
  * <pre>
- *   start → its turn? → read (here or on a reader thread) ─┬─ messages, or an offset that is not there ──► answer
- *     ▲                                                    └─ nothing ─┬─ may wait ──► the shard wakes it ──┐
- *     │                                                                └─ may not ──► answer                │
- *     └── not before the client takes what is written ◄─────────────────────────────────────────────────────┘
+ *   start → owns the queue? → read (inline or on a reader thread) ─┬─ messages, or offset out of range ──► response
+ *     ▲                                                            └─ nothing ─┬─ no wait ──► response
+ *     │                                                                        └─ long poll in the shard ─┐
+ *     └── once the client is writable ◄───────────────────────────────────────────────────────────────────┘
  * </pre>
- * A member that shares its group's queues reads a queue that is its own; before that it asks the shard for it, and again while others of
- * the group take from it by lease. Who is no member reads as he likes.
+ * A member in clustering mode must first acquire the queue from the shard, and retries while other members consume it
+ * by lease. Non-members are not restricted.
  *
- * <p>Event-loop thread only, but for the read itself.
+ * <p>Runs on the event loop, except for the read itself.
  */
 final class ReadJob {
-    /** So many messages are looked at before a client is told to go on from there. */
+    /** The maximum number of messages scanned before the client gets a response with the next offset. */
     private static final int SCAN_COUNT_MAX = 4_096;
 
     private final Receiving receiving;
     private final Client client;
-    /** Captured with the request: the next request on the connection may be signed by another user. */
     private final Principal principal;
 
     private final Read request;
@@ -60,7 +59,7 @@ final class ReadJob {
     private boolean waited;
     private long deadlineMs;
 
-    /** @param claim the member's to the queue, or what it needs one for; null where it needs none */
+    /** @param claim the claim on the queue, whether or not the member holds it yet; null if none is needed */
     ReadJob(
             Receiving receiving,
             Client client,
@@ -83,7 +82,6 @@ final class ReadJob {
         this.offset = request.offset();
     }
 
-    /** Answers, now or later. */
     void start() {
         client.whenReady(this::enter);
     }
@@ -96,12 +94,15 @@ final class ReadJob {
         return client;
     }
 
-    /** Any thread: whether somebody waits for the answer. */
+    /** Returns whether the client still awaits the response. Callable from any thread. */
     boolean isWanted() {
         return client.isOpen() && !answer.isAbandoned();
     }
 
-    /** The wait is over, by a message or by its deadline. Meanwhile the topic may have been closed to readers, or deleted. */
+    /**
+     * Ends the long poll after a message or the timeout. Checks access again, since the topic may have been deleted or
+     * made unreadable.
+     */
     void wokenUp() {
         client.endWaiting();
         waited = true;
@@ -118,7 +119,7 @@ final class ReadJob {
         broker().authorizer().requireDeliver(principal, request.topic(), request.group());
     }
 
-    /** The shard does not take the wait. */
+    /** Called when the long poll is rejected. */
     void notWaiting(RefusedException why) {
         client.endWaiting();
         answer.refused(why);
@@ -128,7 +129,7 @@ final class ReadJob {
         answer.unknown("the log could not be read");
     }
 
-    /** Asks for the queue first where it is not the member's. */
+    /** Acquires the queue first if the member does not own it. */
     private void enter() {
         if (claim != null) {
             claim.pulls(request.offset());
@@ -158,7 +159,7 @@ final class ReadJob {
         } else if (request.waitMs() > 0) {
             again(
                     QueueTurns.ASK_AGAIN_MS,
-                    ReadEnd.Kind.NOTHING); // others of the group have it: as if there were nothing
+                    ReadEnd.Kind.NOTHING); // other members hold the queue: behave as if it were empty
         } else {
             end(ReadEnd.Kind.NOTHING, request.offset());
         }
@@ -182,7 +183,7 @@ final class ReadJob {
         }
     }
 
-    /** What was done by lease does not come again. */
+    /** Skips messages that were already acknowledged by lease. */
     private void passOverDone() {
         done = claim == null ? null : claim.done();
         if (done != null) {
@@ -191,7 +192,10 @@ final class ReadJob {
         }
     }
 
-    /** Where the client takes too little, or all together do, it is given less, and nothing for a while in the end. */
+    /**
+     * Applies back-pressure: as unread responses pile up, for this client or for all, reads get smaller and finally
+     * pause.
+     */
     private boolean hasRoom() {
         long room = client.memory().room();
         if (room == 0) {
@@ -202,7 +206,7 @@ final class ReadJob {
         return room > 0;
     }
 
-    /** Where the group goes too fast its read is held back for a while. @return whether it may go on now */
+    /** Delays the read if the group is over its rate limit. Returns whether it may proceed now. */
     private boolean isAdmitted() {
         long nowMs = nowMs();
         long holdMs = gate.holdMs(nowMs);
@@ -216,9 +220,9 @@ final class ReadJob {
     }
 
     /**
-     * Begins anew after that time, unless the client's time to wait is over before.
+     * Retries after the delay, unless the request has timed out.
      *
-     * @param kind what it is told then
+     * @param kind the result in case of a timeout
      */
     private void again(long delayMs, ReadEnd.Kind kind) {
         long nowMs = nowMs();
@@ -241,7 +245,7 @@ final class ReadJob {
         }
     }
 
-    /** Whatever happens, the client is answered. */
+    /** Reads on the event loop. The client gets a response even if the read throws. */
     private void readHere(ReadScratch scratch) {
         Completion next = this::failed;
         try {
@@ -306,8 +310,9 @@ final class ReadJob {
     }
 
     /**
-     * The client knew an earlier queue of that name, or a log with an end that was lost. A member goes on at the end only where its
-     * group has been in this queue; else it would miss what is there.
+     * Handles an offset past the end, which comes from an earlier queue of the same name or a truncated log. A member
+     * continues at the end only if its group has a committed offset in this queue; otherwise it would miss the
+     * existing messages.
      */
     private void behindMax() {
         long maxOffset = queues().maxOffset(queueNo);
@@ -326,7 +331,7 @@ final class ReadJob {
                 answer);
     }
 
-    /** There is nothing for the client before that offset, and nothing behind it. */
+    /** Handles a read that reached the end of the queue without a match. */
     private void nothingFound(long nextOffset) {
         offset = nextOffset;
         boolean isPassedOver = nextOffset > request.offset();
@@ -356,7 +361,7 @@ final class ReadJob {
         return nowMs >= deadlineMs(nowMs);
     }
 
-    /** @return until when its client is kept waiting, for a message or because its group goes too fast, both together */
+    /** Returns the request's deadline, which covers both long polling and throttling. */
     private long deadlineMs(long nowMs) {
         if (deadlineMs == 0) {
             deadlineMs = nowMs + (request.waitMs() == 0 ? Gate.HOLD_MS_MAX : request.waitMs());

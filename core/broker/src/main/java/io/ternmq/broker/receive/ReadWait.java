@@ -7,7 +7,7 @@ import io.ternmq.broker.member.Subscription;
 import io.ternmq.broker.request.Completion;
 import org.jspecify.annotations.Nullable;
 
-/** A {@link ReadJob} that waits for its first message, as an object of the shard. */
+/** The long poll of a {@link ReadJob}, parked in the shard until a message arrives. */
 final class ReadWait extends AwaitMessages implements Completion {
     private final ReadJob job;
     private @Nullable RefusedException refused;

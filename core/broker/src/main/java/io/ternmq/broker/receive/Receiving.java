@@ -24,9 +24,12 @@ import io.ternmq.protocol.message.MessageRecord;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Gives messages to whoever consumes, by offset or by lease. Thread-safe; each request is worked on in its client's event loop. */
+/**
+ * Delivers messages to consumers, by offset or by lease. Thread-safe; each request is processed on its client's event
+ * loop.
+ */
 public final class Receiving {
-    /** So often it is looked whether clients have taken what was written to them, in milliseconds. */
+    /** The interval at which a request paused by back-pressure checks for free memory. */
     static final long LOOK_FOR_ROOM_MS = 50;
 
     private static final int DELAYED_REQUEST_BYTES = 1_024;
@@ -37,7 +40,6 @@ public final class Receiving {
     private final Settling settling;
     private final Offsets offsets;
 
-    /** @param rules say who may consume */
     public Receiving(Broker broker, ConsumerRules rules) {
         this.broker = broker;
         this.rules = rules;
@@ -47,9 +49,9 @@ public final class Receiving {
     }
 
     /**
-     * Reads by offset, or waits for what is to be read.
+     * Reads by offset, long polling if necessary.
      *
-     * @param answer is refused where the group may not read the queue, or there is too much to do
+     * @param answer rejected if the group may not read the queue or the broker is overloaded
      */
     public void read(Client client, Read request, Gathering<? extends RecordSink, ReadEnd> answer) {
         ReadJob job;
@@ -82,14 +84,14 @@ public final class Receiving {
             CommittedOffset offset =
                     new CommittedOffset(request.group(), request.topic(), request.queueId(), request.committed());
             boolean unused =
-                    client.submit(broker.turns().commit(offset, claim, new Ignored<>())); // it is said again soon
+                    client.submit(broker.turns().commit(offset, claim, new Ignored<>())); // a lost commit is repeated soon
         }
     }
 
     /**
-     * Takes messages by lease, or waits for some.
+     * Receives messages by lease, long polling if necessary.
      *
-     * @param answer is refused where the group may not take from the topic, or there is too much to do
+     * @param answer rejected if the group may not consume the topic or the broker is overloaded
      */
     public void take(Client client, Take request, TakeGathering answer) {
         TakeJob job;
@@ -112,11 +114,11 @@ public final class Receiving {
     }
 
     /**
-     * Reads messages by where they lie in the log, also where they were moved since; what is gone is left out.
+     * Reads messages by log position, following relocations and skipping deleted messages.
      *
-     * @param positions of the messages; not changed any more
-     * @param found takes each, on a reader thread
-     * @param answer given once all were looked for
+     * @param positions must not be modified afterwards
+     * @param found receives each message on a reader thread
+     * @param answer called after the last lookup
      */
     public void readAt(Client client, long[] positions, FoundRecord found, Answer<Boolean> answer) {
         client.principal().toLook();
@@ -133,7 +135,7 @@ public final class Receiving {
                 answer);
     }
 
-    /** Tells when there would be something to take, without taking it; how much is wanted does not matter. */
+    /** Waits until messages are available, without receiving them. The request's size limits are ignored. */
     public void awaitSome(Client client, Take request, Answer<TakeEnd.Kind> answer) {
         try {
             Topic unused = check(client, request.group(), request.topic(), request.queueId());
@@ -157,13 +159,16 @@ public final class Receiving {
         }
     }
 
-    /** Tells how many requests of a group wait for messages of a topic, over all of its queues. */
+    /** Queries the number of a group's pending long polls over all queues of a topic. */
     public void countWaiting(Client client, String group, String topic, Answer<Integer> answer) {
         client.principal().toSeeGroup(group);
         submit(client, broker.shard().leases().countWaiting(group, topic, new LoopAnswer<>(client, answer)), answer);
     }
 
-    /** The client is no member of the group any more. A lane of which the shard does not hear now ends by itself a little later. */
+    /**
+     * Removes the client from the group. If the shard is too busy to be notified, the client's lanes expire shortly
+     * afterwards.
+     */
     public void leave(Client client, String group) {
         Connection member = client.member();
         if (member != null) {
@@ -173,27 +178,24 @@ public final class Receiving {
         }
     }
 
-    /** The client wants nothing more of a topic in one lane; it has others, and stays a member of the group. */
+    /** Removes the client from one lane of a topic. It stays a member of the group. */
     public void leave(Client client, String group, String topic, LaneMember lane) {
         boolean unused = client.submit(broker.shard().leases().leaveLane(group, topic, lane, new Ignored<>()));
     }
 
-    /** @return takes in what became of messages that were taken */
     public Settling settling() {
         return settling;
     }
 
-    /** @return how far groups are */
     public Offsets offsets() {
         return offsets;
     }
 
     /**
-     * Looks whether somebody, and members of a group, may consume from a topic, or one of its queues.
+     * Checks that the client and the group may consume the topic or queue, and returns the topic.
      *
      * @param queueId the queue, or {@link Take#ANY_QUEUE}
-     * @return the topic
-     * @throws RefusedException when they may not
+     * @throws RefusedException if they may not
      */
     public Topic check(Client client, String group, String topic, int queueId) {
         client.principal().toReceive(topic, group);
@@ -217,7 +219,10 @@ public final class Receiving {
         return recent;
     }
 
-    /** Runs the step after the delay, and charges its request until then. @return false when that does not fit */
+    /**
+     * Runs the step after the delay, charging the request to the memory budget until then. Returns false if the budget
+     * is exhausted.
+     */
     boolean delay(Client client, long delayMs, int subscriptionBytes, Completion step) {
         long bytes = (long) DELAYED_REQUEST_BYTES + subscriptionBytes;
         if (!broker.memory().tryCharge(MemoryUse.WAITING, bytes)) {
@@ -230,14 +235,14 @@ public final class Receiving {
         return true;
     }
 
-    /** Hands a command to the shard, or answers that there is too much to do. */
+    /** Submits a command to the shard, or rejects the request as busy. */
     static void submit(Client client, Command command, Answer<?> answer) {
         if (!client.submit(command)) {
             answer.refused(RefusedException.busy());
         }
     }
 
-    /** Reads on a reader thread. @return false when too much waits already, which was answered */
+    /** Reads on a reader thread. Returns false if the queue is full, in which case the request has been rejected. */
     boolean readElsewhere(
             Client client, Function<ReadScratch, Completion> reading, Completion failed, Answer<?> answer) {
         boolean taken = broker.readers().submit(client.replies(), reading, failed);

@@ -6,11 +6,11 @@ import io.ternmq.log.index.IndexEntries;
 import io.ternmq.log.index.QueueIndex;
 
 /**
- * Tells which reads are not expected to wait for the disk, and so may be done in an event loop, and how much they will find. Thread-safe:
- * each event loop has its own memory for it.
+ * Estimates whether a read can be served from the page cache, and hence on an event loop, and how large it will be.
+ * Thread-safe: each event loop has separate state.
  */
 final class RecentReads {
-    /** What a record is taken to have where nothing is known. */
+    /** The assumed record size when none is known. */
     private static final int RECORD_BYTES = 512;
 
     private static final int COUNT_MAX = 1 << 16;
@@ -18,7 +18,7 @@ final class RecentReads {
     private final QueueIndex queues;
     private final PageCache pageCache;
 
-    @SuppressWarnings("ThreadLocalUsage") // each event loop's own
+    @SuppressWarnings("ThreadLocalUsage") // one per event loop
     private final ThreadLocal<Loop> loops = ThreadLocal.withInitial(Loop::new);
 
     RecentReads(QueueIndex queues, PageCache pageCache) {
@@ -26,12 +26,12 @@ final class RecentReads {
         this.pageCache = pageCache;
     }
 
-    /** Of the calling event loop, which keeps it. */
+    /** Returns the calling event loop's state. */
     Loop here() {
         return loops.get();
     }
 
-    /** What one event loop reads with. */
+    /** The read buffers of one event loop. */
     final class Loop {
         private final ReadScratch scratch = new ReadScratch();
         private final IndexEntries first = new IndexEntries(1);
@@ -40,12 +40,12 @@ final class RecentReads {
             return scratch;
         }
 
-        /** @return whether reading from there is not expected to wait for the disk */
+        /** Returns whether a read at this offset will probably not hit the disk. */
         boolean isInMemory(int queueNo, long offset) {
             return queues.copy(queueNo, offset, 1, first) > 0 && pageCache.has(first.position(0));
         }
 
-        /** @return bytes of so many records, if all are as long as the first that was looked for last */
+        /** Estimates the size of {@code count} records from the record that {@link #isInMemory} looked up last. */
         int expectedBytes(long count) {
             int recordBytes = first.count() == 0 ? RECORD_BYTES : first.size(0);
             return (int) Math.min(Integer.MAX_VALUE, Math.min(count, COUNT_MAX) * recordBytes);

@@ -1,42 +1,37 @@
 package io.ternmq.broker.receive;
 
-/** What its holder wants done with a message that it took by lease. */
+/** A consumer's disposition of a leased message. */
 public sealed interface Settlement {
-    /** The message is done for the group. */
+    /** Acknowledges the message. */
     Settlement DONE = new Done();
 
-    /** The message becomes a dead letter. */
+    /** Dead-letters the message. */
     Settlement BURIED = new Buried("");
 
-    /** See {@link #DONE}. */
     record Done() implements Settlement {}
 
     /**
-     * The message becomes a dead letter, with the reason.
+     * Dead-letters the message with a reason.
      *
-     * @param failure one line; empty for none
+     * @param failure a single line; may be empty
      */
     record Buried(String failure) implements Settlement {}
 
     /**
-     * Its holder goes on working.
+     * Extends the lease.
      *
-     * @param invisibleMs for how long from now, in milliseconds; at least 1
+     * @param invisibleMs the new duration from now; at least 1
      */
     record Extended(long invisibleMs) implements Settlement {}
 
     /**
-     * It failed, and the group gets it again.
+     * Reports a failure, so that the message is redelivered.
      *
-     * @param delayMs after how long, in milliseconds; at least 1
-     * @param retryMax how often it is tried again at most, where that is more than its group says
+     * @param delayMs at least 1
+     * @param retryMax overrides the group's retry limit if it is higher
      */
     record Retried(long delayMs, int retryMax) implements Settlement {}
 
-    /**
-     * It was not begun, and the group gets it again: that was no attempt.
-     *
-     * @param delayMs after how long, in milliseconds
-     */
+    /** Releases an unprocessed message for redelivery without counting an attempt. */
     record PutBack(long delayMs) implements Settlement {}
 }

@@ -15,19 +15,18 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Takes in what became of messages that were taken by lease. Thread-safe. */
+/** Acknowledges, extends, retries, releases and dead-letters leased messages. Thread-safe. */
 public final class Settling {
     private final Leases leases;
 
-    /** @param leases of the shard that has the messages */
     Settling(Leases leases) {
         this.leases = leases;
     }
 
     /**
-     * Settles one lease, or several of a queue that were taken together.
+     * Settles one lease, or several of one queue that were received together.
      *
-     * @param answer {@link LeaseAnswer#DONE} when it was done; a message that was done before cannot be changed any more
+     * @param answer gets {@link LeaseAnswer#DONE} on success; an already acknowledged message cannot be changed
      */
     public void settle(Client client, LeaseHandle lease, Settlement how, Answer<ChangedLease> answer) {
         client.principal().toReceive(lease.queue().group());
@@ -37,17 +36,17 @@ public final class Settling {
     }
 
     /**
-     * What became of one of several leases.
+     * The result for one lease of a batch.
      *
-     * @param answer as of one; without meaning where it was refused
-     * @param refused why nothing became of it, or null
+     * @param answer meaningless if the request was rejected
+     * @param refused the rejection, or null
      */
     public record Settled(LeaseAnswer answer, @Nullable RefusedException refused) {}
 
     /**
      * Settles several leases.
      *
-     * @param answer what became of each, in their order, once all are answered
+     * @param answer gets the results in order, once all are complete
      */
     public void settle(Client client, List<LeaseHandle> all, Settlement how, Answer<List<Settled>> answer) {
         Several several = new Several(all.size(), answer);
@@ -74,7 +73,7 @@ public final class Settling {
                 : leases.acknowledge(lease, ended);
     }
 
-    /** Without a new pop time the message was done before. */
+    /** A result without a new pop time means that the message was already acknowledged. */
     private static Outcome<ChangedLease> changed(Client client, Answer<ChangedLease> answer) {
         return new LoopAnswer<>(
                 client,
@@ -84,7 +83,7 @@ public final class Settling {
                                 : changed)));
     }
 
-    /** Gathers what became of several leases. In the client's event loop. */
+    /** Collects the results of a batch on the client's event loop. */
     private static final class Several {
         private final @Nullable Settled[] settled;
         private final Answer<List<Settled>> answer;
@@ -93,7 +92,7 @@ public final class Settling {
         Several(int count, Answer<List<Settled>> answer) {
             this.settled = new Settled[count];
             this.answer = answer;
-            this.missing = count + 1; // one until all are asked for
+            this.missing = count + 1; // one extra until all commands are submitted
         }
 
         Answer<ChangedLease> at(int index) {

@@ -9,7 +9,7 @@ import io.ternmq.broker.request.Client;
 import io.ternmq.broker.request.Completion;
 import org.jspecify.annotations.Nullable;
 
-/** A client that waits until there is something to take. */
+/** A long poll that completes when messages are available, without receiving them. */
 final class SomeWait extends AwaitLeasable implements Completion {
     private final Client client;
     private final Answer<TakeEnd.Kind> answer;
@@ -39,7 +39,7 @@ final class SomeWait extends AwaitLeasable implements Completion {
 
     @Override
     public void failed() {
-        answer.unknown("the answer could not be made");
+        answer.unknown("the response could not be built");
     }
 
     @Override

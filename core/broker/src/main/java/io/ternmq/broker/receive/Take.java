@@ -10,23 +10,20 @@ import io.ternmq.protocol.message.HostAddress;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What somebody wants to take by lease.
+ * A request to receive messages by lease.
  *
- * @param group for which
- * @param topic from which topic
- * @param queueId from which of its queues, or {@link #ANY_QUEUE}
- * @param subscription which messages; what the group gets again comes whatever its tag
- * @param isExact whether tags are compared, and not only their hashes: for clients that do not look once more themselves
- * @param isOrdered whether messages of one ordering key come one after the other
- * @param withRetries whether what came back to the group's retry topic is taken besides
- * @param fromLatest where a new group begins whose first message has gone, or is not recent: at the last one
- * @param countMax so many messages at most
- * @param bytesMax so many bytes at most, unless the first message alone has more
- * @param invisibleMs how long the others do not see them, in milliseconds
- * @param waitMs how long to wait for a message, in milliseconds; 0 not to wait
- * @param lane of which lane who asks is
- * @param renewal keeps what is taken out of sight for longer, or null
- * @param attemptId by which the client asks again after a lost answer, or null
+ * @param queueId a queue, or {@link #ANY_QUEUE}
+ * @param subscription the filter; retried messages are delivered regardless of their tag
+ * @param isExact whether to compare tags and not only their hashes, for clients that do not filter again
+ * @param isOrdered whether messages with the same ordering key are delivered one after another
+ * @param withRetries whether to receive from the group's retry topic too
+ * @param fromLatest whether a new group starts at the end of a queue whose first message is deleted or not recent
+ * @param bytesMax the size limit, which a single message may exceed
+ * @param invisibleMs the lease duration
+ * @param waitMs the long-poll timeout; 0 to return immediately
+ * @param lane the caller's lane
+ * @param renewal extends the leases automatically; may be null
+ * @param attemptId makes a retry after a lost response idempotent; may be null
  */
 public record Take(
         String group,
@@ -44,10 +41,9 @@ public record Take(
         LaneMember lane,
         @Nullable Renewal renewal,
         @Nullable String attemptId) {
-    /** Any queue of the topic. */
     public static final int ANY_QUEUE = LeaseWait.ANY_QUEUE;
 
-    /** @param deadlineMs until when it waits, by the shard's time; 0 not to wait */
+    /** @param deadlineMs the long-poll deadline in shard time; 0 to return immediately */
     LeaseWait.Request wanted(long deadlineMs) {
         return new LeaseWait.Request(
                 group,
@@ -62,9 +58,8 @@ public record Take(
     }
 
     /**
-     * @param gate what it has passed
-     * @param room how many bytes may be kept for the client
-     * @param client who asks
+     * @param gate the rate limits to apply
+     * @param room the response memory available to the client, in bytes
      */
     TakeMessages.Terms terms(Gate gate, long room, long nowMs, HostAddress client) {
         return new TakeMessages.Terms(

@@ -5,21 +5,19 @@ import io.ternmq.broker.lease.LeaseWait;
 import java.util.List;
 
 /**
- * How a request to take messages ended.
+ * The result of a receive by lease.
  *
- * @param kind what came of it
- * @param popTimeMs the time that, with offset and queue, names each of the leases; in milliseconds since 1970
- * @param restCount how many messages the queues had that were never handed out, at least
- * @param deliveries what the client gets, by queue; empty unless there are messages
+ * @param popTimeMs epoch milliseconds; identifies each lease together with its queue and offset
+ * @param restCount a lower bound on the undelivered messages left in the queues
+ * @param deliveries the delivered messages by queue; empty if none were found
  */
 public record TakeEnd(Kind kind, long popTimeMs, long restCount, List<Delivery> deliveries) {
-    /** What came of a request. */
     public enum Kind {
-        /** There are messages. */
+        /** Messages were found. */
         FOUND,
-        /** There was none until the time to wait was over. */
+        /** No message arrived before the timeout. */
         NOTHING,
-        /** Too many wait already. */
+        /** Too many long polls are pending. */
         TOO_MANY_WAIT;
 
         static Kind of(LeaseWait.Result result) {

@@ -2,11 +2,11 @@ package io.ternmq.broker.receive;
 
 import io.ternmq.broker.lease.TakenSink;
 
-/** Gathers messages that were taken by lease. */
+/** Collects the messages of a receive by lease. */
 public interface TakeGathering extends Gathering<TakenSink, TakeEnd> {
-    /** @param popTimeMs by which the leases of the messages are known that come next */
+    /** Sets the pop time that identifies the leases of the following messages. */
     void taken(long popTimeMs);
 
-    /** @return how many bytes were gathered */
+    /** Returns the number of bytes collected. */
     long bytes();
 }

@@ -20,24 +20,23 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One request to take messages by lease, until it is answered:
+ * The lifecycle of one receive by lease:
  * <pre>
- *   start → take (waits in the shard) ─┬─ messages ──► read ─┬─ some are for the client ──► answer
- *     ▲                                └─ none ──► answer    └─ the filter refused them all ─┐
- *     └── not before the client takes what is written ◄──────────────────────────────────────┘
+ *   start → lease (long poll in the shard) ─┬─ messages ──► read ─┬─ some match ──► response
+ *     ▲                                     └─ none ──► response  └─ all filtered out ─┐
+ *     └── once the client is writable ◄────────────────────────────────────────────────┘
  * </pre>
- * Event-loop thread only, but for the read itself.
+ * Runs on the event loop, except for the read itself.
  */
 final class TakeJob {
-    /** A request that does not wait tries so often to find messages that its filter passes. */
+    /** The number of times that a request without a long poll tries to find matching messages. */
     private static final int TRIES_MAX = 64;
 
-    /** What cannot be delivered now is seen again after so long, in milliseconds. */
+    /** The delay until messages that could not be delivered become visible again. */
     private static final long TAKEN_BACK_MS = 1_000;
 
     private final Receiving receiving;
     private final Client client;
-    /** Captured with the request: the next request on the connection may be signed by another user. */
     private final Principal principal;
 
     private final Take request;
@@ -50,7 +49,7 @@ final class TakeJob {
     private long heldUntilMs;
     private long oldestMs;
 
-    /** @param retryMax how often a message of the group is tried again */
+    /** @param retryMax the group's retry limit */
     TakeJob(Receiving receiving, Client client, Take request, TakeGathering answer, int retryMax, Gate gate) {
         this.receiving = receiving;
         this.client = client;
@@ -63,7 +62,6 @@ final class TakeJob {
         this.deadlineMs = request.waitMs() == 0 ? 0 : nowMs() + request.waitMs();
     }
 
-    /** Answers, now or later. */
     void start() {
         client.whenReady(this::take);
     }
@@ -76,7 +74,7 @@ final class TakeJob {
         return client;
     }
 
-    /** Any thread: whether somebody waits for the answer. */
+    /** Returns whether the client still awaits the response. Callable from any thread. */
     boolean isWanted() {
         return client.isOpen() && !answer.isAbandoned();
     }
@@ -103,7 +101,7 @@ final class TakeJob {
         }
     }
 
-    /** The group goes too fast, or the client takes too little: nothing is taken for a while. */
+    /** Delays the request because of the group's rate limit or a slow client. */
     private void hold(long nowMs, long holdMs) {
         if (heldUntilMs == 0) {
             heldUntilMs = deadlineMs == 0 ? nowMs + Gate.HOLD_MS_MAX : deadlineMs;
@@ -138,14 +136,14 @@ final class TakeJob {
         } else if (!isWanted()) {
             returned(take).all(0);
         } else if (!client.isReady() || !client.memory().hasRoom()) {
-            returned(take).all(0); // a client that reads may have them
+            returned(take).all(0); // release them to clients that keep up
             start();
         } else if (isReadable(take)) {
             read(take);
         }
     }
 
-    /** It may have been closed to readers while the request waited. */
+    /** The topic may have been made unreadable during the long poll. */
     private boolean isReadable(TakeWait take) {
         try {
             return receiving.rules().topic(request.topic()) != null;
@@ -185,7 +183,7 @@ final class TakeJob {
         }
     }
 
-    /** Whatever happens, the client is answered. */
+    /** Releases the leases and makes sure that the client gets a response. */
     void failed(TakeWait take) {
         returned(take).all(TAKEN_BACK_MS);
         answer.unknown("the log could not be read");
@@ -226,7 +224,8 @@ final class TakeJob {
         try {
             broker().authorizer().requireDeliver(principal, request.topic(), request.group());
         } catch (RefusedException why) {
-            // All of them, so that this request's filter acknowledges nothing for the group. No attempt is counted.
+            // Release all of them, so that this request's filter acknowledges nothing for the group. No attempt is
+            // counted.
             returned(take).all(0);
             answer.drop();
             answer.refused(why);

@@ -7,7 +7,7 @@ import io.ternmq.broker.lease.TakeMessages;
 import io.ternmq.broker.request.Completion;
 import org.jspecify.annotations.Nullable;
 
-/** One try of a {@link TakeJob} to get messages, which waits for them as an object of the shard. */
+/** One attempt of a {@link TakeJob} to lease messages, parked in the shard as a long poll. */
 final class TakeWait extends TakeMessages implements Completion {
     private final TakeJob job;
     private @Nullable RefusedException refused;

@@ -1,15 +1,14 @@
 /**
- * Consuming, as every way in does it. A way in says who asks for what, gathers the records that it is given, and writes the answer in
- * its protocol; everything else is decided here: who may, whose turn it is, how fast, when to wait, where to read, which messages.
- *
+ * The consume path shared by all protocol adapters. An adapter supplies the client and the request, collects the
+ * records and encodes the response. Authorization, queue ownership, throttling, long polling, the choice of reading
+ * thread and filtering happen here.
  * <pre>
- *   by offset   read ──► the member's turn? ──► something there? ──► read ─┬─ records ──► answer
- *                 ▲                              waits in the shard ◄──────┴─ none that it wants
- *   by lease    take ──► waits in the shard ──► read ─┬─ some go to the client ──► answer
- *                 ▲                                   │  the others are done, given back or handed over
- *                 └───────────────────────────────────┴─ none
+ *   by offset   pull ──► owns the queue? ──► has messages? ──► read ─┬─ records ──► response
+ *                 ▲                        long poll in the shard ◄──┴─ no match
+ *   by lease    receive ──► long poll in the shard ──► read ─┬─ some match ──► response
+ *                 ▲                                          │  the rest are acknowledged, released or forwarded
+ *                 └──────────────────────────────────────────┴─ no match
  * </pre>
- *
  * Start at {@link io.ternmq.broker.receive.Receiving}.
  */
 @NullMarked

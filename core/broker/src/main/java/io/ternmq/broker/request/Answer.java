@@ -4,28 +4,27 @@ import io.ternmq.broker.command.RefusedException;
 import java.util.function.Consumer;
 
 /**
- * Takes what became of a request to who asked. Exactly one method is called, once, in the client's event loop.
+ * Receives the outcome of a request. Exactly one method is called, once, on the client's event loop.
  *
- * @param <T> what a request yields that was done
+ * @param <T> the result type
  */
 public interface Answer<T> {
-    /** It was done, and will not be undone by a crash. */
+    /** The request succeeded and its effect is durable. */
     void done(T result);
 
-    /** Nothing was changed. */
+    /** The request was rejected and changed nothing. */
     void refused(RefusedException why);
 
     /**
-     * It may have been done or not, and nobody can say which: what was done could not be told, or the log failed in between. The client
-     * has to be told so; it will ask again, or find out.
+     * The request may or may not have taken effect, because the response could not be built or the log failed midway.
+     * The client must be informed so that it can retry or verify.
      */
     void unknown(String detail);
 
     /**
-     * Makes the answer to a step that has to be done before.
+     * Returns the callback for a preceding step, which forwards a rejection or an unknown outcome to this callback.
      *
-     * @param next goes on with what the step yields
-     * @return passes on to this one that the step was refused, or that nobody knows
+     * @param next continues with the step's result
      */
     default <S> Answer<S> after(Consumer<S> next) {
         Answer<T> last = this;

@@ -8,78 +8,79 @@ import io.ternmq.protocol.message.HostAddress;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who asks: a client behind a connection, or the application that a queue is embedded in. Every request names one, so that what somebody
- * may do, how fast, and with how much of the memory is decided in one place. In the client's event loop only, unless a method says otherwise.
+ * The caller of a request: a connected client, or the application that embeds the broker. Every request has one, so
+ * that permissions, rate limits and memory limits are enforced in one place. Use it only on the client's event loop
+ * unless a method says otherwise.
  */
 public interface Client {
-    /** @return what it calls itself, for access rights, members and logs; empty when it does not say. Any thread */
+    /**
+     * Returns the client id, used for access control, membership and logging; empty if there is none. Callable from
+     * any thread.
+     */
     String id();
 
     /**
-     * Says who it is, as {@link io.ternmq.broker.account.Authentication} has found for the request that is worked on: the door asks when the
-     * request comes, before anything is done.
+     * Returns the principal that {@link io.ternmq.broker.account.Authentication} established for the current request.
+     * The broker API reads it when the request arrives, before doing any work.
      */
     Principal principal();
 
-    /** @return its side of the connection, as records of messages keep it. Any thread */
+    /** Returns the remote address, as stored in message records. Callable from any thread. */
     HostAddress address();
 
-    /** @return what groups and producers know it by; null when it is a member of nothing */
+    /** Returns the connection that identifies the client as a group member; null if it is not a member. */
     default @Nullable Connection member() {
         return null;
     }
 
-    /** @return whether somebody still waits for the answer. Any thread */
+    /** Returns whether the client can still receive a response. Callable from any thread. */
     boolean isOpen();
 
-    /** @return whether it takes what is written to it: what waits for that would run now */
+    /** Returns whether the client is writable, so that {@link #whenReady} would run its step immediately. */
     default boolean isReady() {
         return true;
     }
 
-    /** Runs the step as soon as the client takes what is written to it, perhaps now; never once it has gone. */
+    /** Runs the step as soon as the client is writable, possibly immediately; never after it has disconnected. */
     default void whenReady(Completion step) {
         step.finish();
     }
 
-    /** Runs the step after so many milliseconds, also when the client has gone by then. */
+    /** Runs the step after the delay, even if the client has disconnected by then. */
     void later(long delayMs, Completion step);
 
     /**
-     * One of its requests waits from now on, for messages or for its turn.
-     *
-     * @return false when too many of them wait already
+     * Registers a request that starts to wait, in a long poll or for throttling. Returns false if too many are waiting
+     * already.
      */
     default boolean beginWaiting() {
         return true;
     }
 
-    /** A request that waited is worked on again. */
+    /** Unregisters a waiting request. */
     default void endWaiting() {}
 
-    /** @return whether its event loop may read what is in memory; else reader threads read everything */
+    /** Returns whether the event loop may read cached data itself. If not, reader threads perform all reads. */
     default boolean hasTimeToRead() {
         return true;
     }
 
     /**
-     * Hands a command to the shard, which works on it once this event loop has read what there is to read.
-     *
-     * @return false when the shard has too much to do
+     * Submits a command, which the shard processes after this event loop's current read round. Returns false if the
+     * shard is overloaded.
      */
     boolean submit(Command command);
 
-    /** @return the way back into its event loop. Any thread */
+    /** Returns the queue of completions for the client's event loop. Callable from any thread. */
     LoopReplies replies();
 
-    /** Its messages were taken in; where they come too fast it is held back, in the way that its protocol has for that. */
+    /** Accounts for accepted messages. A client over its rate limit is throttled by the means of its protocol. */
     default void sent(int messages, long bytes, long nowMs) {}
 
-    /** @return what holds it to its rates */
     default ClientThrottles throttles() {
         return ClientThrottles.UNLIMITED;
     }
 
-    /** @return what is kept in memory for it until it takes it. Any thread */
+    /** Returns the client's share of the memory for unread responses. Callable from any thread. */
     MemoryLimit.Share memory();
 }

@@ -5,8 +5,8 @@ import java.util.concurrent.Executor;
 import java.util.function.Predicate;
 
 /**
- * The way of an event loop's clients to the shard and back. What they hand over is worked on together, once the loop has read what there is
- * to read. In that event loop only, but for {@link #replies}.
+ * Connects the clients of one event loop to the shard. Their commands are processed as one batch after the loop's read
+ * round. Use it only on that event loop, except for {@link #replies}.
  */
 public final class ClientLoop {
     private final Executor loop;
@@ -18,11 +18,11 @@ public final class ClientLoop {
     private boolean worksSoon;
 
     /**
-     * @param loop runs what its clients are answered
-     * @param committed gathers what the shard finishes
-     * @param shard takes a command, unless it has too much to do
-     * @param shardWork has the shard work on what it took
-     * @param beforeWork what the loop itself has to do before that, each time
+     * @param loop runs the clients' completions
+     * @param committed collects the shard's completions
+     * @param shard enqueues a command; false if the shard is overloaded
+     * @param shardWork makes the shard process its queued commands
+     * @param beforeWork run each time before {@code shardWork}
      */
     public ClientLoop(
             Executor loop,
@@ -37,12 +37,12 @@ public final class ClientLoop {
         this.replies = new LoopReplies(committed, loop, this::work);
     }
 
-    /** @return the way back into this loop for other threads */
+    /** Returns the queue through which other threads run completions on this loop. */
     public LoopReplies replies() {
         return replies;
     }
 
-    /** Hands a command to the shard. @return false when the shard has too much to do */
+    /** Submits a command. Returns false if the shard is overloaded. */
     public boolean submit(Command command) {
         boolean taken = shard.test(command);
         if (taken) {
@@ -51,7 +51,7 @@ public final class ClientLoop {
         return taken;
     }
 
-    /** Has the shard work once the loop has read from all connections that have something to read. */
+    /** Schedules {@link #work} for after the loop has read from all readable connections. */
     public void workSoon() {
         if (!worksSoon) {
             worksSoon = true;
@@ -59,7 +59,7 @@ public final class ClientLoop {
         }
     }
 
-    /** Has the shard work on what was handed over. */
+    /** Makes the shard process the submitted commands. */
     public void work() {
         worksSoon = false;
         beforeWork.run();

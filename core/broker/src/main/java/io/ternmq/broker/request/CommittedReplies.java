@@ -3,11 +3,11 @@ package io.ternmq.broker.request;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Gathers what the shard thread has finished until its batch ends. Shard thread only. */
+/** Collects the shard thread's completions until the end of its batch. Shard thread only. */
 public final class CommittedReplies {
     private final List<LoopReplies> waiting = new ArrayList<>();
 
-    /** The batch is over: each event loop gets one task with all that was finished for it. */
+    /** Ends the batch by giving each event loop one task with all its completions. */
     public void handOver() {
         for (int i = 0; i < waiting.size(); i++) {
             waiting.get(i).handOver();

@@ -1,15 +1,15 @@
 package io.ternmq.broker.request;
 
-/** The last step of a request that another thread worked on. */
+/** The final step of a request that another thread processed. */
 @FunctionalInterface
 public interface Completion {
-    /** Answers the request; runs in the event loop of its connection. */
+    /** Sends the response. Runs on the connection's event loop. */
     void finish();
 
-    /** {@link #finish} has thrown: whoever waits should hear of it. Runs there, too; does nothing of itself. */
+    /** Called on the same loop if {@link #finish} threw, to notify the client. Does nothing by default. */
     default void failed() {}
 
-    /** @return the same step; should it fail, the other runs instead of {@link #failed} */
+    /** Returns this step with the given action in place of {@link #failed}. */
     default Completion otherwise(Runnable whenFailed) {
         Completion step = this;
         return new Completion() {

@@ -6,9 +6,9 @@ import io.ternmq.broker.command.RefusedException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Carries what the shard decided into the client's event loop, and gives its answer there.
+ * Passes the outcome of a shard command to a callback on the client's event loop.
  *
- * @param <T> what the command yields
+ * @param <T> the command's result type
  */
 public final class LoopAnswer<T> implements Outcome<T>, Completion {
     private final LoopReplies replies;
@@ -17,7 +17,6 @@ public final class LoopAnswer<T> implements Outcome<T>, Completion {
     private @Nullable RefusedException refused;
     private @Nullable String unknown;
 
-    /** @param answer called once, in the client's event loop */
     public LoopAnswer(Client client, Answer<? super T> answer) {
         this.replies = client.replies();
         this.answer = answer;
@@ -55,7 +54,7 @@ public final class LoopAnswer<T> implements Outcome<T>, Completion {
     @Override
     public void failed() {
         if (refused == null) {
-            answer.unknown("it was done, but the answer could not be made");
+            answer.unknown("the request succeeded, but the response could not be built");
         }
     }
 }

@@ -8,8 +8,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What the shard thread has finished for the connections of one event loop. It is handed over as one task a batch, and
- * the loop then writes once to each connection.
+ * The shard's completions for the connections of one event loop. They are dispatched as one task per batch, so the
+ * loop writes once to each connection.
  */
 public final class LoopReplies {
     private static final Logger LOG = LoggerFactory.getLogger(LoopReplies.class);
@@ -19,18 +19,14 @@ public final class LoopReplies {
     private final Runnable afterBatch;
     private List<Completion> collected = new ArrayList<>();
 
-    /**
-     * @param batch gathers what the shard finishes
-     * @param loop runs what is finished
-     * @param afterBatch run in the loop after each batch
-     */
+    /** @param afterBatch run on the loop after each batch */
     public LoopReplies(CommittedReplies batch, Executor loop, Runnable afterBatch) {
         this.batch = batch;
         this.loop = loop;
         this.afterBatch = afterBatch;
     }
 
-    /** Shard thread only: has the completion run with the others of this batch. */
+    /** Adds a completion to the current batch. Shard thread only. */
     public void add(Completion completion) {
         if (collected.isEmpty()) {
             batch.collecting(this);
@@ -38,12 +34,11 @@ public final class LoopReplies {
         collected.add(completion);
     }
 
-    /** Any thread: has the completion run soon. */
+    /** Schedules a completion immediately. Callable from any thread. */
     public void run(Completion completion) {
         execute(List.of(completion));
     }
 
-    /** Shard thread only. */
     void handOver() {
         List<Completion> finished = collected;
         collected = new ArrayList<>(finished.size());
@@ -54,7 +49,7 @@ public final class LoopReplies {
         try {
             loop.execute(() -> finish(finished));
         } catch (RejectedExecutionException ignored) {
-            // The server stops and its connections are closed: there is nobody to answer.
+            // The server is stopping and its connections are closed, so no response is needed.
         }
     }
 
@@ -65,12 +60,12 @@ public final class LoopReplies {
         afterBatch.run();
     }
 
-    /** One that fails takes no other with it. */
+    /** Isolates a failing completion from the others. */
     private static void finish(Completion completion) {
         try {
             completion.finish();
-        } catch (Throwable e) { // be it an error, such as no memory for a large answer: others wait for theirs
-            LOG.error("A request could not be answered", e);
+        } catch (Throwable e) { // even after an Error, such as running out of memory for a large response, the other requests need their responses
+            LOG.error("Failed to send a response", e);
             tell(completion);
         }
     }
@@ -78,8 +73,8 @@ public final class LoopReplies {
     private static void tell(Completion failed) {
         try {
             failed.failed();
-        } catch (Throwable e) { // most likely for the same reason
-            LOG.error("Nor could its client be told so", e);
+        } catch (Throwable e) {
+            LOG.error("Failed to send the error response to the client", e);
         }
     }
 }

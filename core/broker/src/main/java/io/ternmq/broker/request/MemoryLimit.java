@@ -6,18 +6,21 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Bounds what clients make the server keep in memory: all of them together, and each one, so that a client that takes nothing is refused
- * before others notice. What one may have shrinks with what is left: however many take nothing, those who do are given something. Counts,
- * allocates nothing. Thread-safe.
+ * Limits the memory held for clients, in total and per client, so that a client that stops reading is rejected before
+ * it affects others. The per-client limit shrinks with the remaining total, so responsive clients always get some
+ * memory. Only counts bytes; allocates nothing. Thread-safe.
  */
 public final class MemoryLimit {
-    /** One client has so large a part of what is left at most: 500 that take nothing leave something for one more. */
+    /**
+     * One client may hold at most this fraction of the remainder, so 500 stalled clients still leave memory for
+     * another.
+     */
     private static final int SHARE_OF_REST = 32;
 
-    /** Little is left where it is less than this part. */
+    /** Memory is scarce when less than this fraction remains. */
     private static final int TIGHT_REST = 4;
 
-    /** So long a client may take nothing while little is left for the others, in milliseconds. */
+    /** How long a client may stall while memory is scarce. */
     private static final long PATIENCE_MS = 3_000;
 
     private final long bytesMax;
@@ -26,17 +29,17 @@ public final class MemoryLimit {
     private final AtomicLong heldBytes = new AtomicLong();
 
     /**
-     * @param bytesMax of all clients together
-     * @param shareMax of one client; at most {@code bytesMax}
+     * @param bytesMax the total limit
+     * @param shareMax the limit per client; at most {@code bytesMax}
      */
     public MemoryLimit(long bytesMax, long shareMax) {
         this(bytesMax, shareMax, null);
     }
 
     /**
-     * The same for responses on the heap, which also count as {@link MemoryUse#DELIVERIES} of the memory budget.
+     * Creates a limit for responses on the heap, which are also charged to {@link MemoryUse#DELIVERIES}.
      *
-     * @param account null for memory outside the heap
+     * @param account null for off-heap memory
      */
     public MemoryLimit(long bytesMax, long shareMax, @Nullable MemoryAccount account) {
         if (shareMax < 1 || shareMax > bytesMax) {
@@ -59,45 +62,45 @@ public final class MemoryLimit {
         return heldBytes.addAndGet(bytes);
     }
 
-    /** @return the share of one more client, which closes it when it goes */
+    /** Returns the share of a new client. Close it when the client disconnects. */
     public Share newShare() {
         return new Share();
     }
 
-    /** @return bytes that are held for all clients */
     public long heldBytes() {
         return heldBytes.get();
     }
 
-    /** What is held for one client. Thread-safe. */
+    /** The memory held for one client. Thread-safe. */
     public final class Share implements AutoCloseable {
         private long held;
         private boolean closed;
 
         private Share() {}
 
-        /** @return whether more may be held for the client */
         public boolean hasRoom() {
             return room() > 0;
         }
 
-        /** @return how long the client may leave unread what is held for it: as long as usual, unless others need the room */
+        /**
+         * Returns how long the client may leave responses unread: the usual timeout, or less while memory is scarce.
+         */
         public long patienceMs(long usualMs) {
             long rest = restBytes();
             boolean isTight = rest < (heldBytes.get() + rest) / TIGHT_REST;
             return isTight ? Math.min(PATIENCE_MS, usualMs) : usualMs;
         }
 
-        /** @return how many bytes more may be held for the client; 0 when its share or the whole is used up */
+        /** Returns the additional bytes that may be held; 0 if the share or the total is exhausted. */
         public synchronized long room() {
             long rest = restBytes();
             return rest <= 0 ? 0 : Math.max(0, Math.min(shareMax, rest / SHARE_OF_REST + 1) - held);
         }
 
         /**
-         * Holds so many bytes more, where that is within both limits; what holds nothing yet may go beyond its share once.
+         * Reserves bytes if both limits allow it. An empty share may exceed the per-client limit once.
          *
-         * @return false when nothing was counted, and the request should be answered 'busy'
+         * @return false if nothing was reserved; the request should then be rejected as busy
          */
         public synchronized boolean tryHold(long bytes) {
             if (closed || (held > 0 && held + bytes > shareMax)) {
@@ -114,7 +117,7 @@ public final class MemoryLimit {
             return true;
         }
 
-        /** Holds so many bytes more, whatever the limits: they are there already. */
+        /** Accounts for bytes that are already allocated, regardless of the limits. */
         public synchronized void hold(long bytes) {
             if (!closed) {
                 held += bytes;
@@ -122,7 +125,7 @@ public final class MemoryLimit {
             }
         }
 
-        /** Gives back what was held; after {@link #close} it was given back already. */
+        /** Releases bytes. Does nothing after {@link #close}, which has released everything. */
         public synchronized void release(long bytes) {
             if (!closed) {
                 held -= bytes;
@@ -130,7 +133,7 @@ public final class MemoryLimit {
             }
         }
 
-        /** The client has gone: gives back everything, also what nobody will release. */
+        /** Releases everything still held for the disconnected client. */
         @Override
         public synchronized void close() {
             if (!closed) {

@@ -1,14 +1,13 @@
 /**
- * A request, whatever protocol it came by: who asks, and how the answer gets back.
- *
+ * The protocol-independent request model: the calling client and the path of the response.
  * <pre>
- *   way in, event loop                      shard thread                         event loop
- *   Client + Answer ──► command ──────────► decided, committed ──► LoopReplies ──► Answer.done / refused / unknown
- *                                                                  (one task a loop and batch)
+ *   adapter's event loop                shard thread                           event loop
+ *   Client + Callback ──► command ────► decided, committed ──► LoopReplies ──► onSuccess / onRejected / onUnknown
+ *                                                              (one task per loop and batch)
  * </pre>
  *
- * <p>A way in implements {@link io.ternmq.broker.request.Client} and {@link io.ternmq.broker.request.Answer}, and maps refusals to its
- * protocol's codes in one table.
+ * <p>A protocol adapter implements {@link io.ternmq.broker.request.Client} and
+ * {@link io.ternmq.broker.request.Answer}, and maps error codes to its protocol's codes in one table.
  */
 @NullMarked
 package io.ternmq.broker.request;

@@ -1,14 +1,13 @@
 package io.ternmq.broker.schedule;
 
-/** Calls somebody after a time, by the queue's clock, which a test may turn. */
+/** A one-shot timer on the broker's clock, which tests can advance. */
 @FunctionalInterface
 public interface Alarm {
     /**
-     * Sets it.
+     * Schedules a call and returns the action that cancels it.
      *
-     * @param delayMs milliseconds, 0 or more
-     * @param call returns at once
-     * @return has it not called any more
+     * @param delayMs 0 or more
+     * @param call must not block
      */
     Runnable after(long delayMs, Runnable call);
 }

@@ -13,9 +13,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The fire times of a cron expression in a time zone. Daylight saving transitions are handled in two ways:
  * <ul>
- *   <li>An expression that has every hour goes on by real time: every ten minutes is every ten minutes on any night.
- *   <li>Any other names times of the day. One that comes twice, since clocks go back, counts the first time. One that is skipped, since clocks
- *       go forward, comes when they do.
+ * <li>An expression with a wildcard hour follows elapsed time, so "every ten minutes" holds across a transition.
+ * <li>Any other expression names times of day. A time that occurs twice fires the first time, and a skipped time fires
+ * at the transition.
  * </ul>
  */
 final class CronTicks implements Ticks {
@@ -29,7 +29,7 @@ final class CronTicks implements Ticks {
         this.hasEveryHour = cron.hasWildcardHour();
     }
 
-    /** @return the moments; refuses an expression that is none in its form */
+    /** Throws {@link RefusedException} if the expression is invalid in its dialect. */
     static CronTicks of(Timing.Cron timing) {
         try {
             return new CronTicks(CronExpression.parse(timing.expression(), timing.form()), timing.zone());
@@ -56,7 +56,7 @@ final class CronTicks implements Ticks {
         return next == null ? NEVER : next.toEpochMilli();
     }
 
-    /** Between two changes of the clocks there is one offset, so the same expression is asked anew from each change on. */
+    /** The zone offset is constant between transitions, so the expression is evaluated again from each transition. */
     private @Nullable Instant byRealTime(Instant moment) {
         Instant from = moment;
         while (true) {
@@ -81,7 +81,7 @@ final class CronTicks implements Ticks {
         ZoneOffsetTransition last = rules.previousTransition(moment.plusMillis(1));
         if (last != null && last.isOverlap() && from.isBefore(last.getDateTimeBefore())) {
             from = last.getDateTimeBefore()
-                    .minusSeconds(1); // the hour comes a second time: it was served the first time
+                    .minusSeconds(1); // the repeated hour already fired the first time
         }
         while (true) {
             LocalDateTime local = after(from);
@@ -104,7 +104,7 @@ final class CronTicks implements Ticks {
         return local.toInstant(change == null ? rules.getOffset(local) : change.getOffsetBefore());
     }
 
-    /** As if there were no time zones. */
+    /** Returns the next match in local time. */
     private @Nullable LocalDateTime after(LocalDateTime local) {
         return times.next(local);
     }

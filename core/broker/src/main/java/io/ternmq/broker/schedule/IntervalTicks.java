@@ -1,6 +1,6 @@
 package io.ternmq.broker.schedule;
 
-/** Every so many milliseconds from a moment on, whatever clocks on walls do. */
+/** Ticks at a fixed interval from a start time, independent of time zones. */
 record IntervalTicks(long everyMs, long startMs) implements Ticks {
     @Override
     public long after(long momentMs) {

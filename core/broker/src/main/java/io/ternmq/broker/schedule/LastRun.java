@@ -4,12 +4,12 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What became of a schedule's message.
+ * The outcome of a schedule's latest run.
  *
- * @param scheduledFor the moment that it was for
- * @param at when it was sent, or given up
- * @param messageId the id of the message; null when there is none
- * @param error why there is none; null when it was sent
+ * @param scheduledFor the fire time
+ * @param at when the message was sent or finally rejected
+ * @param messageId null if it was not sent
+ * @param error why it was not sent; null on success
  */
 public record LastRun(
         Instant scheduledFor,

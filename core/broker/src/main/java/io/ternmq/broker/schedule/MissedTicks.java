@@ -1,11 +1,11 @@
 package io.ternmq.broker.schedule;
 
-/** What happens to ticks that came while nothing could be sent, such as during an outage. */
+/** The misfire policy for ticks that passed while nothing could be sent, such as during an outage. */
 public enum MissedTicks {
-    /** One message, for the latest of them. */
+    /** Send one message, for the latest missed tick. */
     LATEST,
-    /** One message for each of them, one after the other, the oldest first. */
+    /** Send one message per missed tick, oldest first. */
     ALL,
-    /** No message: the next one comes at the next tick. */
+    /** Skip the missed ticks. */
     NONE
 }

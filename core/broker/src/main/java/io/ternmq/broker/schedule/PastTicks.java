@@ -1,15 +1,14 @@
 package io.ternmq.broker.schedule;
 
-/** Finds the latest ticks without going through all that there were since long ago. */
+/** Finds the latest past ticks by binary search instead of enumerating all of them. */
 final class PastTicks {
     private PastTicks() {}
 
     /**
-     * Finds out where to go on after a time without ticks.
+     * Returns the first of the latest {@code countMax} ticks up to now; {@link Ticks#NEVER} if there is none.
      *
-     * @param doneMs only ticks behind that moment count
-     * @param countMax one or more
-     * @return the first of the latest {@code countMax} ticks until now; {@link Ticks#NEVER} when there is none
+     * @param doneMs only later ticks count
+     * @param countMax at least 1
      */
     static long firstOfLatest(Ticks ticks, long doneMs, long nowMs, int countMax) {
         long from = doneMs;
@@ -28,7 +27,7 @@ final class PastTicks {
         return first <= nowMs ? first : Ticks.NEVER;
     }
 
-    /** @return whether there are so many ticks, or more */
+    /** Returns whether the range contains at least {@code count} ticks. */
     private static boolean has(Ticks ticks, long fromMs, long nowMs, int count) {
         long tick = fromMs;
         for (int i = 0; i < count; i++) {

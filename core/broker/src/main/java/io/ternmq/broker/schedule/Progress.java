@@ -6,11 +6,11 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How far a schedule has come.
+ * The progress of a schedule.
  *
- * @param doneMs every tick until then is done with, in milliseconds since 1970
- * @param sent how many messages it has sent
- * @param last what became of the latest message; null before the first
+ * @param doneMs all ticks up to this time, in epoch milliseconds, have been handled
+ * @param sent the number of messages sent
+ * @param last the latest run; null before the first
  */
 record Progress(long doneMs, long sent, @Nullable LastRun last) {
     private static final int ERROR_CHARS_MAX = 300;
@@ -34,7 +34,7 @@ record Progress(long doneMs, long sent, @Nullable LastRun last) {
                 new LastRun(Instant.ofEpochMilli(tickMs), Instant.ofEpochMilli(nowMs), null, text));
     }
 
-    /** The same for a message that was asked for: ticks go on as if it had not been there. */
+    /** Records a manual run, which does not affect the ticks. */
     Progress ran(long nowMs, String messageId) {
         return new Progress(doneMs, sent + 1, sent(nowMs, nowMs, messageId).last);
     }

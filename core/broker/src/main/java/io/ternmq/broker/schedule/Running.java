@@ -5,15 +5,15 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A schedule at work: which tick is next. Schedule thread only. */
+/** The runtime state of a schedule, including its next tick. Schedule thread only. */
 final class Running {
-    /** A tick that could not be sent for so long counts as missed. */
+    /** A tick that is this late counts as missed. */
     static final long LATE_MS = 60_000;
-    /** So many missed ticks are made up for at most, the latest ones. */
+    /** The maximum number of missed ticks to catch up on; older ones are skipped. */
     static final int CATCH_UP_MAX = 1_000;
 
     private static final int NEXT_SHOWN = 5;
-    /** A clock that went back by more than that was wrong before: ticks begin anew. */
+    /** If the clock went back further than this, it was wrong before, and ticks restart from now. */
     private static final long CLOCK_BACK_MS_MAX = 3_600_000;
 
     private final Schedule schedule;
@@ -24,7 +24,7 @@ final class Running {
     private boolean catchingUp;
     private @Nullable String waiting;
 
-    /** @param stored its progress as the shard keeps it */
+    /** @param stored the serialised progress, as stored in the shard */
     Running(Schedule schedule, Ticks ticks, String stored, long nowMs) {
         this.schedule = schedule;
         this.ticks = ticks;
@@ -44,17 +44,17 @@ final class Running {
         return progress;
     }
 
-    /** @return its progress as the shard has it */
+    /** Returns the serialised progress, as stored in the shard. */
     String stored() {
         return stored;
     }
 
-    /** @return when it has something to do, or {@link Ticks#NEVER} */
+    /** Returns the time of the next send attempt, or {@link Ticks#NEVER}. */
     long dueMs() {
         return dueMs;
     }
 
-    /** @return the tick to send now, which may be one that was missed; {@link Ticks#NEVER} when there is none after all */
+    /** Returns the tick to send now, possibly a missed one; {@link Ticks#NEVER} if none is due. */
     long tick(long nowMs) {
         long first = ticks.after(progress.doneMs());
         if (first >= nowMs - LATE_MS) {
@@ -81,7 +81,7 @@ final class Running {
         };
     }
 
-    /** The shard has this progress from now on. */
+    /** Applies progress that the shard has stored. */
     void became(Progress next, String nowStored) {
         progress = next;
         stored = nowStored;
@@ -89,7 +89,7 @@ final class Running {
         planNext();
     }
 
-    /** The message that is due could not be sent for now. */
+    /** Schedules a retry after a temporary send failure. */
     void retryAt(long timeMs, String why) {
         dueMs = timeMs;
         waiting = why;

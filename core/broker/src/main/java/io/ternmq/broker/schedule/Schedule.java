@@ -10,17 +10,13 @@ import java.util.Map;
 import java.util.regex.Pattern;
 
 /**
- * A message that is sent by the clock.
+ * The definition of a recurring message.
  *
- * @param name names it
- * @param timing when it is sent
- * @param missed what happens to ticks that came while nothing could be sent
- * @param paused whether nothing is sent
- * @param topic where it is sent to; made when there is none
- * @param properties of the message by name, keys and tags included
- * @param body of the message
+ * @param missed the misfire policy
+ * @param topic the target topic, which is created if it does not exist
+ * @param properties the message properties, including keys and tags
  */
-@SuppressWarnings("ArrayRecordComponent") // compared as text
+@SuppressWarnings("ArrayRecordComponent")
 public record Schedule(
         String name,
         Timing timing,
@@ -29,13 +25,12 @@ public record Schedule(
         String topic,
         Map<String, String> properties,
         byte[] body) {
-    /** A body has so many bytes at most. */
     public static final int BODY_BYTES_MAX = 64 * 1024;
 
     private static final int PROPERTIES_BYTES_MAX = 8 * 1024;
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._-]{1,100}");
 
-    /** These have a message wait for something else, or are written by the broker. */
+    /** Properties that would defer delivery or are set by the broker. */
     private static final List<String> NOT_SCHEDULED = List.of(
             PropertyNames.UNIQUE_KEY,
             PropertyNames.DELAY_LEVEL,
@@ -49,7 +44,7 @@ public record Schedule(
             PropertyNames.REAL_QUEUE_ID,
             PropertyNames.POP_CHECK);
 
-    /** Keeps a copy of the properties. Throws {@link RefusedException} for what cannot be sent. */
+    /** Copies the properties. Throws {@link RefusedException} if the name or the message is invalid. */
     public Schedule {
         properties = Map.copyOf(properties);
         checkName(name);
@@ -81,7 +76,7 @@ public record Schedule(
         }
     }
 
-    /** @return its moments; refuses a cron expression that is none */
+    /** Returns the fire times. Throws if the cron expression is invalid. */
     Ticks ticks() {
         return Ticks.of(timing);
     }

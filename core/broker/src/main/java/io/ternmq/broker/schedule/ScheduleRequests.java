@@ -11,14 +11,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Schedules as named texts: those of {@link ScheduleText}, and how each is doing. Thread-safe. */
+/**
+ * Serves generic string-map requests for schedules, with the fields of {@link ScheduleText} plus each schedule's
+ * status. Thread-safe.
+ */
 public final class ScheduleRequests implements TextRequests.Answerer {
-    /** The subject of these requests. */
     public static final String SUBJECT = "schedules";
 
     private final Schedules schedules;
 
-    /** @param schedules what is asked about */
     public ScheduleRequests(Schedules schedules) {
         this.schedules = schedules;
     }

@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps schedules and their progress in the shard's settings. Schedule thread only. */
+/** Stores schedules and their progress in the shard's settings. Schedule thread only. */
 final class ScheduleStore {
     private static final String SCHEDULES = SettingKey.SCHEDULES;
     private static final String PROGRESS = SettingKey.SCHEDULES + "_PROGRESS";
@@ -26,7 +26,7 @@ final class ScheduleStore {
         return new SettingKey(PROGRESS, name);
     }
 
-    /** @return the schedules' texts by name */
+    /** Returns the serialised schedules by name. */
     Map<String, String> schedules() {
         Map<String, String> found = new TreeMap<>();
         shard.catalog().settings().forEach((key, value) -> {
@@ -42,7 +42,7 @@ final class ScheduleStore {
         return shard.catalog().setting(progressKey(name));
     }
 
-    /** Stores both, or neither. */
+    /** Stores the schedule and its progress atomically. */
     void put(Schedule schedule, String progress) {
         String text = TextFields.format(ScheduleText.fields(schedule));
         change(decision -> {
@@ -65,7 +65,6 @@ final class ScheduleStore {
         });
     }
 
-    /** What a few records decide. */
     private interface Change {
         void decide(Decision decision);
     }

@@ -13,11 +13,11 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** A schedule as named texts: so it is kept, and so it travels. */
+/** Converts a schedule to and from a string map, the form used for storage and on the wire. */
 public final class ScheduleText {
     private static final String PROPERTY_PREFIX = "property.";
 
-    /** Properties that callers need not know by RocketMQ's names. */
+    /** Aliases for RocketMQ's property names. */
     private static final Map<String, String> SHORT_NAMES = Map.of(
             "key", PropertyNames.KEYS,
             "tag", PropertyNames.TAGS,
@@ -27,7 +27,7 @@ public final class ScheduleText {
 
     private ScheduleText() {}
 
-    /** @return its fields, without the name */
+    /** Returns the schedule's fields, without its name. */
     public static Map<String, String> fields(Schedule schedule) {
         Map<String, String> fields = new LinkedHashMap<>();
         if (schedule.timing() instanceof Cron cron) {
@@ -50,7 +50,7 @@ public final class ScheduleText {
         return fields;
     }
 
-    /** @return the schedule that has these fields; refuses what is missing or wrong */
+    /** Builds a schedule from its fields. Throws if one is missing or invalid. */
     public static Schedule schedule(String name, Map<String, String> fields) {
         Map<String, String> properties = new LinkedHashMap<>();
         fields.forEach((field, value) -> {

@@ -5,13 +5,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A schedule and how it is doing.
+ * A schedule with its status.
  *
- * @param schedule what it does
- * @param next its next moments, the nearest first; none while it is paused
- * @param sent how many messages it has sent
- * @param last what became of the latest message; null before the first
- * @param waiting why the message that is due cannot be sent yet; null as a rule
+ * @param next the next fire times, earliest first; empty while it is paused
+ * @param sent the number of messages sent
+ * @param last the latest run; null before the first
+ * @param waiting why the due message cannot be sent yet; normally null
  */
 public record ScheduleView(
         Schedule schedule,

@@ -12,18 +12,16 @@ import java.util.Map;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * The message of a tick.
+ * The message of one tick.
  *
- * @param schedule whose
- * @param id names the message
- * @param tickMs the moment that it is for
- * @param nowMs when it is made
- * @param alongside notes that the tick is done
+ * @param tickMs the fire time
+ * @param nowMs the creation time
+ * @param alongside records the tick as done, atomically with the message
  */
 record ScheduledMessage(Schedule schedule, String id, long tickMs, long nowMs, AppendRule alongside) implements Draft {
-    /** Notes on a message which schedule sent it. */
+    /** The property that holds the schedule's name. */
     static final String SCHEDULE = "SCHEDULE";
-    /** Notes on a message for which moment it was sent, in ISO 8601. */
+    /** The property that holds the fire time in ISO 8601. */
     static final String SCHEDULED_FOR = "SCHEDULED_FOR";
 
     private static final int QUEUES_OF_NEW_TOPIC = 8;

@@ -26,22 +26,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends messages by the clock. Everything happens on one thread of its own, which there is only while it is needed; what any thread asks is
- * answered by a future. Where there is no schedule, there is no thread.
+ * Runs the schedules. All work happens on one dedicated thread, which exists only while it is needed. Any thread may
+ * call; results are returned as futures.
  */
 public final class Schedules implements AutoCloseable {
-    /** So many schedules there are at most. */
     public static final int COUNT_MAX = 1_000;
 
-    /** All bodies together have so many bytes at most. */
+    /** The limit on the total body size of all schedules. */
     public static final long BODIES_BYTES_MAX = 8L * 1024 * 1024;
 
     private static final int WAITING_MAX = 1_024;
     private static final long RETRY_MS = 1_000;
-    /** The clock may be set: so often it is looked at while something waits for a later time. */
+    /** The maximum sleep before the clock is checked again, since it may have been adjusted. */
     private static final long LOOK_MS_MAX = 10_000;
 
-    /** More than are caught up with. */
+    /** More rounds than a catch-up needs. */
     private static final int SETTLE_ROUNDS_MAX = 2 * Running.CATCH_UP_MAX;
 
     private static final long KEEP_THREAD_S = 15;
@@ -60,21 +59,12 @@ public final class Schedules implements AutoCloseable {
     private boolean isDue;
     private Runnable cancelAlarm = () -> {};
 
-    /**
-     * Nothing is sent before {@link #start}.
-     *
-     * @param broker keeps the schedules and takes their messages
-     * @param terms of their messages
-     */
+    /** Creates the service. Nothing is sent before {@link #start}. */
     public Schedules(Broker broker, SendTerms terms) {
         this(broker, terms, null);
     }
 
-    /**
-     * The same by a clock that may be turned; parameters as above.
-     *
-     * @param alarm wakes by that clock; null for the computer's
-     */
+    /** @param alarm the timer of a manual clock; null to use system time */
     public Schedules(Broker broker, SendTerms terms, @Nullable Alarm alarm) {
         this.shard = new ShardAccess(broker);
         this.store = new ScheduleStore(shard);
@@ -100,17 +90,17 @@ public final class Schedules implements AutoCloseable {
         return () -> waiting.cancel(false);
     }
 
-    /** From now on messages are sent, also those that were missed. */
+    /** Starts sending, including missed ticks. */
     public void start() {
         if (!store.schedules().isEmpty()) {
             thread.execute(this::round);
         }
     }
 
-    /** @return all schedules by name */
+    /** Returns all schedules, sorted by name. */
     public CompletableFuture<List<ScheduleView>> list() {
         if (store.schedules().isEmpty()) {
-            return CompletableFuture.completedFuture(List.of()); // without the thread
+            return CompletableFuture.completedFuture(List.of()); // avoids starting the thread
         }
         return ask(() -> {
             long nowMs = clock.time();
@@ -118,26 +108,21 @@ public final class Schedules implements AutoCloseable {
         });
     }
 
-    /** @return the schedule; refuses when there is none */
+    /** Returns the schedule. The future fails if it does not exist. */
     public CompletableFuture<ScheduleView> get(String name) {
         return ask(() -> find(name).view(clock.time()));
     }
 
     /**
-     * Creates or replaces a schedule. A paused schedule stays paused, because applications put theirs at every start. Ticks
-     * that were due before are not sent when its times change.
+     * Creates or replaces a schedule. A paused schedule stays paused, because applications put their schedules at
+     * every start. If the timing changes, ticks that were already due are skipped.
      *
-     * @param schedule what it does; an interval that begins at 0 begins now, or as before
+     * @param schedule an interval with start time 0 starts now, or keeps its previous start time
      */
     public CompletableFuture<ScheduleView> put(Schedule schedule) {
         return put(schedule, false);
     }
 
-    /**
-     * Like {@link #put(Schedule)}.
-     *
-     * @param mayResume whether the caller has set {@link Schedule#paused} explicitly, so that false resumes
-     */
     public CompletableFuture<ScheduleView> put(Schedule schedule, boolean mayResume) {
         return ask(() -> {
             long nowMs = clock.time();
@@ -182,7 +167,7 @@ public final class Schedules implements AutoCloseable {
         Ticks ticks = schedule.ticks();
         if (ticks.after(nowMs) == Ticks.NEVER && schedule.timing() instanceof Cron cron) {
             throw new RefusedException(
-                    Refusal.ILLEGAL, "cron: " + cron.expression() + " (expected: one that has a time to come)");
+                    Refusal.ILLEGAL, "cron: " + cron.expression() + " (expected: one with a future fire time)");
         }
         Progress progress = before == null ? Progress.from(nowMs) : before.progress();
         boolean goesOn = before != null
@@ -196,12 +181,12 @@ public final class Schedules implements AutoCloseable {
         return now.view(nowMs);
     }
 
-    /** The schedule sends nothing until it is resumed, but for {@link #run}. */
+    /** Pauses the schedule. Only {@link #run} sends until it is resumed. */
     public CompletableFuture<ScheduleView> pause(String name) {
         return ask(() -> setPaused(name, true));
     }
 
-    /** The schedule goes on with its next tick. */
+    /** Resumes the schedule at its next tick. */
     public CompletableFuture<ScheduleView> resume(String name) {
         return ask(() -> setPaused(name, false));
     }
@@ -214,7 +199,7 @@ public final class Schedules implements AutoCloseable {
                 : store(one.schedule().with(paused), one, nowMs);
     }
 
-    /** Deletes a schedule. Its messages stay. @return how it was; refuses when there is none */
+    /** Deletes a schedule, but not its messages, and returns its last state. The future fails if it does not exist. */
     public CompletableFuture<ScheduleView> delete(String name) {
         return ask(() -> {
             ScheduleView last = find(name).view(clock.time());
@@ -224,7 +209,7 @@ public final class Schedules implements AutoCloseable {
         });
     }
 
-    /** Sends the schedule's message now, beside its ticks. */
+    /** Sends the schedule's message now, without affecting its ticks. */
     public CompletableFuture<ScheduleView> run(String name) {
         return ask(() -> {
             Running one = find(name);
@@ -236,7 +221,7 @@ public final class Schedules implements AutoCloseable {
         });
     }
 
-    /** @return the next moments that a schedule would have; refuses a timing that is wrong */
+    /** Previews the next fire times of a timing. The future fails if the timing is invalid. */
     public CompletableFuture<List<Instant>> next(Timing timing, int count) {
         return ask(() -> Running.next(Ticks.of(timing), clock.time(), count));
     }
@@ -260,7 +245,7 @@ public final class Schedules implements AutoCloseable {
             try {
                 load();
                 answer.complete(request.get());
-            } catch (Throwable failed) { // be it an error: whoever asked must hear of it
+            } catch (Throwable failed) { // the caller must be notified even of an Error
                 answer.completeExceptionally(failed);
             }
         });
@@ -282,14 +267,17 @@ public final class Schedules implements AutoCloseable {
                                 schedule,
                                 progress == null ? Progress.from(nowMs).format() : progress,
                                 nowMs));
-            } catch (RuntimeException unreadable) { // such as a time zone that this Java does not know
-                LOG.error("The schedule {} cannot be used and sends nothing: {}", name, unreadable.toString());
+            } catch (RuntimeException unreadable) { // for example, a time zone unknown to this JVM
+                LOG.error("Cannot load schedule {}, so it sends nothing: {}", name, unreadable.toString());
             }
         });
         loaded = true;
     }
 
-    /** Earlier versions stored some malformed expressions. Such a schedule is listed with its error, to be replaced. */
+    /**
+     * Earlier versions stored some malformed expressions. Such a schedule is listed with its error so that it can be
+     * replaced.
+     */
     private static Running restore(Schedule schedule, String progress, long nowMs) {
         try {
             return new Running(schedule, schedule.ticks(), progress, nowMs);
@@ -301,7 +289,7 @@ public final class Schedules implements AutoCloseable {
         }
     }
 
-    /** Sends what is due, one message a schedule; what else is to be done on this thread comes in between. */
+    /** Sends at most one due message per schedule, so that other tasks can run between rounds. */
     private void round() {
         long nowMs = clock.time();
         try {
@@ -327,8 +315,8 @@ public final class Schedules implements AutoCloseable {
             send(one, tickMs, nowMs, id, one.progress().sent(tickMs, nowMs, id));
         } catch (RefusedException refused) {
             refused(one, tickMs, nowMs, refused);
-        } catch (RuntimeException failed) { // or no other schedule would send
-            LOG.error("The message of schedule {} could not be sent and is tried again", name, failed);
+        } catch (RuntimeException failed) { // otherwise the other schedules would stop too
+            LOG.error("Failed to send the message of schedule {}, retrying", name, failed);
             one.retryAt(nowMs + RETRY_MS, failed.toString());
         }
     }
@@ -344,7 +332,7 @@ public final class Schedules implements AutoCloseable {
     private void refused(Running one, long tickMs, long nowMs, RefusedException refused) {
         String name = one.schedule().name();
         String stored = store.progress(name);
-        if (stored != null && !stored.equals(one.stored())) { // it was stored, only the answer was late
+        if (stored != null && !stored.equals(one.stored())) { // the message was stored; only the response was late
             one.became(Progress.parse(stored), stored);
             return;
         }
@@ -356,7 +344,7 @@ public final class Schedules implements AutoCloseable {
             one.retryAt(nowMs + RETRY_MS, refused.detail());
             return;
         }
-        LOG.warn("The message of schedule {} was refused: {}", name, refused.detail());
+        LOG.warn("The message of schedule {} was rejected: {}", name, refused.detail());
         Progress next = one.progress().failed(tickMs, nowMs, refused.detail());
         try {
             store.putProgress(name, next.format());
@@ -386,7 +374,7 @@ public final class Schedules implements AutoCloseable {
         }
     }
 
-    /** Returns when what was due has been sent, or a moment later. For who turns the clock. */
+    /** Blocks until the due messages have been sent, or a timeout passes. For callers that advance a manual clock. */
     public void settle() {
         try {
             boolean more = !thread.isShutdown();
@@ -394,13 +382,13 @@ public final class Schedules implements AutoCloseable {
                 more = thread.submit(() -> isDue).get(STOP_MS_MAX, TimeUnit.MILLISECONDS);
             }
         } catch (ExecutionException | TimeoutException | RejectedExecutionException e) {
-            LOG.debug("What is due by the clock takes longer", e);
+            LOG.debug("Stopped waiting for due scheduled messages", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
     }
 
-    /** Sends nothing more. Before the shard is closed. */
+    /** Stops sending. Call before the shard is closed. */
     @Override
     public void close() {
         thread.shutdown();

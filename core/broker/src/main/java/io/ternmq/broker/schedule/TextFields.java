@@ -5,7 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** Named texts as the value of a setting, in the form that messages have their properties in. */
+/** Encodes a string map as a setting value, in the format of message properties. */
 final class TextFields {
     private TextFields() {}
 

@@ -9,14 +9,15 @@ import io.ternmq.broker.command.Refusal;
 import io.ternmq.broker.record.SettingPut;
 
 /**
- * Stores the note that a tick is done together with its message: both are there after a crash, or neither is. Sent again, the message is refused.
+ * Stores a schedule's progress atomically with the tick's message, as a compare-and-set, so that a repeated send is
+ * rejected.
  *
- * @param key of the note
- * @param before what the note says until then
- * @param done what it says from then on
+ * @param key the progress setting
+ * @param before its expected value
+ * @param done its new value
  */
 record TickDone(SettingKey key, String before, String done) implements AppendRule {
-    /** How the refusal of a message begins whose tick is done already. */
+    /** The prefix of the rejection for a tick that is already done. */
     static final String REPEATED = "tick: done already";
 
     @Override

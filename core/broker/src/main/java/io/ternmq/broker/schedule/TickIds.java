@@ -10,8 +10,8 @@ import java.time.temporal.ChronoUnit;
 import java.util.HexFormat;
 
 /**
- * Names the message of a tick, always the same for the same tick. In the form that RocketMQ's clients give their ids, since its tools read the
- * time out of them. In hexadecimal digits:
+ * Derives a deterministic message id from a schedule and a tick. It has the format of RocketMQ client ids, because
+ * RocketMQ's tools read the time from it. In hexadecimal:
  * <pre>
  *   digest of name and tick 10 bytes | milliseconds of the month, local time 4 | digest 2
  * </pre>
@@ -36,7 +36,7 @@ final class TickIds {
         try {
             return MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8));
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("SHA-256: every Java has it", e);
+            throw new IllegalStateException("SHA-256 is not available", e);
         }
     }
 }

@@ -1,6 +1,7 @@
 /**
- * Messages that are sent by the clock. Start at {@link io.ternmq.broker.schedule.Schedules}. A schedule is a key-value setting of the shard,
- * and so is how far it has come; each message is stored in one step with the note that its tick is done, so no crash sends it twice.
+ * Recurring messages, sent on a cron or interval schedule. Start at {@link io.ternmq.broker.schedule.Schedules}. A
+ * schedule and its progress are settings of the shard. Each message is stored atomically with the progress of its
+ * tick, so a crash never duplicates it.
  */
 @NullMarked
 package io.ternmq.broker.schedule;

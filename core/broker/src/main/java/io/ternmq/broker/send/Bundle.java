@@ -32,12 +32,13 @@ import java.util.function.Function;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Changes that belong together: after a crash all of them are there, or none is. It is for what a way in keeps of its own clients, such as their
- * sessions. It is stored by {@link Sending#store}, or with a message that names it by {@link Draft#alongside}. For one use; it is not to be changed
- * once it was handed over. It is not checked against the memory budget: the adapter does that before it adds to it.
+ * A set of changes that is stored atomically, for the state that a protocol adapter keeps about its clients, such as
+ * sessions. Store it with {@link Sending#store}, or together with a message through {@link Draft#alongside}. Single
+ * use; do not modify it after submitting it. It is not checked against the memory budget: the adapter does that before
+ * adding to it.
  */
 public final class Bundle implements AppendRule {
-    /** What a short message takes, about. */
+    /** The approximate log size of a short message. */
     public static final int NOTE_BYTES = 192;
 
     private static final long RECORD_BYTES = 256;
@@ -49,22 +50,21 @@ public final class Bundle implements AppendRule {
     private long bytes;
     private boolean hasMessages;
 
-    /** @param host the server's own address, for the records of messages */
+    /** @param host the server's address, written into message records */
     Bundle(HostAddress host) {
         this.host = host;
     }
 
-    /** @return whether there is nothing to store */
     public boolean isEmpty() {
         return changes.isEmpty();
     }
 
-    /** @return what it takes in the log, about */
+    /** Returns the approximate size in the log. */
     public long bytes() {
         return bytes;
     }
 
-    /** Makes a topic of the server's own where there is none of that name. */
+    /** Creates an internal topic unless it exists. */
     public Bundle makeTopic(TopicConfig config) {
         return change(RECORD_BYTES + config.name().length(), decision -> {
             if (decision.state().topics().get(config.name()) == null) {
@@ -73,7 +73,6 @@ public final class Bundle implements AppendRule {
         });
     }
 
-    /** Creates a group with default settings, unless it exists. */
     public Bundle makeGroup(String name) {
         return change(RECORD_BYTES + name.length(), decision -> {
             if (decision.state().groups().get(name) == null) {
@@ -82,7 +81,6 @@ public final class Bundle implements AppendRule {
         });
     }
 
-    /** Starts a group at the current end of each partition of the topic in which it has no offset yet. */
     public Bundle startAtEnd(String group, String topicName) {
         return change(RECORD_BYTES, decision -> {
             Topic topic = decision.state().topics().get(topicName);
@@ -97,7 +95,7 @@ public final class Bundle implements AppendRule {
         });
     }
 
-    /** Deletes a topic with its messages, if there is one. */
+    /** Deletes a topic and its messages, if it exists. */
     public Bundle deleteTopic(String name) {
         return change(RECORD_BYTES, decision -> {
             decision.state().topics().decideDelete(name).ifPresent(decision::append);
@@ -105,7 +103,6 @@ public final class Bundle implements AppendRule {
         });
     }
 
-    /** Gives a setting a value. */
     public Bundle put(SettingKey key, String value) {
         long length = RECORD_BYTES + key.key().length() + 2L * value.length();
         return change(length, decision -> {
@@ -119,9 +116,10 @@ public final class Bundle implements AppendRule {
     }
 
     /**
-     * Sets a value that is only known when the bundle is stored, such as the position of a message added before.
+     * Sets a value that is known only when the batch is stored, such as the position of a message added earlier.
      *
-     * @param value gets the named topic as it is then, on the shard thread; not called if the topic does not exist
+     * @param value called on the shard thread with the topic's state at that time; not called if the topic does not
+     *     exist
      */
     public Bundle putComputed(SettingKey key, String topicName, Function<Topic, String> value) {
         return change(RECORD_BYTES + key.key().length(), decision -> {
@@ -132,7 +130,7 @@ public final class Bundle implements AppendRule {
         });
     }
 
-    /** Adds the changes of another bundle, which are applied only if the setting then still has the expected value. */
+    /** Adds the changes of another batch, which are applied only if the setting then still has the expected value. */
     public Bundle ifUnchanged(SettingKey key, String expected, Bundle conditional) {
         hasMessages |= conditional.hasMessages;
         return change(conditional.bytes, decision -> {
@@ -142,14 +140,14 @@ public final class Bundle implements AppendRule {
         });
     }
 
-    /** Takes a setting away, if it is there. */
+    /** Removes a setting, if it exists. */
     public Bundle remove(SettingKey key) {
         return change(
                 RECORD_BYTES + key.key().length(),
                 decision -> decision.state().settings().decideDelete(key).ifPresent(decision::append));
     }
 
-    /** From now on groups go on there. Unlike what members commit, this is never lost. Offsets of topics that are gone are left out. */
+    /** Sets group offsets. Unlike ordinary commits, these are never lost. Offsets of deleted topics are skipped. */
     public Bundle goOnAt(List<CommittedOffset> offsets) {
         return change(RECORD_BYTES * offsets.size(), decision -> {
             List<CommittedOffset> known = offsets.stream()
@@ -161,11 +159,11 @@ public final class Bundle implements AppendRule {
     }
 
     /**
-     * Adds a message to the first queue of a topic of the server's own; nothing happens where that is gone.
+     * Appends a message to the first queue of an internal topic, unless the topic has been deleted.
      *
-     * @param key by which a compacted topic knows it; empty for none
-     * @param properties more of them
-     * @return knows where it lies once the bundle is stored; its offset is negative where the topic was gone
+     * @param key the compaction key; may be empty
+     * @param properties additional properties
+     * @return the message, whose offset is set once the batch is stored; negative if the topic did not exist
      */
     public EncodedMessage add(String topic, byte[] body, String key, Map<String, String> properties) {
         Map<String, String> all = new LinkedHashMap<>(properties);
@@ -191,7 +189,7 @@ public final class Bundle implements AppendRule {
         return message;
     }
 
-    /** Adds a message that was copied for consumers of a group. The topic that it goes to is made where it is missing. */
+    /** Appends a retry or dead-letter copy of a message, creating its topic if necessary. */
     public Bundle add(HandBack.Copy copy) {
         hasMessages = true;
         return change(RECORD_BYTES + copy.message().logBytes(), decision -> {
@@ -209,12 +207,12 @@ public final class Bundle implements AppendRule {
         return this;
     }
 
-    /** Decides all changes. Shard thread. */
+    /** Applies all changes. Shard thread only. */
     void decide(Decision decision) {
         changes.forEach(change -> change.accept(decision));
     }
 
-    /** Refuses what cannot be stored now; messages leave the disk's reserve alone. */
+    /** Rejects the batch if it cannot be stored now. A batch with messages may not use the disk reserve. */
     @Override
     public boolean admits(Command command, Decision decision) {
         return hasMessages ? decision.admitsWrite(command, bytes) : decision.admitsRecords(command, bytes);

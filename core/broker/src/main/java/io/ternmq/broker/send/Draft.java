@@ -5,71 +5,75 @@ import io.ternmq.protocol.message.MessageFields;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What somebody sends to one queue of a topic: a message, or several that are stored all or none. It is read while {@link Sending#send} is
- * called, and may lie in buffers that are used again afterwards.
+ * A produce request for one queue of a topic: a single message, or a batch that is stored atomically. It is read only
+ * during {@link Sending#send}, so its buffers may be reused afterwards.
  */
 public interface Draft {
-    /** Leaves the choice of the queue to the broker: messages with an ordering key go to that of their key. */
+    /** Lets the broker choose the queue, by ordering key if there is one. */
     int ANY_QUEUE = -1;
 
-    /** @return the topic's name */
     String topic();
 
-    /** @return the queue of the topic, or {@link #ANY_QUEUE} */
+    /** Returns the queue id, or {@link #ANY_QUEUE}. */
     int queueId();
 
-    /** @return how many messages there are; known before any of them is looked at */
+    /** Returns the number of messages, which is known before any is decoded. */
     int count();
 
-    /** @return how many messages can be answered at once in the sender's protocol */
+    /** Returns the largest batch that the sender's protocol can acknowledge in one response. */
     default int countMax() {
         return Integer.MAX_VALUE;
     }
 
-    /** @return how many bytes all bodies and properties have together, more or less */
+    /** Returns the approximate total size of the bodies and properties. */
     long contentBytes();
 
     /**
-     * Describes the next message, from the first one on: body, properties, flags, when it was made and how often it was tried. Topic, queue
-     * and hosts are not its business.
+     * Fills in the next message: body, properties, flags, creation time and retry count, but not topic, queue or
+     * hosts.
      *
-     * @param message is empty
+     * @param message initially empty
      */
     void next(MessageFields message);
 
-    /** @return whom to ask about a transactional message that nobody decides on */
+    /** Returns the producer group that receives transaction checks. */
     String producerGroup();
 
-    /** @return how often a message may be tried that a consumer sends to its group's retry topic; negative for what the group says */
+    /**
+     * Returns the retry limit for a message that a consumer sends to its retry topic; negative to use the group's
+     * limit.
+     */
     default int retryMax() {
         return -1;
     }
 
-    /** @return the topic that is the model for this one, should it not exist; null when it must exist */
+    /** Returns the template for auto-creating the topic; null if the topic must exist. */
     default @Nullable String template() {
         return null;
     }
 
-    /** @return how many queues a new topic shall have, as far as its model allows */
+    /** Returns the queue count of an auto-created topic, which its template may cap. */
     default int templateQueues() {
         return 1;
     }
 
-    /** @return whether a message is refused that is of another kind than the topic declares; RocketMQ's older clients are not held to that */
+    /** Returns whether the message type must match the topic's declared type. RocketMQ's older clients are exempt. */
     default boolean isHeldToKind() {
         return false;
     }
 
-    /** @return what is stored in one step with the only message, when that is delivered at once */
+    /** Returns the changes to store atomically with a single, undelayed message. */
     default AppendRule alongside() {
         return AppendRule.NONE;
     }
 
-    /** @return the same, but valid until it is {@link #release released}: its topic has to be made first */
+    /**
+     * Returns an equivalent request that stays valid until {@link #release}, for use while its topic is being created.
+     */
     default Draft keep() {
         return this;
     }
 
-    /** What was {@link #keep kept} is no longer needed. */
+    /** Releases what {@link #keep} retained. */
     default void release() {}
 }

@@ -19,27 +19,28 @@ import io.ternmq.broker.retry.HandBack;
 import io.ternmq.log.ReadScratch;
 import io.ternmq.protocol.message.MessageRecord;
 
-/** Takes back messages that a consumer by offset could not handle: its group gets them again later, or they become dead letters. Thread-safe. */
+/**
+ * Handles messages that a pull consumer sends back after a failure: they are redelivered later or dead-lettered.
+ * Thread-safe.
+ */
 public final class HandBacks {
     private final Broker broker;
     private final Shard shard;
 
-    /** @param broker has the messages */
     public HandBacks(Broker broker) {
         this.broker = broker;
         this.shard = broker.shard();
     }
 
     /**
-     * A message that was handed back.
+     * A send-back request.
      *
-     * @param group whose member could not handle it
-     * @param position where it was stored, as its id says
-     * @param wish what the member wants to be done with it
+     * @param position the log position from the message id
+     * @param wish the consumer's retry options
      */
     public record Returned(String group, long position, HandBack.Wish wish) {}
 
-    /** Stores a copy where the message waits for its next try, or is dead; answers how many bytes it has. */
+    /** Stores a retry or dead-letter copy of the message. The result is the copy's size in bytes. */
     public void handBack(Client client, Returned returned, Answer<Integer> answer) {
         Principal principal = client.principal();
         principal.toReceive(returned.group());
@@ -56,7 +57,7 @@ public final class HandBacks {
         }
     }
 
-    /** On a reader thread. @return goes on in the client's event loop */
+    /** Copies the message on a reader thread and returns the continuation for the client's event loop. */
     private Completion copied(
             Client client,
             Principal principal,
@@ -69,7 +70,6 @@ public final class HandBacks {
                 returned.position(),
                 (buffer, index, length, offset) -> {
                     MessageRecord record = new MessageRecord().wrap(buffer, index, length);
-                    // The copy is readable by the whole group, and a position can name a message of any topic.
                     if (broker.authorizer().mayDeliver(principal, record.topic(), returned.group())) {
                         copy[0] = new HandBack().copy(record, group, returned.wish(), shard.timeMs());
                     }
@@ -88,7 +88,7 @@ public final class HandBacks {
                         new RefusedException(Refusal.UNKNOWN_MESSAGE, "no message at position " + returned.position()));
     }
 
-    /** Its topic is made first where it is missing. */
+    /** Stores the copy, first creating its topic if necessary. */
     private void store(Client client, HandBack.Copy copy, Answer<Integer> answer) {
         boolean isHomeThere = shard.catalog().topic(copy.home().name()) != null;
         try {

@@ -23,7 +23,10 @@ import java.util.Objects;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** Where a message lies first: in the queue that it is sent to, or where it waits for its time or for what its producer decides. Thread-safe. */
+/**
+ * Decides where a message is stored first: in its target queue, or in an internal topic until its delivery time or the
+ * end of its transaction. Thread-safe.
+ */
 final class Placement {
     private final Shard shard;
     private final SendTerms terms;
@@ -35,7 +38,7 @@ final class Placement {
         this.listener = listener;
     }
 
-    /** @return what stores the one message that the writer has, wherever it belongs for now */
+    /** Returns the command that stores the writer's current message. */
     SendCommand place(Request request, RecordWriter writer, long nowMs) {
         SentProperties properties = writer.properties();
         boolean undecided = properties.isTransactional()
@@ -56,26 +59,27 @@ final class Placement {
         }
         if (properties.isRequest() && !terms.clusterName().isEmpty()) {
             writer.change(
-                    noted -> noted.put(PropertyNames.CLUSTER, terms.clusterName())); // by it who answers finds the way
+                    noted -> noted.put(PropertyNames.CLUSTER, terms.clusterName())); // lets the responder route its reply
         }
         return now(request, writer);
     }
 
-    /** @return what stores the message in the queue that it is sent to */
+    /** Returns the command that stores the message directly in its target queue. */
     SendCommand now(Request request, RecordWriter writer) {
         EncodedMessage message = write(request, writer, request.topic().name(), request.queueId());
         if (request.topic().isCompacted()) {
             message.findKeyIn(request.queueNo());
         }
-        AppendRule alongside = writer.alongside(); // a schedule stores each message once by itself
+        AppendRule alongside = writer.alongside(); // schedules deduplicate their own messages
         AppendRule rule = alongside == AppendRule.NONE ? once(request, writer, message, AppendRule.NONE, 0) : alongside;
         return command(request, writer, rule, request.queueNo(), null, message);
     }
 
     /**
-     * In a topic with a deduplication window a message is stored once, wherever it waits; in a cluster also one whose answer was lost.
+     * Adds deduplication: by message id if the topic has a deduplication window, even for delayed messages; otherwise,
+     * in a cluster, for retries after a lost response.
      *
-     * @param message that the writer has written last
+     * @param message the last message that the writer encoded
      */
     private AppendRule once(Request request, RecordWriter writer, EncodedMessage message, AppendRule rule, long dueMs) {
         Topic topic = request.topic();
@@ -89,7 +93,7 @@ final class Placement {
         return repeats == null ? rule : repeats.once(rule, request.client().member(), sendHash(writer, message));
     }
 
-    /** @return by which a cluster tells a repeated send; {@link Repeats#ANEW} when the message may be stored again */
+    /** Returns the hash by which a cluster detects a repeated send; {@link Repeats#ANEW} if duplicates are allowed. */
     static long sendHash(RecordWriter writer, EncodedMessage message) {
         SentProperties properties = writer.properties();
         int length = properties.uniqueKeyLength();
@@ -99,10 +103,10 @@ final class Placement {
     }
 
     /**
-     * Stores messages in the queue that they are sent to.
+     * Returns the command that stores a batch in its target queue.
      *
-     * @param ids theirs, in a topic with a deduplication window
-     * @param sendHashes theirs, in a cluster
+     * @param ids the message ids if the topic has a deduplication window; otherwise empty
+     * @param sendHashes the send hashes in a cluster; otherwise empty
      */
     SendCommand together(Request request, EncodedMessage[] messages, @Nullable MessageId[] ids, long... sendHashes) {
         int queueNo = request.queueNo();
@@ -121,12 +125,12 @@ final class Placement {
         return new SendCommand(request, listener, rule, queueNo, null, messages);
     }
 
-    /** @return when the message is due by the shard's time; not behind {@code nowMs} when it is due already */
+    /** Returns the delivery time in shard time; at most {@code nowMs} if the message is already due. */
     long dueMs(RecordWriter writer, long nowMs) {
         return TimerRule.dueMs(writer.propertiesMap(), nowMs, shard::timeAtMs);
     }
 
-    /** @return the record for a queue of some topic, in memory that the sender lends */
+    /** Encodes the record for the given topic and queue into a buffer provided by the sender. */
     EncodedMessage write(Request request, RecordWriter writer, String topic, int queueId) {
         int length = writer.measure(topic, queueId, request.client().address(), terms.storeHost());
         UnsafeBuffer record = new UnsafeBuffer(0, 0);
@@ -181,6 +185,6 @@ final class Placement {
     }
 
     private Topic ownTopic(String name) {
-        return Objects.requireNonNull(shard.catalog().topic(name), "the shard makes it");
+        return Objects.requireNonNull(shard.catalog().topic(name), "created by the shard");
     }
 }

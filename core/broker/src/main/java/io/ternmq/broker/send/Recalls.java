@@ -12,13 +12,13 @@ import io.ternmq.broker.timer.RecallHandle;
 import io.ternmq.broker.timer.RecallTimer;
 import io.ternmq.broker.timer.TimerKey;
 
-/** Takes timed messages back, and says for sure what became of each. Thread-safe. */
+/** Recalls timed messages and reports a definite outcome for each. Thread-safe. */
 public final class Recalls {
     private final Broker broker;
     private final Shard shard;
     private final String brokerName;
 
-    /** @param brokerName by which the handles of its sends name it */
+    /** @param brokerName the name in this broker's recall handles */
     public Recalls(Broker broker, String brokerName) {
         this.broker = broker;
         this.shard = broker.shard();
@@ -26,10 +26,10 @@ public final class Recalls {
     }
 
     /**
-     * Takes a message back; answers with its unique key once it is cancelled. It is refused when it was delivered already, or is unknown.
+     * Recalls a message; the result is its unique key. Rejected if the message was already delivered or is unknown.
      *
-     * @param topic where it would be delivered
-     * @param handle what its send was answered with
+     * @param topic its target topic
+     * @param handle the recall handle from the send response
      */
     public void recall(Client client, String topic, String handle, Answer<String> answer) {
         try {
@@ -43,7 +43,7 @@ public final class Recalls {
         }
     }
 
-    /** As {@link #recall(Client, String, String, Answer)}, for who has handles of its own. */
+    /** Like {@link #recall(Client, String, String, Answer)}, for adapters with their own handle format. */
     public void recall(Client client, TimerKey key, Answer<String> answer) {
         client.principal().toSend(key.topic());
         RecallTimer command = new RecallTimer(
@@ -59,7 +59,7 @@ public final class Recalls {
     private TimerKey key(String topic, String text) {
         RecallHandle handle = RecallHandle.decode(text);
         if (handle == null || handle.key().dueMs() < 0) {
-            throw refused("recallHandle: '" + text + "' (expected: one that a send was answered with)");
+            throw refused("recallHandle: '" + text + "' (expected: one from a send response)");
         }
         if (!handle.key().topic().equals(topic)) {
             throw refused("topic: " + topic + " (expected: " + handle.key().topic() + ", as the handle says)");

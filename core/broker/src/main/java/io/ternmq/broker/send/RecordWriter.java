@@ -22,7 +22,10 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** Takes in one message after the other, and makes records of them with holes for what only the shard knows. One a thread. */
+/**
+ * Encodes messages one at a time into records, leaving placeholders for the fields that the shard assigns. One
+ * instance per thread.
+ */
 final class RecordWriter {
     private static final int TOPICS_REMEMBERED_MAX = 4_096;
     private static final long[] NO_KEYS = {};
@@ -37,11 +40,11 @@ final class RecordWriter {
     private AppendRule alongside = AppendRule.NONE;
 
     /**
-     * Takes in the next message of a draft, and puts right what no way in has to know of: a message that was consumed before and is sent on
-     * does not name its old lease, and each one has a unique key.
+     * Loads and normalises the request's next message: removes the lease property of a previously consumed message,
+     * and adds a unique key if it is missing.
      *
-     * @param sentTo the topic that it is sent to
-     * @return what its properties say; valid until the next one
+     * @param sentTo the target topic
+     * @return the parsed properties, valid until the next call
      */
     SentProperties next(Draft draft, String sentTo, long nowMs) {
         topic = sentTo;
@@ -62,50 +65,48 @@ final class RecordWriter {
         return properties;
     }
 
-    /** @return what the message's properties say; valid until the next one */
+    /** Returns the parsed properties, valid until the next message. */
     SentProperties properties() {
         return properties;
     }
 
-    /** The message goes to another topic than it was sent to. */
+    /** Redirects the message to another topic. */
     void sentTo(String newTopic) {
         topic = newTopic;
         scan();
     }
 
-    /** @return whom to ask about the message when it is transactional */
     String producerGroup() {
         return producerGroup;
     }
 
-    /** @return what is stored in one step with the message */
+    /** Returns the changes to store atomically with the message. */
     AppendRule alongside() {
         return alongside;
     }
 
-    /** @return how often the message was tried before */
     int reconsumeTimes() {
         return fields.reconsumeTimes();
     }
 
-    /** @return the delay level that it asks for; 0 for none */
+    /** Returns the requested delay level; 0 for none. */
     int delayLevel() {
         return properties.isDelayed() ? DelayRule.level(property(PropertyNames.DELAY_LEVEL)) : 0;
     }
 
-    /** @return the value of a property; empty where there is none */
+    /** Returns a property's value; empty if it is not set. */
     String property(String name) {
         DirectBuffer bytes = fields.propertiesBytes();
         return Objects.requireNonNullElse(MessageProperties.find(bytes, 0, bytes.capacity(), name), "");
     }
 
-    /** @return the message's properties; a copy */
+    /** Returns a copy of the message's properties. */
     Map<String, String> propertiesMap() {
         DirectBuffer bytes = fields.propertiesBytes();
         return MessageProperties.parse(bytes, 0, bytes.capacity());
     }
 
-    /** Gives the message other properties. @return all that it has then */
+    /** Modifies the message's properties and returns the result. */
     Map<String, String> change(Consumer<Map<String, String>> change) {
         Map<String, String> changed = propertiesMap();
         change.accept(changed);
@@ -124,11 +125,10 @@ final class RecordWriter {
     }
 
     /**
-     * Says where the record will lie.
+     * Sets the record's location and returns its encoded length.
      *
-     * @param place the topic, which is another one than that it was sent to while it waits there
-     * @return the record's bytes
-     * @throws RefusedException when no record can hold the message
+     * @param place the storage topic, which is an internal one for delayed and half messages
+     * @throws RefusedException if the message is too large for a record
      */
     int measure(String place, int queueId, HostAddress bornHost, HostAddress storeHost) {
         fields.topic(utf8(place))
@@ -140,23 +140,23 @@ final class RecordWriter {
             return encoder.encodedLength(fields);
         } catch (
                 MalformedMessageException
-                        e) { // topic, properties and body are checked for nothing else than their sizes
+                        e) { // the encoder checks only the sizes of topic, properties and body
             throw new RefusedException(Refusal.TOO_LARGE, String.valueOf(e.getMessage()));
         }
     }
 
     /**
-     * Writes the record.
+     * Encodes the record.
      *
-     * @param isFound whether it is found by its keys there
-     * @param length as it was measured
+     * @param isFound whether to index its keys
+     * @param length the result of {@link #measure}
      */
     EncodedMessage write(UnsafeBuffer view, int at, int length, boolean isFound) {
         int unused = encoder.encode(fields, view, at);
         return new EncodedMessage(view, at, length, properties.tagHash(), isFound ? properties.keyHashes() : NO_KEYS);
     }
 
-    /** @return what tells the message apart in its topic; null when it may be stored again */
+    /** Returns the deduplication id; null if duplicates are allowed. */
     @Nullable
     MessageId messageId() {
         int length = properties.uniqueKeyLength();
@@ -165,7 +165,7 @@ final class RecordWriter {
                 : MessageId.of(topic, fields.propertiesBytes(), properties.uniqueKeyIndex(), length);
     }
 
-    /** @return where the message's unique key begins in its record of that length: properties are the last part */
+    /** Returns the index of the unique key in a record of this length. The properties are the record's last part. */
     int uniqueKeyIndex(int length) {
         return length - fields.propertiesBytes().capacity() + properties.uniqueKeyIndex();
     }

@@ -3,13 +3,13 @@ package io.ternmq.broker.send;
 import io.ternmq.broker.request.Answer;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** Hears what became of one send, and lends the memory that its records lie in until then. */
+/** Receives the outcome of one send and provides the buffer that holds its records until then. */
 public interface SendAnswer extends Answer<StoredMessages> {
     /**
-     * Lends memory, on the thread that sends; it stays as it is until the send is answered.
+     * Provides a buffer, on the sending thread. It must stay untouched until the send completes.
      *
-     * @param view is wrapped around so many bytes, and keeps those that it has
-     * @param bytes more than it has
+     * @param view rewrapped to the new size, keeping its content
+     * @param bytes the new size, larger than the current one
      */
     default void lend(UnsafeBuffer view, int bytes) {
         byte[] larger = new byte[bytes];

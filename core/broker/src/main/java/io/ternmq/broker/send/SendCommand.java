@@ -14,7 +14,7 @@ import io.ternmq.broker.request.Completion;
 import io.ternmq.broker.timer.TimerKey;
 import org.jspecify.annotations.Nullable;
 
-/** Messages on their way into one queue, and the way back to who sent them. */
+/** Appends messages to one queue and completes the sender's callback. */
 final class SendCommand extends AppendCommand implements Completion, StoredMessages {
     private final Request request;
     private final StoredListener listener;
@@ -28,15 +28,10 @@ final class SendCommand extends AppendCommand implements Completion, StoredMessa
     /**
      * One send.
      *
-     * @param client who sends
-     * @param answer hears what became of it
-     * @param topic what it is sent to
-     * @param queueId the queue of that topic
-     * @param kind of message
-     * @param sentMs when, by the shard's time
+     * @param sentMs the start of the request in shard time
      */
     record Request(Client client, SendAnswer answer, Topic topic, int queueId, MessageType kind, long sentMs) {
-        /** @return the shard's number of the queue */
+        /** Returns the shard-wide queue number. */
         int queueNo() {
             return topic.queueNo(queueId);
         }
@@ -45,8 +40,8 @@ final class SendCommand extends AppendCommand implements Completion, StoredMessa
     /**
      * Takes ownership of the messages.
      *
-     * @param rule what comes with them
-     * @param queueNo where they are appended, which is not the request's own queue where they wait before
+     * @param rule additional checks and records for the append
+     * @param queueNo the storage queue, which differs from the request's for delayed and half messages
      */
     SendCommand(
             Request request,
@@ -62,7 +57,7 @@ final class SendCommand extends AppendCommand implements Completion, StoredMessa
         this.once = rule instanceof StoredBefore given ? given : null;
     }
 
-    /** Says where the only message's unique key stands. */
+    /** Sets the location of a single message's unique key. */
     SendCommand withUniqueKey(int index, int length) {
         uniqueKeyIndex = index;
         uniqueKeyLength = length;
@@ -105,7 +100,7 @@ final class SendCommand extends AppendCommand implements Completion, StoredMessa
     @Override
     public void failed() {
         if (refused == null) {
-            request.answer().unknown("the messages were stored, but the answer could not be made");
+            request.answer().unknown("the messages were stored, but the response could not be built");
         }
     }
 

@@ -3,10 +3,10 @@ package io.ternmq.broker.send;
 import io.ternmq.protocol.message.HostAddress;
 
 /**
- * What is the same for every message of a way in.
+ * The options that apply to all sends of one protocol adapter.
  *
- * @param storeHost the address that records name as their place
- * @param clusterName by it who answers a request finds its way; empty where there is no cluster
- * @param makesTopics whether a topic comes into being because somebody sends to it
+ * @param storeHost the store host written into records
+ * @param clusterName added to request messages so that replies can be routed; may be empty
+ * @param makesTopics whether a send auto-creates its topic
  */
 public record SendTerms(HostAddress storeHost, String clusterName, boolean makesTopics) {}

@@ -35,9 +35,12 @@ import java.util.function.Predicate;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** Takes messages in. What is wrong with them is found on the thread that sends, before the shard hears of them. Thread-safe. */
+/**
+ * Validates and stores produced messages. Validation runs on the sending thread, before the shard is involved.
+ * Thread-safe.
+ */
 public final class Sending {
-    /** What a record has besides the sender's bytes: its fields, its topic, and a few properties that the broker adds. */
+    /** The expected record overhead: fixed fields, topic, and a few properties that the broker adds. */
     private static final int RECORD_BYTES_EXPECTED = MessageRecordLayout.RECORD_BYTES_MIN + 64;
 
     private final Shard shard;
@@ -45,18 +48,17 @@ public final class Sending {
     private final Predicate<String> consumesInOrder;
     private final Placement placement;
     private final RoundRobin rotation = new RoundRobin();
-    // what an encoder needs, once for each thread that sends
+    // encoder state, one per sending thread
     @SuppressWarnings("ThreadLocalUsage")
     private final ThreadLocal<RecordWriter> writers = ThreadLocal.withInitial(RecordWriter::new);
 
-    /** @param terms of the way in that sends through it */
     public Sending(Broker broker, SendTerms terms) {
         this(broker.shard(), terms, broker.membership().locks()::isHeldBy, broker.traffic()::stored);
     }
 
     /**
-     * @param consumesInOrder says of a group whether its members consume in order at the moment
-     * @param listener counts what was stored
+     * @param consumesInOrder tests whether a group is currently consuming in order
+     * @param listener notified of stored messages
      */
     public Sending(Shard shard, SendTerms terms, Predicate<String> consumesInOrder, StoredListener listener) {
         this.shard = shard;
@@ -66,9 +68,9 @@ public final class Sending {
     }
 
     /**
-     * Sends messages, all or none. A topic that nobody knew comes into being first, where that is allowed.
+     * Sends messages atomically, first auto-creating the topic if that is allowed.
      *
-     * @param answer hears once what became of them, now or later
+     * @param answer called once, possibly before this method returns
      */
     public void send(Client client, Draft draft, SendAnswer answer) {
         try {
@@ -88,7 +90,7 @@ public final class Sending {
         }
     }
 
-    /** Does what a producer decided about its half message: the first decision counts. */
+    /** Commits or rolls back a half message. The first decision wins. */
     public void decide(Client client, TransactionEnd end, Answer<TransactionEnd> answer) {
         Principal who = client.principal();
         who.toBeKnown();
@@ -98,12 +100,12 @@ public final class Sending {
         }
     }
 
-    /** @return room for changes that are stored together */
+    /** Returns an empty atomic batch. */
     public Bundle bundle() {
         return new Bundle(terms.storeHost());
     }
 
-    /** Stores all of a bundle, or nothing; for the server's own affairs, which no client has a right to. */
+    /** Stores an atomic batch. For the server's internal state only, not for client requests. */
     public void store(Client client, Bundle bundle, Answer<Bundle> answer) {
         client.principal().toOperate();
         String problem = shard.limits().commandProblem(bundle.bytes());
@@ -142,7 +144,7 @@ public final class Sending {
         return made;
     }
 
-    /** What was sent is kept until the topic is there, and then sent as if it had always been. */
+    /** Retains the request until its topic has been created, then sends it. */
     private void makeTopic(TopicConfig config, Client client, Draft draft, SendAnswer answer) {
         TopicFirst first = new TopicFirst(this, client, draft.keep(), answer);
         if (!client.submit(StateCommands.putTopicIfAbsent(config, new LoopAnswer<>(client, first)))) {
@@ -165,7 +167,7 @@ public final class Sending {
         }
     }
 
-    /** A message that was tried often enough goes to the dead letters of its group. */
+    /** Dead-letters a message that has exhausted its retries. */
     private void bury(Draft draft, Request request, RecordWriter writer, long nowMs) {
         String group = Names.groupOfRetryTopic(request.topic().name());
         Topic deadLetters = shard.catalog().topic(Names.deadLetterTopic(group));
@@ -184,7 +186,7 @@ public final class Sending {
     private void cancel(Request request, RecordWriter writer, long nowMs) {
         String topic = request.topic().name();
         String key = writer.property(PropertyNames.TIMER_CANCELLED_KEY);
-        String prefix = topic + '+'; // as newer clients name it
+        String prefix = topic + '+'; // newer clients prefix the key with the topic
         TimerKey cancelled = new TimerKey(
                 topic, key.startsWith(prefix) ? key.substring(prefix.length()) : key, placement.dueMs(writer, nowMs));
         TimerCancelled answer = new TimerCancelled(
@@ -236,7 +238,7 @@ public final class Sending {
         submit(placement.together(Objects.requireNonNull(request), messages, ids, sendHashes), nowMs);
     }
 
-    /** Looks at what is known before any message is looked at. @return how many bytes the records will have, more or less */
+    /** Validates a batch before decoding its messages, and returns the estimated size of its records. */
     private long checkAll(Draft draft, Topic topic, int count) {
         if (count == 0) {
             throw new RefusedException(Refusal.BAD_MESSAGE, "messages: 0 (expected: at least one)");
@@ -292,8 +294,8 @@ public final class Sending {
     }
 
     /**
-     * One that was taken out of use is still drained, and takes what is sent to it by name. Where queues stand for priorities, the message's
-     * own decides, unless it has an ordering key.
+     * Chooses the queue. A retired queue is still drained and accepts messages addressed to it explicitly. In a
+     * priority topic the message's priority decides, unless it has an ordering key.
      */
     private int queueId(Draft draft, Topic topic, RecordWriter writer) {
         int queueId = draft.queueId();

@@ -7,7 +7,7 @@ import io.ternmq.protocol.message.PropertyScanner;
 import io.ternmq.protocol.message.TagHash;
 import org.agrona.DirectBuffer;
 
-/** The properties of a message that mean something to the broker, found in one pass. To be reused; not thread-safe. */
+/** The message properties that the broker interprets, parsed in one pass. Reusable; not thread-safe. */
 final class SentProperties {
     private final PropertyScanner scanner = new PropertyScanner();
     private final KeyHashes keys = new KeyHashes();
@@ -27,7 +27,7 @@ final class SentProperties {
     private boolean lite;
     private boolean redriven;
 
-    /** Looks at the properties in the buffer; keys are those of a message of that topic. */
+    /** Parses the properties in the buffer. Key hashes are computed for the given topic. */
     void scan(String topic, DirectBuffer buffer, int index, int length) {
         keys.begin(topic);
         tagHash = 0;
@@ -51,7 +51,7 @@ final class SentProperties {
         }
     }
 
-    /** @return hashes of topic and key, for each of the message's keys; the caller's own */
+    /** Returns a new array with the hash of topic and key for each of the message's keys. */
     long[] keyHashes() {
         return keys.toArray();
     }
@@ -60,27 +60,27 @@ final class SentProperties {
         return tagHash;
     }
 
-    /** @return where the unique key begins in the buffer */
+    /** Returns the buffer index of the unique key. */
     int uniqueKeyIndex() {
         return uniqueKeyIndex;
     }
 
-    /** @return the unique key's bytes; 0 when there is none */
+    /** Returns the unique key's length in bytes; 0 if there is none. */
     int uniqueKeyLength() {
         return uniqueKeyLength;
     }
 
-    /** @return whether it names a delay level, be it none */
+    /** Returns whether a delay level is set, even level 0. */
     boolean isDelayed() {
         return delayed;
     }
 
-    /** @return whether it names a time, be it over */
+    /** Returns whether a delivery time is set, even a past one. */
     boolean isTimed() {
         return timed;
     }
 
-    /** @return whether it cancels a timed message, in place of being one */
+    /** Returns whether the message cancels a timed message. */
     boolean isCancelling() {
         return cancelling;
     }
@@ -89,42 +89,41 @@ final class SentProperties {
         return transactional;
     }
 
-    /** @return whether somebody waits for an answer to the message */
+    /** Returns whether the sender expects a reply. */
     boolean isRequest() {
         return request;
     }
 
-    /** @return whether the sender gave it a key; the unique key, which every message has, does not count */
+    /** Returns whether the sender set a key. The unique key, which every message has, does not count. */
     boolean isKeyed() {
         return keyed;
     }
 
-    /** @return whether it is in order with others of its ordering key */
+    /** Returns whether the message has an ordering key. */
     boolean isOrdered() {
         return ordered;
     }
 
-    /** @return whether it was taken by lease, and still says by which: what is sent on is a new message */
+    /** Returns whether the message still carries a lease handle from an earlier delivery, which must be removed. */
     boolean isLeased() {
         return leased;
     }
 
-    /** @return whether it names its region already, as one that was consumed before does */
+    /** Returns whether the region property is already set, as on a previously consumed message. */
     boolean isRegional() {
         return regional;
     }
 
-    /** @return whether it was a dead letter: it is stored again on purpose, under the id that it has */
+    /** Returns whether this is a redriven message, which is stored again under the same id on purpose. */
     boolean isRedriven() {
         return redriven;
     }
 
-    /** @return whether it is for a lite topic, which only RocketMQ has */
+    /** Returns whether the message targets a lite topic, which only RocketMQ supports. */
     boolean isLite() {
         return lite;
     }
 
-    /** @return what kind of message it is */
     MessageType kind() {
         if (transactional) {
             return MessageType.TRANSACTION;

@@ -5,7 +5,7 @@ import io.ternmq.broker.command.Decision;
 import io.ternmq.broker.command.Outcome;
 import io.ternmq.broker.command.Refusal;
 
-/** Stores a bundle by itself. */
+/** Stores an atomic batch without an accompanying message. */
 final class StoreBundle extends Command {
     private final Bundle bundle;
     private final Outcome<Bundle> outcome;

@@ -2,16 +2,15 @@ package io.ternmq.broker.send;
 
 import io.ternmq.broker.catalog.MessageType;
 
-/** Counts what was stored; called in the event loop of who sent it. */
+/** Notified of stored messages, on the sender's event loop. */
 @FunctionalInterface
 public interface StoredListener {
     /**
-     * Messages came into a topic by one request.
+     * Called once per stored request.
      *
-     * @param kind of the first of them
-     * @param messages how many
-     * @param bytes of their records
-     * @param sentMs when the request was made, by the shard's time
+     * @param kind the type of its first message
+     * @param bytes the total record size
+     * @param sentMs the start of the request in shard time
      */
     void stored(String topic, MessageType kind, int messages, long bytes, long sentMs);
 }

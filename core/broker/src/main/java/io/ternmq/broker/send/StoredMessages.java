@@ -4,21 +4,20 @@ import io.ternmq.broker.command.EncodedMessage;
 import io.ternmq.broker.timer.TimerKey;
 import org.jspecify.annotations.Nullable;
 
-/** Where messages came to lie that were sent together. Valid while the answer is given. */
+/** The locations of the messages of one send. Valid only during the callback. */
 public interface StoredMessages {
-    /** @return how many there are */
     int count();
 
-    /** @return the i-th message, which knows its offset and position */
+    /** Returns the i-th message, with its offset and position set. */
     EncodedMessage message(int i);
 
     /**
-     * Says which queue the i-th message was sent to; one that waits for its time or for a decision lies elsewhere until then. All have the
-     * same, unless some were sent before: their topic remembers where.
+     * Returns the target queue of the i-th message; delayed and half messages are stored elsewhere until delivery. It
+     * is the same for all messages except duplicates, which report their original queue.
      */
     int queueId(int i);
 
-    /** @return whether the messages lie one behind the other in one queue: so they do unless some were sent before */
+    /** Returns whether the messages have consecutive offsets in one queue, which holds unless some were duplicates. */
     default boolean areTogether() {
         for (int i = 1; i < count(); i++) {
             if (queueId(i) != queueId(0)
@@ -29,13 +28,13 @@ public interface StoredMessages {
         return true;
     }
 
-    /** @return where the unique key of the only message begins in its buffer */
+    /** Returns the buffer index of a single message's unique key. */
     int uniqueKeyIndex();
 
-    /** @return bytes of that key; 0 when several were sent */
+    /** Returns the length of that key; 0 for a batch. */
     int uniqueKeyLength();
 
-    /** @return what names a message that waits for its time, and by which it can be taken back; null for others */
+    /** Returns the key by which a timed message can be recalled; null for other messages. */
     @Nullable
     TimerKey timer();
 }

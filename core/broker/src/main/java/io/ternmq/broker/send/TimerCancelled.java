@@ -7,8 +7,8 @@ import io.ternmq.broker.timer.TimerKey;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The older way of RocketMQ's clients to take a timed message back: another one with the same time that names it. Neither is delivered, so the
- * second one is not stored either; its sender is answered as if it were.
+ * Completes the legacy RocketMQ way of cancelling a timed message: a second message with the same delivery time that
+ * names the first. Neither is delivered, so the second is not stored, but its sender gets a normal send response.
  */
 final class TimerCancelled implements Answer<Integer>, StoredMessages {
     private final SendAnswer answer;

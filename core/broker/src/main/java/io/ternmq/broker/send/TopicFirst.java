@@ -5,7 +5,7 @@ import io.ternmq.broker.command.RefusedException;
 import io.ternmq.broker.request.Answer;
 import io.ternmq.broker.request.Client;
 
-/** A send that waits for its topic to be made, and then goes its way as if the topic had always been there. */
+/** Resumes a send once its topic has been auto-created. */
 final class TopicFirst implements Answer<Topic> {
     private final Sending sending;
     private final Client client;

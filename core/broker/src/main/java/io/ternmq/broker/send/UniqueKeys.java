@@ -8,12 +8,12 @@ import java.util.HexFormat;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * Names messages whose senders did not: in the form that RocketMQ's clients give their ids, since its tools read the time out of them. In
- * hexadecimal digits:
+ * Generates ids for messages that have none. They have the format of RocketMQ client ids, because RocketMQ's tools
+ * read the time from them. In hexadecimal:
  * <pre>
  *   random 10 bytes | milliseconds of the month, local time 4 | counter 2
  * </pre>
- * One a thread.
+ * One instance per thread.
  */
 public final class UniqueKeys {
     private static final HexFormat HEX = HexFormat.of().withUpperCase();
@@ -27,18 +27,17 @@ public final class UniqueKeys {
 
     UniqueKeys() {}
 
-    /** @return with what the keys begin that {@link #of} makes for the messages of one request; another one each time. Any thread */
+    /** Returns a fresh prefix from which {@link #of} derives the keys of one request. Thread-safe. */
     public static String newPrefix(long nowMs) {
         String key = new UniqueKeys().next(nowMs);
         return key.substring(0, key.length() - COUNTER_CHARS);
     }
 
-    /** @return the key of the request's i-th message, of 65,536 at most; always the same. Any thread */
+    /** Returns the deterministic key of a request's i-th message, for up to 65,536 messages. Thread-safe. */
     public static String of(String prefix, int i) {
         return prefix + HEX.toHexDigits((short) i);
     }
 
-    /** @return another one each time */
     String next(long nowMs) {
         if (nowMs < monthMs || nowMs >= nextMonthMs) {
             ZonedDateTime month = Instant.ofEpochMilli(nowMs)

@@ -1,13 +1,12 @@
 /**
- * Messages coming in, whoever sends them: what a message may be, where it goes and what it needs there is decided here once, and on the
- * sender's own thread, as far as the shard is not needed for it.
- *
+ * The produce path shared by all protocol adapters. Validation, routing and encoding happen here, on the sender's
+ * thread wherever the shard is not needed.
  * <pre>
- *   topic there, writable, made? → kind allowed? → now, later, half or dead? → key hashes, record → within the log's limits? → shard
+ *   topic exists and is writable? → type allowed? → immediate, delayed, half or dead letter? → encode → within limits? → shard
  * </pre>
  *
- * <p>Start at {@link io.ternmq.broker.send.Sending}. A way in describes its messages by a {@link io.ternmq.broker.send.Draft} and hears by a
- * {@link io.ternmq.broker.send.SendAnswer} what became of them.
+ * <p>Start at {@link io.ternmq.broker.send.Sending}. An adapter describes its messages with a
+ * {@link io.ternmq.broker.send.Draft} and receives the outcome through a {@link io.ternmq.broker.send.SendAnswer}.
  */
 @NullMarked
 package io.ternmq.broker.send;

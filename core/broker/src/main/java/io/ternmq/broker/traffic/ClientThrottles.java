@@ -4,12 +4,15 @@ import io.ternmq.broker.catalog.Rate;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** What holds one connection to its rates: as a producer, and as a member of groups. Thread-safe; goes with the connection. */
+/** The rate limiters of one connection: one for sending and one per consumer group. Thread-safe. */
 public final class ClientThrottles {
-    /** So many groups of a connection have a throttle; the one that was not used the longest is made anew. */
+    /** The maximum number of group limiters per connection; the least recently used is evicted. */
     static final int GROUPS_MAX = 64;
 
-    /** Of those who have no connection: they may send as fast as they like, and are one member of each group together. */
+    /**
+     * For clients without a connection. Their sends are unlimited, and together they count as one member of each
+     * group.
+     */
     public static final ClientThrottles UNLIMITED = new ClientThrottles(Rate.UNLIMITED, 0);
 
     private final Throttle sending;
@@ -20,12 +23,10 @@ public final class ClientThrottles {
         }
     };
 
-    /** @param sendRate how fast it may send */
     public ClientThrottles(Rate sendRate, long nowMs) {
         this.sending = sendRate.isUnlimited() ? Throttle.OPEN : new Throttle(sendRate, nowMs);
     }
 
-    /** @return what its sends pass */
     public Throttle sending() {
         return sending;
     }

@@ -2,7 +2,7 @@ package io.ternmq.broker.traffic;
 
 import java.util.Arrays;
 
-/** Counts over a sliding span of time, cut into slots: what is older than the span falls out a slot at a time. Not thread-safe. */
+/** Counts traffic over a sliding window that advances one slot at a time. Not thread-safe. */
 final class FlowWindow {
     private static final double SECOND_MS = 1_000.0;
 
@@ -26,7 +26,7 @@ final class FlowWindow {
         calls[i] += callCount;
     }
 
-    /** @param firstMs when the first of all came */
+    /** @param firstMs the time of the first message ever counted */
     Flow flow(long firstMs, long nowMs) {
         slotAt(nowMs);
         long count = Arrays.stream(messages).sum();
@@ -34,7 +34,7 @@ final class FlowWindow {
         return new Flow(count, Arrays.stream(bytes).sum(), Arrays.stream(calls).sum(), count / seconds);
     }
 
-    /** Empties the slots that time has passed over. A clock that goes back counts into the newest slot. @return the slot of now */
+    /** Clears expired slots and returns the current one. If the clock went back, that is the newest slot. */
     private int slotAt(long nowMs) {
         long slot = Math.max(nowMs / slotMs, newestSlot);
         if (slot > newestSlot) {

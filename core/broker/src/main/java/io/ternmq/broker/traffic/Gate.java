@@ -1,40 +1,39 @@
 package io.ternmq.broker.traffic;
 
 /**
- * What a member of a group passes on its way to messages.
+ * The rate limits that apply to one consumer.
  *
- * @param group holds the whole group to its rate
- * @param client holds the member's connection to its rate
+ * @param group the limit of the whole group
+ * @param client the limit of the member's connection
  */
 public record Gate(Throttle group, Throttle client) {
-    /** So long at most is a request held back that does not wait for messages otherwise, in milliseconds. */
+    /** The maximum throttling delay of a request that does not long poll. */
     public static final long HOLD_MS_MAX = 5_000;
 
-    /** Holds nothing back. */
     public static final Gate OPEN = new Gate(Throttle.OPEN, Throttle.OPEN);
 
-    /** @return whether it never holds anything back */
+    /** Returns whether no limit applies. */
     public boolean isOpen() {
         return group == Throttle.OPEN && client == Throttle.OPEN;
     }
 
-    /** @return after how long to ask again, in milliseconds; 0 when something may go now */
+    /** Returns the delay before the next attempt; 0 if the request may proceed. */
     public long holdMs(long nowMs) {
         long clientMs = client.holdMs(nowMs);
         return clientMs > 0 ? clientMs : group.holdMs(nowMs);
     }
 
-    /** @return how many messages may go now, at least 1 */
+    /** Returns the number of messages allowed now, at least 1. */
     public int messagesMax(int wanted, long nowMs) {
         return (int) Math.max(1, Math.min(wanted, Math.min(group.messages(nowMs), client.messages(nowMs))));
     }
 
-    /** @return how many bytes may go now, at least 1 */
+    /** Returns the number of bytes allowed now, at least 1. */
     public int bytesMax(int wanted, long nowMs) {
         return (int) Math.max(1, Math.min(wanted, Math.min(group.bytes(nowMs), client.bytes(nowMs))));
     }
 
-    /** So much went through. */
+    /** Charges a delivery to both limits. */
     public void took(long messages, long bytes, long nowMs) {
         group.took(messages, bytes, nowMs);
         client.took(messages, bytes, nowMs);

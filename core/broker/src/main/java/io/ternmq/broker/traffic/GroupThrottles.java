@@ -7,9 +7,9 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.agrona.concurrent.EpochClock;
 
-/** The throttles of the groups that have a limit. Thread-safe. */
+/** The rate limiters of the groups that have a limit. Thread-safe. */
 public final class GroupThrottles {
-    /** At that bound all are made anew, which lets each group go on with a second's worth. */
+    /** At this size the cache is cleared, which gives each group a fresh one-second burst. */
     static final int COUNT_MAX = 4_096;
 
     private final EpochClock clock;
@@ -17,15 +17,15 @@ public final class GroupThrottles {
 
     private record Limited(Map<String, String> attributes, GroupRates rates, Throttle throttle) {}
 
-    /** @param clock says how much may go */
     public GroupThrottles(EpochClock clock) {
         this.clock = clock;
     }
 
     /**
-     * @param group its settings as they are now; other attributes make another throttle
-     * @param client what the member's connection passed before
-     * @return what a member of the group passes
+     * Returns the limiter for a member of the group.
+     *
+     * @param group the current configuration; changed attributes reset the limiter
+     * @param client the limiters of the member's connection
      */
     public Gate gate(GroupConfig group, ClientThrottles client) {
         if (group.attributes().isEmpty()) {
@@ -58,7 +58,7 @@ public final class GroupThrottles {
         return made;
     }
 
-    /** Settings are checked when they are made; what was stored before there were limits may look like one. */
+    /** Settings are validated on write, but attributes stored before rate limits existed may be malformed. */
     private static GroupRates ratesOf(GroupConfig group) {
         try {
             return GroupRates.of(group);

@@ -5,7 +5,7 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
-/** Counts how long something took, in a few classes of time. Thread-safe. */
+/** A latency histogram with fixed buckets. Thread-safe. */
 public final class Latencies {
     private static final long[] BOUNDS_MS = {
         0, 1, 3, 5, 10, 30, 50, 100, 200, 300, 500, 1_000, 2_000, 3_000, 4_000, 5_000, 10_000, 60_000, 600_000,
@@ -30,27 +30,28 @@ public final class Latencies {
         maxMs.accumulate(latencyMs);
     }
 
-    /** @return the upper bounds of the classes, in milliseconds; one more class has none */
+    /** Returns the upper bounds of the buckets. One further bucket is unbounded. */
     public static long[] boundsMs() {
         return BOUNDS_MS.clone();
     }
 
-    /** @return how many were in each class */
+    /** Returns the count of each bucket. */
     public long[] counts() {
         return IntStream.range(0, counts.length).mapToLong(i -> counts[i].sum()).toArray();
     }
 
-    /** @return all together, in milliseconds */
     public long sumMs() {
         return sumMs.sum();
     }
 
-    /** @return the longest of all, in milliseconds */
     public long maxMs() {
         return maxMs.get();
     }
 
-    /** @return how many took longer than the first bound, and not longer than the second; both are of {@link #boundsMs} */
+    /**
+     * Returns the number of samples above {@code fromMs} and up to {@code toMs}. Both must be values of
+     * {@link #boundsMs}.
+     */
     public long countBetween(long fromMs, long toMs) {
         long count = 0;
         for (int i = 0; i < counts.length; i++) {
@@ -60,7 +61,11 @@ public final class Latencies {
         return count;
     }
 
-    /** @param part of all, 0..1; @return so much did not take longer than this, in milliseconds, as far as the classes tell; 0 for none */
+    /**
+     * Returns a quantile, interpolated within its bucket; 0 if there are no samples.
+     *
+     * @param part 0 to 1
+     */
     public double quantileMs(double part) {
         long[] all = counts();
         double wanted = part * LongStream.of(all).sum();

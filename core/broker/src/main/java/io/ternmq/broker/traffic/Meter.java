@@ -3,11 +3,11 @@ package io.ternmq.broker.traffic;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * Measures one way over the last minute, hour and day. Thread-safe.
+ * Measures one traffic stream over the last minute, hour and day. Thread-safe.
  *
- * <p>What comes is gathered for up to {@link #GATHER_MS} and then spread over the windows, so that a message costs next to nothing:
- * who counts waits for nobody, but for the one that begins the next gathering. What is counted in that moment may fall into the
- * gathering before or after; it falls into one of them.
+ * <p>Counts accumulate lock-free for up to {@link #GATHER_MS} and are then flushed to the windows, so counting is very
+ * cheap; only the thread that starts a new period takes the lock. A concurrent count falls into either period, and is
+ * never lost.
  */
 public final class Meter {
     private static final long SECOND_MS = 1_000;
@@ -67,7 +67,7 @@ public final class Meter {
         }
     }
 
-    /** The adders only grow, so that nothing is lost of what is added meanwhile. */
+    /** Flushes the deltas. The adders are never reset, so concurrent additions are not lost. */
     private void spread() {
         long messagesNow = messages.sum();
         long bytesNow = bytes.sum();
@@ -80,15 +80,8 @@ public final class Meter {
         spreadCalls = callsNow;
     }
 
-    /**
-     * What went, up to now.
-     *
-     * @param minute during the last minute
-     * @param hour during the last hour
-     * @param day during the last 24 hours
-     */
+    /** The traffic of the last minute, hour and 24 hours. */
     public record Figures(Flow minute, Flow hour, Flow day) {
-        /** Nothing went. */
         public static final Figures NONE = new Figures(Flow.NONE, Flow.NONE, Flow.NONE);
     }
 }

@@ -5,11 +5,11 @@ import java.time.LocalDate;
 import java.time.ZoneId;
 
 /**
- * What had gone at earlier moments: for rates over a short time, and for what a day began with. Somebody has to note the totals
+ * Periodic samples of the traffic totals, for short-term rates and the totals at midnight. The owner must sample
  * regularly. Thread-safe.
  */
 public final class PastTotals {
-    /** Enough for ten minutes when the totals are noted every ten seconds. */
+    /** Covers ten minutes at one sample every ten seconds. */
     private static final int MOMENTS = 62;
 
     private static final double SECOND_MS = 1_000;
@@ -21,23 +21,20 @@ public final class PastTotals {
     private Moment yesterday = Moment.NONE;
 
     /**
-     * What had gone since the start at a moment.
+     * The totals since startup at one point in time.
      *
-     * @param ms the moment
-     * @param sent messages that were sent
-     * @param given messages that groups were given
-     * @param answers that brought them
+     * @param given messages delivered to groups
+     * @param answers the responses that carried them
      */
     public record Moment(long ms, long sent, long given, long answers) {
         static final Moment NONE = new Moment(0, 0, 0, 0);
     }
 
     /**
-     * How much went in a second.
+     * Rates per second.
      *
-     * @param sent messages that were sent
-     * @param given messages that groups were given
-     * @param answers that brought them
+     * @param given messages delivered to groups
+     * @param answers the responses that carried them
      */
     public record Rates(double sent, double given, double answers) {}
 
@@ -58,7 +55,7 @@ public final class PastTotals {
         return count == 0 ? Moment.NONE : moments[(count - 1) % MOMENTS];
     }
 
-    /** @return over so much time up to now, or somewhat more; over less where less is known */
+    /** Returns the rates over at least {@code overMs}, or over the available history if that is shorter. */
     synchronized Rates rates(Moment now, long overMs) {
         Moment then = now;
         for (int i = count - 1; i >= Math.max(0, count - MOMENTS) && now.ms - then.ms < overMs; i--) {
@@ -71,12 +68,12 @@ public final class PastTotals {
                 (now.answers - then.answers) / seconds);
     }
 
-    /** @return what had gone when today began here, since the process began; nothing where it began today */
+    /** Returns the totals at the last local midnight; zero if the process started today. */
     public synchronized Moment atMidnight() {
         return today;
     }
 
-    /** @return the same a day before */
+    /** Returns the totals at the midnight before that. */
     public synchronized Moment atMidnightBefore() {
         return yesterday;
     }

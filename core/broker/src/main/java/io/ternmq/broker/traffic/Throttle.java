@@ -4,14 +4,13 @@ import io.ternmq.broker.catalog.Rate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds what goes through to a rate: what would go beyond it is told how long to wait. What gathers in a second may go at once.
- * Those who wait are given turns one behind the other, so that they do not come back all together. Thread-safe.
+ * A rate limiter with a burst of one second, which tells callers how long to wait. Waiting callers get staggered retry
+ * times so that they do not all return at once. Thread-safe.
  */
 public final class Throttle {
-    /** Holds nothing back. */
     public static final Throttle OPEN = new Throttle(Rate.UNLIMITED, 0);
 
-    /** Nobody is told to wait longer for a turn; who then finds nothing waits for another. */
+    /** The maximum retry delay. A caller that is still throttled then waits again. */
     static final long TURN_MS_MAX = 1_000;
 
     private final Rate rate;
@@ -19,39 +18,37 @@ public final class Throttle {
     private final @Nullable TokenBucket bytes;
     private long nextTurnMs;
 
-    /** @param nowMs since 1970, as in the other methods */
+    /** @param nowMs epoch milliseconds, as in all methods */
     public Throttle(Rate rate, long nowMs) {
         this.rate = rate;
         this.messages = rate.messagesPerSecond() == 0 ? null : new TokenBucket(rate.messagesPerSecond(), nowMs);
         this.bytes = rate.bytesPerSecond() == 0 ? null : new TokenBucket(rate.bytesPerSecond(), nowMs);
     }
 
-    /** @return what it holds to */
     public Rate rate() {
         return rate;
     }
 
-    /** @return how many messages may go now; 0 when they must wait */
+    /** Returns the number of messages allowed now; 0 while throttled. */
     public long messages(long nowMs) {
         return available(messages, nowMs);
     }
 
-    /** @return how many bytes may go now, one message more than that at most; 0 when they must wait */
+    /** Returns the number of bytes allowed now, which one message may exceed; 0 while throttled. */
     public long bytes(long nowMs) {
         return available(bytes, nowMs);
     }
 
-    /** @return after how long what went is made up for, in milliseconds; 0 when more may go now */
+    /** Returns the time until tokens are available again; 0 if they are now. */
     public long waitMs(long nowMs) {
         return rate.isUnlimited() ? 0 : waitForBoth(nowMs);
     }
 
-    /** @return after how long to ask again, in milliseconds; 0 when something may go now */
+    /** Returns the caller's staggered retry delay; 0 if it may proceed. */
     public long holdMs(long nowMs) {
         return rate.isUnlimited() ? 0 : holdForTurn(nowMs);
     }
 
-    /** So much went through. */
     public void took(long messageCount, long byteCount, long nowMs) {
         if (!rate.isUnlimited()) {
             count(messageCount, byteCount, nowMs);

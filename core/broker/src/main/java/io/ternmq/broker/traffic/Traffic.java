@@ -9,14 +9,14 @@ import org.agrona.concurrent.EpochClock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts what clients send and are given, by topic and by group. Figures begin at the start of the process. Thread-safe.
+ * Counts sent and delivered messages by topic and group since the process started. Thread-safe.
  *
- * <p>At most {@link #METERS_MAX} ways are measured, about a kilobyte each. At that bound those are forgotten that were
- * not used for a day; what is new then and finds no room is counted in the totals only.
+ * <p>There are at most {@link #METERS_MAX} meters, about a kilobyte each. At that limit, meters unused for a day are
+ * evicted; new traffic that still has no meter is counted only in the totals.
  */
 public final class Traffic {
     static final int METERS_MAX = 4_096;
-    /** Looking for ways that nobody uses any more takes milliseconds. */
+    /** The minimum interval between eviction scans, which take milliseconds. */
     private static final long FORGET_EVERY_MS = 60_000;
 
     private final EpochClock clock;
@@ -31,32 +31,27 @@ public final class Traffic {
     private final LongAdder sentCount = new LongAdder();
     private final LongAdder givenCount = new LongAdder();
 
-    /** @param clock says when something went */
     public Traffic(EpochClock clock) {
         this.clock = clock;
     }
 
     private record Kinded(String topic, MessageType kind) {}
 
-    /** Which way messages go. */
     public enum Direction {
-        /** From producers into a topic. */
         SENT,
-        /** From a topic to a group. */
         GIVEN,
-        /** From a group, which could not handle them, to be given again. */
+        /** Sent back by a group for redelivery. */
         HANDED_BACK
     }
 
     private record Way(Direction direction, String topic, String group) {}
 
-    /** Messages of one kind. */
     private static final class Kinds {
         private final LongAdder messages = new LongAdder();
         private final LongAdder bytes = new LongAdder();
     }
 
-    /** A request brought messages into a topic, and took until now; parameters as {@code StoredListener} has them. */
+    /** Records a stored send and its latency. The parameters are those of {@code StoredListener}. */
     public void stored(String topic, MessageType kind, int messages, long bytes, long sentMs) {
         sent(topic, messages, bytes);
         sendLatencies.add(clock.time() - sentMs);
@@ -73,34 +68,32 @@ public final class Traffic {
         }
     }
 
-    /** A consumer was given messages, the oldest of which was stored then. */
+    /** Records the delivery latency of a response, given the store time of its oldest message. */
     public void delivered(long storedMs) {
         deliveryLatencies.add(clock.time() - storedMs);
     }
 
-    /** @return how long requests that send took */
     public Latencies sendLatencies() {
         return sendLatencies;
     }
 
-    /** @return how old the oldest message of each answer to consumers was */
+    /** Returns the histogram of the age of the oldest message in each response to a consumer. */
     public Latencies deliveryLatencies() {
         return deliveryLatencies;
     }
 
-    /** Takes how many messages of a kind came into a topic since the start. */
+    /** Receives a topic's totals for one message type. */
     @FunctionalInterface
     public interface KindSink {
-        /** @param kind any but normal ones, which are the rest */
+        /** @param kind any type except normal, whose count is the remainder */
         void accept(String topic, MessageType kind, long messages, long bytes);
     }
 
-    /** Hands over what came that were no normal messages. */
+    /** Reports the totals of all message types except normal. */
     public void forEachKind(KindSink sink) {
         special.forEach((key, kinds) -> sink.accept(key.topic, key.kind, kinds.messages.sum(), kinds.bytes.sum()));
     }
 
-    /** A request brought messages into a topic. */
     public void sent(String topic, int messages, long bytes) {
         long nowMs = clock.time();
         sentCount.add(messages);
@@ -108,10 +101,9 @@ public final class Traffic {
         add(new Way(Direction.SENT, topic, ""), messages, bytes, nowMs);
     }
 
-    /** An answer brought messages of a topic to a group. */
     public void given(String topic, String group, int messages, long bytes) {
         if (topic.startsWith(SettingKey.MQTT)) {
-            return; // notes for MQTT's clients, whose messages were counted where they lie
+            return; // references queued for MQTT clients; the messages are counted in their own topics
         }
         long nowMs = clock.time();
         givenCount.add(messages);
@@ -119,38 +111,34 @@ public final class Traffic {
         add(new Way(Direction.GIVEN, topic, group), messages, bytes, nowMs);
     }
 
-    /** A group handed a message of a topic back. */
     public void handedBack(String topic, String group, long bytes) {
         add(new Way(Direction.HANDED_BACK, topic, group), 1, bytes, clock.time());
     }
 
-    /** @return what went that way; {@code group} is empty for {@link Direction#SENT} */
+    /** Returns the statistics of one stream. {@code group} is empty for {@link Direction#SENT}. */
     public Meter.Figures figures(Direction direction, String topic, String group) {
         Meter meter = meters.get(new Way(direction, topic, group));
         return meter == null ? Meter.Figures.NONE : meter.figures(clock.time());
     }
 
-    /** @return what was sent to all topics */
     public Meter.Figures allSent() {
         return allSent.figures(clock.time());
     }
 
-    /** @return what all groups were given */
     public Meter.Figures allGiven() {
         return allGiven.figures(clock.time());
     }
 
-    /** Notes what has gone up to now, so that rates over a short time can be told. To be called every ten seconds. */
+    /** Samples the totals for short-term rates. Call every ten seconds. */
     public void noteTotals() {
         past.note(totals());
     }
 
-    /** @return how much went in a second, over so much time up to now; ten minutes at most */
+    /** Returns the rates per second over the given window, at most ten minutes. */
     public PastTotals.Rates rates(long overMs) {
         return past.rates(totals(), overMs);
     }
 
-    /** @return what had gone at midnight */
     public PastTotals past() {
         return past;
     }
@@ -159,35 +147,30 @@ public final class Traffic {
         return new PastTotals.Moment(clock.time(), sentCount.sum(), givenCount.sum(), allGiven.callCount());
     }
 
-    /** @return how many messages were sent since the start */
     public long sentCount() {
         return sentCount.sum();
     }
 
-    /** @return how many messages groups were given since the start */
     public long givenCount() {
         return givenCount.sum();
     }
 
-    /** Takes what went one way since the process began to count it. */
+    /** Receives the totals of one stream since its meter was created. */
     @FunctionalInterface
     public interface TotalSink {
-        /** @param group empty for {@link Direction#SENT} */
         void accept(Direction direction, String topic, String group, long messages, long bytes);
     }
 
-    /** Hands over the totals of each way that is measured; of ways beyond {@link #METERS_MAX} only the sums of all are known. */
+    /** Reports the totals of each meter. Streams beyond {@link #METERS_MAX} appear only in the overall sums. */
     public void forEachTotal(TotalSink sink) {
         meters.forEach((way, meter) ->
                 sink.accept(way.direction, way.topic, way.group, meter.messageCount(), meter.byteCount()));
     }
 
-    /** @return the bytes of all messages that were sent since the start */
     public long sentBytes() {
         return allSent.byteCount();
     }
 
-    /** @return the bytes of all messages that groups were given since the start */
     public long givenBytes() {
         return allGiven.byteCount();
     }

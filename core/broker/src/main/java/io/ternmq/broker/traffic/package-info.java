@@ -1,4 +1,4 @@
-/** What goes in and out, and how fast it may. Start at {@link io.ternmq.broker.traffic.Traffic}. */
+/** Traffic statistics and rate limiting. Start at {@link io.ternmq.broker.traffic.Traffic}. */
 @NullMarked
 package io.ternmq.broker.traffic;
 

@@ -24,7 +24,7 @@ class RateLimitedLogTest {
         clock.advance(10_000);
         log.warn("garbage", "third");
 
-        assertThat(lines()).containsExactly("first", "other", "third (1 more of the kind were not logged)");
+        assertThat(lines()).containsExactly("first", "other", "third (1 similar messages suppressed)");
     }
 
     @Test

@@ -9,15 +9,16 @@ import java.util.Deque;
 import org.agrona.collections.IntArrayList;
 
 /**
- * Which blocks are free. Shard thread only, but for {@link #isShort}.
+ * Allocates and frees index blocks. Shard thread only, except for {@link #isShort}.
  *
- * <p>A freed block waits until both kept checkpoints know it as free: were it used again earlier, a restart from one
- * of them would find another queue's entries in a block that its rows still name. A checkpoint is sure to know a block
- * as free when it was begun after the block was freed, since rows are written some at a time. So a block is put away
- * with the number of the last checkpoint begun before, and is free once the older of the two kept ones is a later one.
+ * <p>A freed block is not reused until both retained checkpoints record it as free; otherwise a restart from one of
+ * them would find another queue's entries in a block that its rows still reference. Rows are checkpointed
+ * incrementally, so only a checkpoint begun after the block was freed is sure to record that. A freed block is
+ * therefore tagged with the number of the last checkpoint begun, and becomes reusable once the older retained
+ * checkpoint has a higher number.
  */
 final class BlockAllocator {
-    /** A command's messages begin so many blocks of a size at most, by any likelihood. */
+    /** A practical upper bound on the blocks of one size that a command allocates. */
     static final int COMMAND_BLOCKS = 16;
 
     private static final long NONE_YET = -1;
@@ -30,7 +31,7 @@ final class BlockAllocator {
     private long newerKeptCheckpoint = NONE_YET;
     private long olderKeptCheckpoint = NONE_YET;
 
-    /** Blocks freed while one checkpoint was the last that had been begun. */
+    /** Blocks freed while the given checkpoint was the most recently begun. */
     private record FreedBlocks(long begunCheckpoint, IntArrayList handles) {}
 
     BlockAllocator(Blocks blocks) {
@@ -40,7 +41,7 @@ final class BlockAllocator {
         }
     }
 
-    /** @return the handle of a block that is now the owner's; its entries are whatever was there before */
+    /** Allocates a block to the owner and returns its handle. The block's entries are not cleared. */
     int allocate(BlockSize size, long owner) throws IOException {
         IntArrayList free = freeNumbers[size.code()];
         if (free.isEmpty()) {
@@ -62,11 +63,11 @@ final class BlockAllocator {
             free.pushInt(number);
         }
         for (int number : known) {
-            free.pushInt(number); // taken first
+            free.pushInt(number); // allocated first
         }
     }
 
-    /** Makes files until some blocks of each size are free, as many as a command takes by any likelihood. */
+    /** Creates files until each block size has enough free blocks for one command. */
     void makeRoom() throws IOException {
         for (BlockSize size : BlockSize.values()) {
             if (freeNumbers[size.code()].size() < COMMAND_BLOCKS) {
@@ -75,7 +76,7 @@ final class BlockAllocator {
         }
     }
 
-    /** The maintenance thread looks at this to make the next file ahead; a late answer only costs a wait. */
+    /** Signals the maintenance thread to preallocate the next file; a late signal only delays the writer. */
     private void noteIfShort(BlockSize size) {
         int bit = 1 << size.code();
         boolean isShort = freeNumbers[size.code()].size() < size.blocksPerFile() / 4;
@@ -85,12 +86,12 @@ final class BlockAllocator {
         }
     }
 
-    /** @return whether the next file of that size will be needed soon. Any thread */
+    /** Returns whether another file of that size will be needed soon. Thread-safe. */
     boolean isShort(BlockSize size) {
         return (shortSizes & 1 << size.code()) != 0;
     }
 
-    /** Puts a block away that no row names any more. */
+    /** Queues an unreferenced block for reuse. */
     void free(int handle) {
         FreedBlocks last = waiting.peekLast();
         if (last == null || last.begunCheckpoint != begunCheckpoint) {
@@ -100,7 +101,7 @@ final class BlockAllocator {
         last.handles.addInt(handle);
     }
 
-    /** Before the first slice of a checkpoint is written. Numbers do not fall; the same one may be tried again. */
+    /** Called before a checkpoint's first slice is written. Numbers never decrease, but may repeat on a retry. */
     void checkpointBegun(long number) {
         if (number < begunCheckpoint) {
             throw new IllegalArgumentException(
@@ -109,14 +110,14 @@ final class BlockAllocator {
         begunCheckpoint = number;
     }
 
-    /** The checkpoint is kept from now on, and the one completed before it; older ones are gone. */
+    /** Called when a checkpoint completes. It and its predecessor are retained; older ones are deleted. */
     void checkpointCompleted(long number) {
         if (number < newerKeptCheckpoint || number > begunCheckpoint) {
             throw new IllegalArgumentException(
                     "checkpoint: " + number + " (expected: " + newerKeptCheckpoint + ".." + begunCheckpoint + ")");
         }
         if (number == newerKeptCheckpoint) {
-            return; // it replaces the one of that number; the other kept one is still the same
+            return; // replaces the checkpoint with the same number; the older one is unchanged
         }
         olderKeptCheckpoint = newerKeptCheckpoint;
         newerKeptCheckpoint = number;
@@ -134,19 +135,19 @@ final class BlockAllocator {
         noteIfShort(size);
     }
 
-    /** @return how many blocks of that size may be used at once */
+    /** Returns the number of immediately reusable blocks of that size. */
     int freeCount(BlockSize size) {
         return freeNumbers[size.code()].size();
     }
 
-    /** @return how many freed blocks still wait for checkpoints */
+    /** Returns the number of freed blocks still waiting for checkpoints. */
     int waitingCount() {
         return waiting.stream().mapToInt(freed -> freed.handles.size()).sum();
     }
 
     /**
-     * Writes what rows do not say: which blocks wait. It is the last slice of a checkpoint, so that it has every
-     * block that was freed before a row was written without it.
+     * Writes the blocks waiting for reuse. This must be the index's last slice, so that it includes every block freed
+     * before a row was written without it.
      */
     void write(SliceOutput out) {
         out.writeLong(begunCheckpoint);
@@ -173,23 +174,23 @@ final class BlockAllocator {
         }
     }
 
-    /** Reads only the number, so that the numbers of further checkpoints go on rising. */
+    /** Restores only the checkpoint number, so that later numbers keep increasing. */
     void restoreNumber(SliceInput in) {
         begunCheckpoint = in.readLong();
     }
 
     private int requireKnown(int handle) throws IndexDamagedException {
         if (!blocks.contains(handle)) {
-            throw new IndexDamagedException("index files: no block " + handle + ", which the checkpoint knows");
+            throw new IndexDamagedException("index files: no block " + handle + ", which the checkpoint references");
         }
         return handle;
     }
 
     /**
-     * After a restore: free is what neither a row names nor waits. A block that a row names and that waits as well was
-     * freed after the row was written; the replay frees it once more.
+     * Rebuilds the free lists after a restore: a block is free if it is neither referenced by a row nor waiting. A
+     * block that is both was freed after its row was written, and replay frees it again.
      *
-     * @param used for each size, the numbers of the blocks that rows name
+     * @param used for each size, the numbers of the blocks referenced by rows
      */
     void settle(BitSet[] used) {
         BitSet[] taken = new BitSet[used.length];
@@ -211,7 +212,7 @@ final class BlockAllocator {
         }
     }
 
-    /** @return whether the block had been marked already */
+    /** Marks the block and returns whether it was already marked. */
     static boolean mark(BitSet[] marks, int handle) {
         boolean marked = isMarked(marks, handle);
         marks[Blocks.sizeOf(handle).code()].set(Blocks.numberOf(handle));

@@ -11,8 +11,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * A mapped file of blocks of one size. It is written full of zeros before it is mapped, so that a full disk is an
- * exception here and not a signal that kills the process when a page is touched later.
+ * A memory-mapped file of equally sized blocks. It is filled with zeros before mapping, so that a full disk causes an
+ * exception here rather than a SIGBUS when a page is first touched.
  */
 final class BlockFile implements AutoCloseable {
     static final String UNFINISHED_SUFFIX = ".tmp";
@@ -27,7 +27,10 @@ final class BlockFile implements AutoCloseable {
         this.buffer = region.buffer();
     }
 
-    /** Makes the file under another name first: a file with a right name is whole, whenever the process dies. */
+    /**
+     * Creates the file under a temporary name and renames it, so that a crash never leaves a partial file under the
+     * final name.
+     */
     static BlockFile create(LogDirectory directory, BlockSize size, int fileNumber, long generation)
             throws IOException {
         String name = size.fileName(fileNumber);
@@ -35,7 +38,7 @@ final class BlockFile implements AutoCloseable {
         boolean isOld = directory.list().contains(unfinishedName);
         try (StorageFile file = directory.open(unfinishedName, isOld ? OpenMode.WRITE : OpenMode.CREATE)) {
             ByteBuffer zeros =
-                    ByteBuffer.allocate(FILL_BYTES); // on the heap: this is seldom, and gone with the next collection
+                    ByteBuffer.allocate(FILL_BYTES); // a heap buffer, since this is rare and the next GC frees it
             for (int at = 0; at < size.fileBytes(); at += FILL_BYTES) {
                 zeros.clear().limit(Math.min(FILL_BYTES, size.fileBytes() - at));
                 file.write(zeros, at);
@@ -47,7 +50,11 @@ final class BlockFile implements AutoCloseable {
         return map(directory, size, name);
     }
 
-    /** @throws IndexDamagedException when it is not the whole file of that number and generation */
+    /**
+     * Opens an existing file.
+     *
+     * @throws IndexDamagedException if its size, number or generation is wrong
+     */
     static BlockFile open(LogDirectory directory, BlockSize size, int fileNumber, long generation) throws IOException {
         String name = size.fileName(fileNumber);
         try (StorageFile file = directory.open(name, OpenMode.READ)) {
@@ -61,7 +68,7 @@ final class BlockFile implements AutoCloseable {
         return map(directory, size, name);
     }
 
-    /** @return the generation in the file's header; 0 when it has none */
+    /** Returns the generation in the file's header, or 0 if the header is invalid. */
     static long generationOf(LogDirectory directory, String name) throws IOException {
         try (StorageFile file = directory.open(name, OpenMode.READ)) {
             ByteBuffer header = ByteBuffer.allocate(BlockLayout.FILE_HEADER_BYTES);
@@ -91,12 +98,12 @@ final class BlockFile implements AutoCloseable {
         return buffer;
     }
 
-    /** To be called after each change of the memory, so that a force that has begun since cannot miss it. */
+    /** Must be called after each change, so that a concurrent fsync cannot miss it. */
     void markDirty() {
         dirty.lazySet(true);
     }
 
-    /** Maintenance thread. */
+    /** Maintenance thread only. */
     void forceIfDirty() throws IOException {
         if (dirty.getAndSet(false)) {
             try {

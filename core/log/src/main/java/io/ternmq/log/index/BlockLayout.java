@@ -1,21 +1,18 @@
 package io.ternmq.log.index;
 
 /**
- * Where the fields of a block file sit, big-endian. Derived data: an entry whose check is wrong when the log is opened has the
- * files made anew from the log, and the records that entries lead to are checked when they are read.
- *
+ * Byte layout of a block file, big-endian. The data is derived: if an entry's check value is wrong during recovery,
+ * the files are rebuilt from the log, and the records that entries point to are verified when read.
  * <pre>
  *   file:   magic u32 | format u16 | block size u16 | file number u32 | 0 u32 | generation u64 | 0 ... 64 | blocks | 0 ...
  *   block:  owner + 1 u32 | ordinal, low half u32 | entries
- *
  *   entry:  0               8       12      16      20      24
  *           +---------------+-------+-------+-------+-------+
  *           |   position    | size  |  CRC  |  tag  | check |
  *           +---------------+-------+-------+-------+-------+
  * </pre>
- *
- * An entry of size 0 is a hole; its position is not before its left neighbour's and not behind its right neighbour's. Where
- * messages were moved positions come in any order, and a hole's is 0.
+ * An entry of size 0 is a hole; its position is between those of its neighbours. In a queue with moved messages,
+ * positions are unordered and a hole's position is 0.
  */
 final class BlockLayout {
     static final int MAGIC = 0x54584249;
@@ -39,7 +36,7 @@ final class BlockLayout {
     static final int ENTRY_BYTES = CHECK + Integer.BYTES;
 
     private static final int PAGE_BYTES = 4096;
-    /** Odd, so that whatever differs before a multiplication differs behind it. */
+    /** Odd, so that multiplication maps distinct values to distinct values. */
     private static final long MIX = 0x9e37_79b9_7f4a_7c15L;
 
     private BlockLayout() {}
@@ -52,7 +49,7 @@ final class BlockLayout {
         return (FILE_HEADER_BYTES + blocksBytes + PAGE_BYTES - 1) / PAGE_BYTES * PAGE_BYTES;
     }
 
-    /** What tells an entry with wrong bits. Never 0 for an entry of zeros, which is one that was lost. */
+    /** Returns an entry's check value. It is non-zero for an all-zero entry, so lost writes are detected. */
     static int check(long position, int size, int crc, int tagHash) {
         long mixed = (position ^ MIX) * MIX;
         mixed = (mixed ^ (mixed >>> 32) ^ size) * MIX;
@@ -61,7 +58,7 @@ final class BlockLayout {
         return (int) (mixed >>> 32);
     }
 
-    /** What the first eight bytes of a block say about whose it is; never 0, which is a block that no one had yet. */
+    /** Returns the owner tag stored in a block's first eight bytes. Never 0, which marks an unused block. */
     static long owner(int queueNo, long ordinal) {
         return (queueNo + 1L) << 32 | (ordinal & 0xffff_ffffL);
     }

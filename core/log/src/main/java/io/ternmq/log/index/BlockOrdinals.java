@@ -1,8 +1,7 @@
 package io.ternmq.log.index;
 
 /**
- * Which block of a queue holds an offset: plain arithmetic, so that a queue needs to keep only the list of its blocks.
- *
+ * Maps a queue offset to its block arithmetically, so that a queue only needs a list of its blocks.
  * <pre>
  *   ordinal    0          1            2              3           2 + k
  *   offsets    0..15      16..271      272..4367      4368..      272 + 4096 k ..
@@ -10,7 +9,7 @@ package io.ternmq.log.index;
  * </pre>
  */
 final class BlockOrdinals {
-    /** The largest offset an index takes; ordinals then fit into 40 bits. */
+    /** The largest supported offset; it keeps ordinals within 40 bits. */
     static final long OFFSET_MAX = (1L << 52) - (1L << 13);
 
     private static final int MEDIUM_BEGIN = 16;

@@ -2,7 +2,7 @@ package io.ternmq.log.index;
 
 import io.ternmq.log.storage.FileNames;
 
-/** The three sizes of blocks. A queue begins with a small one, so that a million of small queues stay cheap. */
+/** The three block sizes. A queue starts with a small block, so that a million small queues stay cheap. */
 enum BlockSize {
     SMALL(0, 16, 14),
     MEDIUM(1, 256, 10),
@@ -26,37 +26,33 @@ enum BlockSize {
         this.fileBytes = BlockLayout.fileBytes(blockBytes << fileShift);
     }
 
-    /** @return what stands for this size in a block's handle, also its place in arrays */
+    /** Returns the code of this size in block handles, which is also its array index. */
     int code() {
         return code;
     }
 
-    /** @return how many entries a block holds */
     int entryCount() {
         return entryCount;
     }
 
-    /** @return how many blocks a file holds: two to this power */
+    /** Returns log2 of the number of blocks per file. */
     int fileShift() {
         return fileShift;
     }
 
-    /** @return how many blocks a file holds */
     int blocksPerFile() {
         return 1 << fileShift;
     }
 
-    /** @return how many bytes a block takes */
     int blockBytes() {
         return blockBytes;
     }
 
-    /** @return how many bytes a file has, about five MiB for all three */
+    /** Returns the file size, about 5 MiB for each block size. */
     int fileBytes() {
         return fileBytes;
     }
 
-    /** @return the name of this size's file of that number */
     String fileName(int fileNumber) {
         return "blocks-" + entryCount + '-' + FileNames.padded(fileNumber, NUMBER_DIGITS);
     }

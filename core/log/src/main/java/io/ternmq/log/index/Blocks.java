@@ -8,11 +8,10 @@ import java.util.List;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * All blocks of the index, found by their handle: the block's number among those of its size, and the size in the two
- * lowest bits. The writer writes; any thread reads blocks whose handle it found in a row.
+ * All blocks of the queue index, addressed by handle: the block's number within its size class, with the size code in
+ * the two lowest bits. Only the writer thread writes; any thread may read a block whose handle it found in a row.
  */
 final class Blocks implements AutoCloseable {
-    /** No block has this handle. */
     static final int NONE = -1;
 
     private static final int SIZE_BITS = 2;
@@ -32,7 +31,7 @@ final class Blocks implements AutoCloseable {
         }
     }
 
-    /** Opens what is there; the newest generation counts. */
+    /** Opens the existing files of the newest generation. */
     static Blocks open(LogDirectory directory) throws IOException {
         Blocks blocks = new Blocks(directory, newestGeneration(directory));
         try {
@@ -48,8 +47,8 @@ final class Blocks implements AutoCloseable {
     }
 
     /**
-     * Begins the next generation without any file. The old ones must be closed; they are written over where new ones are needed,
-     * since a disk that is full may not give their room back at once.
+     * Starts a new, empty generation. The old files must be closed; they are reused rather than deleted, because a
+     * full disk may not release their space immediately.
      */
     static Blocks createEmpty(LogDirectory directory) throws IOException {
         long generation = newestGeneration(directory) + 1;
@@ -61,7 +60,7 @@ final class Blocks implements AutoCloseable {
         return new Blocks(directory, generation);
     }
 
-    /** Deletes old files that no new one has taken the room of. Before any other thread makes files. */
+    /** Deletes old files that were not reused. Must run before any other thread creates files. */
     void deleteUnfinished() throws IOException {
         for (String name : directory.list()) {
             if (name.startsWith(NAME_PREFIX) && name.endsWith(BlockFile.UNFINISHED_SUFFIX)) {
@@ -80,7 +79,7 @@ final class Blocks implements AutoCloseable {
         return newest;
     }
 
-    /** @return one more than the highest number of a file of that size */
+    /** Returns the highest file number of that size plus one. */
     private static int fileCount(List<String> names, BlockSize size) {
         int fileNumber = 0;
         for (String name : names) {
@@ -95,7 +94,7 @@ final class Blocks implements AutoCloseable {
         try {
             return Integer.parseInt(name.substring(name.lastIndexOf('-') + 1));
         } catch (NumberFormatException e) {
-            return 0; // not ours: the name check of the caller leaves it alone
+            return 0; // not an index file; the caller's name check ignores it
         }
     }
 
@@ -111,17 +110,17 @@ final class Blocks implements AutoCloseable {
         return handle >>> SIZE_BITS;
     }
 
-    /** @return which filling of the folder this is, from 1; a checkpoint fits only the one it was made with */
+    /** Returns the generation of the files, starting at 1. A checkpoint is valid only for its own generation. */
     long generation() {
         return generation;
     }
 
-    /** @return whether there are no files, which fits any checkpoint that names no block */
+    /** Returns whether there are no files, which is consistent with any checkpoint that references no block. */
     boolean isEmpty() {
         return Arrays.stream(sizes).allMatch(blocks -> blocks.blockCount() == 0);
     }
 
-    /** There are no files yet. */
+    /** Sets the generation. No files may exist yet. */
     void beginGeneration(long number) {
         generation = number;
         for (SizedBlocks blocks : sizes) {
@@ -129,26 +128,24 @@ final class Blocks implements AutoCloseable {
         }
     }
 
-    /** @return the blocks of one size */
     SizedBlocks of(BlockSize size) {
         return sizes[size.code()];
     }
 
-    /** @return whether there is such a block at all */
     boolean contains(int handle) {
         return handle >= 0
                 && (handle & SIZE_MASK) < sizes.length
                 && numberOf(handle) < sizes[handle & SIZE_MASK].blockCount();
     }
 
-    /** @return what the block's header says about whose it is */
+    /** Returns the owner tag in the block's header. */
     long owner(int handle) {
         SizedBlocks blocks = sizes[handle & SIZE_MASK];
         int number = numberOf(handle);
         return blocks.bufferOf(number).getLong(blocks.indexOf(number) + BlockLayout.BLOCK_OWNER, ByteOrder.BIG_ENDIAN);
     }
 
-    /** Writer only. */
+    /** Writer thread only. */
     void putOwner(int handle, long owner) {
         SizedBlocks blocks = sizes[handle & SIZE_MASK];
         int number = numberOf(handle);
@@ -156,7 +153,7 @@ final class Blocks implements AutoCloseable {
         blocks.markDirty(number);
     }
 
-    /** Writer only. Writes entry {@code slot} of a block. */
+    /** Writes entry {@code slot} of a block. Writer thread only. */
     void putEntry(int handle, int slot, long position, int size, int crc, int tagHash) {
         SizedBlocks blocks = sizes[handle & SIZE_MASK];
         int number = numberOf(handle);
@@ -170,7 +167,7 @@ final class Blocks implements AutoCloseable {
         blocks.markDirty(number);
     }
 
-    /** @return whether the entries of a block from one slot to another are as they were written */
+    /** Returns whether the entries in the slot range have correct check values. */
     boolean areGood(int handle, int fromSlot, int toSlot) {
         SizedBlocks blocks = sizes[handle & SIZE_MASK];
         int number = numberOf(handle);
@@ -189,7 +186,6 @@ final class Blocks implements AutoCloseable {
         return true;
     }
 
-    /** @return the position in entry {@code slot} of a block */
     long position(int handle, int slot) {
         SizedBlocks blocks = sizes[handle & SIZE_MASK];
         int number = numberOf(handle);
@@ -198,9 +194,10 @@ final class Blocks implements AutoCloseable {
     }
 
     /**
-     * Copies entries of one block until one lies at or behind the end; those before the start are holes in the copy.
+     * Copies entries of one block, stopping at the first one at or after the range's end. Entries before its start are
+     * copied as holes.
      *
-     * @return how many were copied
+     * @return the number copied
      */
     int copy(int handle, int slot, int countMax, IndexEntries.Range range, IndexEntries dst) {
         SizedBlocks blocks = sizes[handle & SIZE_MASK];
@@ -208,7 +205,7 @@ final class Blocks implements AutoCloseable {
         return dst.take(blocks.bufferOf(number), entryIndex(blocks.indexOf(number), slot), countMax, range);
     }
 
-    /** Writer only. Makes holes of entries: nothing is there, and no position is before theirs. */
+    /** Turns the entries in the slot range into holes with position 0. Writer thread only. */
     void putHoles(int handle, int fromSlot, int toSlot) {
         for (int slot = fromSlot; slot < toSlot; slot++) {
             putEntry(handle, slot, 0, 0, 0, 0);
@@ -219,7 +216,7 @@ final class Blocks implements AutoCloseable {
         return blockIndex + BlockLayout.BLOCK_HEADER_BYTES + slot * BlockLayout.ENTRY_BYTES;
     }
 
-    /** Maintenance thread. Returns once all that was written before is on the disk, the files' names too. */
+    /** Fsyncs the files and the directory. Maintenance thread only. */
     void force() throws IOException {
         for (SizedBlocks blocks : sizes) {
             blocks.force();

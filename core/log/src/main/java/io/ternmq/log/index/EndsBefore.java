@@ -5,13 +5,13 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Where queues ended by the checkpoint, kept while the index is rebuilt from the retained part of the log: a queue of
- * which no message is retained has to go on where it was. Shard thread, during recovery.
+ * The queues' end offsets from the checkpoint, kept while the index is rebuilt from the retained log, so that a queue
+ * with no retained message continues at its old offset. Shard thread only, during recovery.
  */
 final class EndsBefore {
     private final Map<Integer, Chunk> chunks = new HashMap<>();
 
-    /** Ends of the rows of one chunk, as of a position; 0 of a row without. */
+    /** The end offsets of one chunk's rows as of a log position; 0 for an unused row. */
     private static final class Chunk {
         private final long[] ends = new long[RowChunk.ROW_COUNT];
         private final long stamp;
@@ -40,7 +40,7 @@ final class EndsBefore {
         chunks.clear();
     }
 
-    /** Calls the consumer with the number and former end of each queue that had one. */
+    /** Calls the consumer with the number and previous end offset of each non-empty queue. */
     void forEach(EndConsumer consumer) {
         chunks.forEach((chunkNo, chunk) -> {
             for (int row = 0; row < RowChunk.ROW_COUNT; row++) {
@@ -51,7 +51,6 @@ final class EndsBefore {
         });
     }
 
-    /** Takes where a queue ended. */
     @FunctionalInterface
     interface EndConsumer {
         void accept(int queueNo, long end);

@@ -5,8 +5,8 @@ import java.util.Arrays;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * A run of index entries with consecutive offsets, copied out of the index for one reader, who keeps it for the next
- * time. Belongs to one thread. A hole is an offset without a message: its size is 0, and readers step over it.
+ * A reusable copy of index entries with consecutive offsets. Not thread-safe. A hole is an offset without a message;
+ * its size is 0 and readers skip it.
  */
 public final class IndexEntries {
     private final long[] positions;
@@ -17,10 +17,9 @@ public final class IndexEntries {
     private int skippedCount;
     private int count;
 
-    /** Positions from {@code start} on and before {@code end}. */
+    /** Positions from {@code start} (inclusive) to {@code end} (exclusive). */
     record Range(long start, long end) {}
 
-    /** @param capacity how many entries it can hold, at least 1 */
     public IndexEntries(int capacity) {
         if (capacity < 1) {
             throw new IllegalArgumentException("capacity: " + capacity + " (expected: at least 1)");
@@ -31,52 +30,48 @@ public final class IndexEntries {
         tagHashes = new int[capacity];
     }
 
-    /** @return how many entries it can hold */
     public int capacity() {
         return positions.length;
     }
 
-    /** @return how many entries it holds */
     public int count() {
         return count;
     }
 
-    /** @return the offset of entry 0, also when there is none: then where the next read may begin */
+    /** Returns the offset of entry 0 or, if there are no entries, the offset at which the next read can start. */
     public long firstOffset() {
         return firstOffset;
     }
 
-    /** @return the offset in the queue of entry {@code i} */
     public long offset(int i) {
         return firstOffset + i;
     }
 
-    /** @return the position of the record in the log; of a hole, any */
+    /** Returns the record's log position; unspecified for a hole. */
     public long position(int i) {
         return positions[requireHeld(i)];
     }
 
-    /** @return the size of the record in bytes, 0 for a hole */
+    /** Returns the record's size in bytes, or 0 for a hole. */
     public int size(int i) {
         return sizes[requireHeld(i)];
     }
 
-    /** @return the CRC-32C of the whole record */
+    /** Returns the CRC-32C of the whole record. */
     public int crc(int i) {
         return crcs[requireHeld(i)];
     }
 
-    /** @return the hash of the message's tag, 0 without a tag */
+    /** Returns the hash of the message's tag, or 0 if it has none. */
     public int tagHash(int i) {
         return tagHashes[requireHeld(i)];
     }
 
-    /** @return whether no message is at this offset */
     public boolean isHole(int i) {
         return size(i) == 0;
     }
 
-    /** @return how many entries of messages that are gone were looked at and passed over before the first one */
+    /** Returns how many entries of deleted messages were scanned and skipped before the first entry. */
     public int skippedCount() {
         return skippedCount;
     }
@@ -87,17 +82,17 @@ public final class IndexEntries {
         count = 0;
     }
 
-    /** Notes that so many entries before the first one were looked at. */
     void skipped(int entryCount) {
         skippedCount = entryCount;
     }
 
     /**
-     * Takes further entries from a block until one lies at or behind the range's end; one before its start becomes a hole.
+     * Appends entries from a block, stopping at the first one at or after the range's end. Entries before its start
+     * become holes.
      *
-     * @param index where the first one begins
-     * @param wantedCount how many at most; there is room for them
-     * @return how many were taken
+     * @param index buffer index of the first entry
+     * @param wantedCount maximum number to copy; must fit
+     * @return the number copied
      */
     int take(UnsafeBuffer block, int index, int wantedCount, Range range) {
         int at = index;

@@ -2,9 +2,9 @@ package io.ternmq.log.index;
 
 import org.agrona.collections.Long2LongHashMap;
 
-/** Hashes to look for all at once, and the newest position that was found of each. For one thread, which uses it again. */
+/** A batch of key hashes to look up together, with the newest position found for each. Reusable; not thread-safe. */
 public final class KeyBatch {
-    /** There is no message with that hash. No record lies at the log's first byte. */
+    /** No message has the hash. Position 0 is never a record's position. */
     public static final long NONE = 0;
 
     private static final long NOT_WANTED = -1;
@@ -13,30 +13,28 @@ public final class KeyBatch {
     private final long[] hashes;
     private int count;
 
-    /** @param capacity how many hashes it takes */
     public KeyBatch(int capacity) {
         hashes = new long[capacity];
     }
 
-    /** Forgets everything. */
     public void clear() {
         newest.clear();
         count = 0;
     }
 
-    /** Looks for one more; not more than its capacity. */
+    /** Adds a hash to look up. The capacity must not be exceeded. */
     public void add(long keyHash) {
         if (newest.put(keyHash, NONE) == NOT_WANTED) {
             hashes[count++] = keyHash;
         }
     }
 
-    /** @return the newest position that was found of a hash that was added, or {@link #NONE} */
+    /** Returns the newest position found for an added hash, or {@link #NONE}. */
     public long newest(long keyHash) {
         return newest.get(keyHash);
     }
 
-    /** Begins again. */
+    /** Discards the results but keeps the hashes. */
     void restart() {
         for (int i = 0; i < count; i++) {
             newest.put(hashes[i], NONE);
@@ -51,7 +49,7 @@ public final class KeyBatch {
         return hashes[i];
     }
 
-    /** Takes a position, when the hash is one of those looked for, and nothing newer was found. */
+    /** Records the position if the hash is in the batch and no newer position was found. */
     void offer(long keyHash, long position) {
         long known = newest.get(keyHash);
         if (known != NOT_WANTED && position > known) {

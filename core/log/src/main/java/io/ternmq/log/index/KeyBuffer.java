@@ -6,12 +6,12 @@ import org.agrona.BufferUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * The newest keys, unsorted and off the heap. The shard thread appends until the buffer is sealed; then it belongs to
- * who writes it to a run, and is filled again later. Readers on any thread scan it, and ask afterwards whether it is
- * still what it was: its use has a number, which is raised before the first entry is overwritten.
+ * An unsorted off-heap buffer of the newest keys. The shard thread appends until the buffer is sealed; it is then
+ * written to a run and reused. Readers on any thread scan it optimistically and afterwards validate its generation,
+ * which is incremented before the first entry is overwritten.
  */
 final class KeyBuffer implements AutoCloseable {
-    /** An entry's number has to fit into the bits of a hash that do not count for the order. */
+    /** An entry's number must fit into the hash bits that are ignored for sorting. */
     static final int ENTRY_COUNT_MAX = 1 << 16;
 
     private final UnsafeBuffer entries;
@@ -22,16 +22,20 @@ final class KeyBuffer implements AutoCloseable {
     private int useCount;
     private long positionBefore;
 
-    /** @param capacity how many entries it holds, at most {@link #ENTRY_COUNT_MAX} */
+    /**
+     * Creates a buffer.
+     *
+     * @param capacity number of entries, at most {@link #ENTRY_COUNT_MAX}
+     */
     KeyBuffer(int capacity) {
         this.capacity = capacity;
         this.entries = new UnsafeBuffer(ByteBuffer.allocateDirect(capacity * KeyRunLayout.ENTRY_BYTES));
     }
 
     /**
-     * Empties it for another use.
+     * Clears the buffer for reuse.
      *
-     * @param lastPosition the position of the last record whose keys are in the buffer before
+     * @param lastPosition position of the last record in the preceding buffer
      */
     void begin(long lastPosition) {
         useCount++;
@@ -46,7 +50,7 @@ final class KeyBuffer implements AutoCloseable {
         return count + added <= capacity;
     }
 
-    /** All keys of one record at once, so that no record's keys lie in two runs. */
+    /** Appends all keys of one record together, so that they never span two runs. */
     void append(long[] hashes, int hashCount, long position, long timeMs) {
         int begin = count;
         for (int i = 0; i < hashCount; i++) {
@@ -58,7 +62,6 @@ final class KeyBuffer implements AutoCloseable {
         count = begin + hashCount;
     }
 
-    /** Nothing is appended any more. */
     void seal() {
         sealed = true;
     }
@@ -87,12 +90,11 @@ final class KeyBuffer implements AutoCloseable {
         return positionBefore;
     }
 
-    /** @return the number of this use */
     int use() {
         return use;
     }
 
-    /** @return whether all that was read is of that use */
+    /** Returns whether the buffer has not been reused since the given generation, which validates earlier reads. */
     boolean isStill(int expectedUse) {
         VarHandle.acquireFence();
         return use == expectedUse;

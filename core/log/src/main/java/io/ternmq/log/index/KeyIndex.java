@@ -13,21 +13,20 @@ import org.agrona.collections.LongArrayList;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A key's hash → the positions of the messages that have it. A hint: whoever looks up compares the key itself.
+ * Maps key hashes to message positions. Hashes may collide, so callers must compare the key itself.
  *
- * <p>The shard thread appends to a buffer. Full buffers are sorted and written as immutable runs by the maintenance
- * thread ({@link #writeRuns}), which also merges runs and deletes old ones. {@link #find} is for any thread that may
- * wait for a disk, so not for the shard thread.
+ * <p>The shard thread appends to a buffer. The maintenance thread sorts full buffers, writes them as immutable runs
+ * ({@link #writeRuns}), merges runs and deletes old ones. {@link #find} may block on disk I/O, so it must not be
+ * called on the shard thread.
  *
- * <p><b>Recovery.</b> {@link #open}, then {@link #restoreSlice} with what the checkpoint knows, and {@link #append} for
- * all of the log from the lowest stamp on; without a checkpoint, or after an {@link IndexDamagedException},
- * {@link #clear} and all that the log retains.
+ * <p><b>Recovery.</b> Call {@link #open}, {@link #restoreSlice} with the checkpoint's slice, then {@link #append} for
+ * the log from the lowest stamp. Without a checkpoint, or after an {@link IndexDamagedException}, call {@link #clear}
+ * and append the whole retained log.
  */
 public final class KeyIndex implements AutoCloseable {
-    /** How many buffers there are at most; when all are full the shard thread sorts one itself. */
+    /** Maximum number of buffers. When all are full, the shard thread sorts one itself. */
     public static final int BUFFER_COUNT_MAX = 4;
 
-    /** The most keys one record may have. */
     public static final int RECORD_KEY_COUNT_MAX = 255;
 
     private static final long NO_POSITION = -1;
@@ -53,10 +52,10 @@ public final class KeyIndex implements AutoCloseable {
     }
 
     /**
-     * Opens the runs that are there.
+     * Opens the existing runs.
      *
-     * @param directory the folder of the index files
-     * @param bufferEntryCount how many keys a buffer holds, from {@link #RECORD_KEY_COUNT_MAX} to 65,536; 24 bytes each
+     * @param directory the index directory
+     * @param bufferEntryCount keys per buffer, from {@link #RECORD_KEY_COUNT_MAX} to 65,536; 24 bytes each
      */
     public static KeyIndex open(LogDirectory directory, LogBounds bounds, int bufferEntryCount) throws IOException {
         if (bufferEntryCount < RECORD_KEY_COUNT_MAX || bufferEntryCount > KeyBuffer.ENTRY_COUNT_MAX) {
@@ -69,7 +68,10 @@ public final class KeyIndex implements AutoCloseable {
         return index;
     }
 
-    /** The shard thread takes part once for each buffer, for as long as it takes to make a list of a few items. */
+    /**
+     * Replaces the view and returns the previous one. The shard thread takes this lock once per buffer, and only
+     * briefly.
+     */
     private KeyView change(UnaryOperator<KeyView> changer) {
         synchronized (changing) {
             KeyView before = view;
@@ -78,7 +80,7 @@ public final class KeyIndex implements AutoCloseable {
         }
     }
 
-    /** Forgets everything. During recovery, before anything is appended. */
+    /** Deletes all runs. Only during recovery, before anything is appended. */
     public void clear() {
         List<KeyRun> runs = change(known -> KeyView.EMPTY).runs();
         runs.forEach(KeyRun::retire);
@@ -87,11 +89,11 @@ public final class KeyIndex implements AutoCloseable {
     }
 
     /**
-     * Takes the checkpoint's slice in, and forgets what lies behind it: the replay brings it again, and the log's tail may
-     * have been another before the crash.
+     * Restores the checkpoint's slice and deletes later runs: replay recreates them, and the log's tail may have
+     * differed before the crash.
      *
-     * @param replayPosition where the replay begins, at most where the checkpoint's {@link #seal} was
-     * @throws IndexDamagedException when runs are missing; {@link #clear} and a whole replay are needed then
+     * @param replayPosition where replay starts; not after the position of the checkpoint's {@link #seal}
+     * @throws IndexDamagedException if runs are missing; {@link #clear} and a full replay are then required
      */
     public void restoreSlice(SliceInput in, long replayPosition) throws IndexDamagedException {
         long sealedPosition = in.readLong();
@@ -103,7 +105,7 @@ public final class KeyIndex implements AutoCloseable {
         long before = bounds.startPosition() - 1;
         for (KeyRun run : view.runs()) {
             if (run.span().positionBefore() > before) {
-                throw new IndexDamagedException("keys: nothing from "
+                throw new IndexDamagedException("keys: no run ends at "
                         + run.span().positionBefore() + " (expected: a run that ends there) before "
                         + run.span().fileName());
             }
@@ -123,12 +125,12 @@ public final class KeyIndex implements AutoCloseable {
     }
 
     /**
-     * Appends all keys of one record; skipped when a run has them already. Shard thread, live or in recovery.
+     * Appends all keys of one record, unless a run already has them. Shard thread only, live or during recovery.
      *
-     * @param keyHashes the hashes, of which the first {@code count} count
-     * @param position of the record, more than that of any before
-     * @param timeMs of the record, not before that of any before
-     * @throws UncheckedIOException when all buffers were full and none could be written
+     * @param keyHashes the hashes; the first {@code count} are used
+     * @param position the record's position; must increase
+     * @param timeMs the record's timestamp; must not decrease
+     * @throws UncheckedIOException if all buffers are full and none could be written
      */
     public void append(long[] keyHashes, int count, long position, long timeMs) {
         if (count == 0 || position <= knownPosition) {
@@ -136,7 +138,7 @@ public final class KeyIndex implements AutoCloseable {
         }
         if (position <= lastPosition || count > RECORD_KEY_COUNT_MAX) {
             throw new IndexMismatchException("keys: " + count + " of the record at " + position + " (expected: at most "
-                    + RECORD_KEY_COUNT_MAX + ", behind " + lastPosition + ")");
+                    + RECORD_KEY_COUNT_MAX + ", after " + lastPosition + ")");
         }
         KeyBuffer buffer = active;
         if (buffer == null || !buffer.hasRoomFor(count)) {
@@ -148,8 +150,8 @@ public final class KeyIndex implements AutoCloseable {
     }
 
     /**
-     * Hands what has been appended to the maintenance thread, though the buffer may not be full: when a checkpoint begins,
-     * before its first slice. The checkpoint may be completed once {@link #writeRuns} has returned. Shard thread.
+     * Seals the active buffer, even if it is not full, for the maintenance thread to write. Called on the shard thread
+     * before a checkpoint's first slice; the checkpoint may complete once {@link #writeRuns} has returned.
      */
     public void seal() {
         KeyBuffer buffer = active;
@@ -175,7 +177,7 @@ public final class KeyIndex implements AutoCloseable {
         return begun;
     }
 
-    /** @return whether {@link #writeRuns} has something to do. Any thread */
+    /** Returns whether {@link #writeRuns} has work to do. Thread-safe. */
     public boolean hasRunsToWrite() {
         return oldestSealed(view) != null;
     }
@@ -188,7 +190,7 @@ public final class KeyIndex implements AutoCloseable {
         return oldest.isSealed() ? oldest : null;
     }
 
-    /** Returns once all that was sealed before is in runs on the disk. Maintenance thread. */
+    /** Writes and fsyncs all sealed buffers as runs. Maintenance thread only. */
     public void writeRuns() throws IOException {
         while (hasRunsToWrite()) {
             writeOldest();
@@ -207,13 +209,12 @@ public final class KeyIndex implements AutoCloseable {
     }
 
     /**
-     * Merges some neighbouring runs into one, when there are enough. Maintenance thread.
+     * Merges adjacent runs into one if there are enough. Maintenance thread only.
      *
-     * @param endPosition only runs before it; where the last completed checkpoint was sealed, so that no merged run
-     *     reaches behind it
-     * @return whether there was something to merge
-     * @throws IndexDamagedException when a run is not what was written; lookups still use it, and it is
-     *     not merged again
+     * @param endPosition only runs before it are merged; the position at which the last completed checkpoint was
+     *     sealed, so that no merged run crosses it
+     * @return whether runs were merged
+     * @throws IndexDamagedException if a run is corrupt; lookups still use it, but it is never merged again
      */
     public boolean mergeRuns(long endPosition) throws IOException {
         synchronized (merging) {
@@ -228,7 +229,7 @@ public final class KeyIndex implements AutoCloseable {
         }
     }
 
-    /** Deletes runs that lie wholly before the log's start. Maintenance thread. */
+    /** Deletes runs that end before the log start position. Maintenance thread only. */
     public void deleteOldRuns() {
         synchronized (merging) {
             List<KeyRun> old = view.runs().stream()
@@ -241,19 +242,21 @@ public final class KeyIndex implements AutoCloseable {
         }
     }
 
-    /** Writes what a checkpoint keeps: how far the runs have to reach. Shard thread, right after {@link #seal}. */
+    /**
+     * Writes the checkpoint slice: the position that the runs must reach. Call on the shard thread, right after
+     * {@link #seal}.
+     */
     public void writeSlice(SliceOutput out) {
         out.writeLong(lastPosition);
     }
 
     /**
-     * Looks for messages with a key among what is committed and retained. Any thread but the shard's.
+     * Finds committed, retained messages by key hash. Any thread except the shard thread.
      *
-     * @param fromTimeMs the earliest time, included
-     * @param toTimeMs the latest time, included
-     * @param countMax how many positions to find at most
-     * @param positionsNewestFirst is cleared, then gets the positions
-     * @return how many were found
+     * @param fromTimeMs earliest timestamp, inclusive
+     * @param toTimeMs latest timestamp, inclusive
+     * @param positionsNewestFirst cleared, then filled with the results
+     * @return the number found
      */
     public int find(long keyHash, long fromTimeMs, long toTimeMs, int countMax, LongArrayList positionsNewestFirst)
             throws IOException {
@@ -265,7 +268,7 @@ public final class KeyIndex implements AutoCloseable {
         return positionsNewestFirst.size();
     }
 
-    /** @return false when what was looked through has changed meanwhile */
+    /** Returns false if the view changed during the search. */
     private static boolean tryFind(KeyView known, KeyQuery query) throws IOException {
         query.restart();
         if (!known.tryUseRuns()) {
@@ -288,8 +291,8 @@ public final class KeyIndex implements AutoCloseable {
     }
 
     /**
-     * Looks for the newest message of each of many keys among what is committed and retained; much less work than looking for
-     * them one by one. Any thread but the shard's.
+     * Finds the newest committed, retained message for each hash in the batch; much cheaper than individual lookups.
+     * Any thread except the shard thread.
      */
     public void findNewest(KeyBatch batch) throws IOException {
         while (batch.count() > 0 && !tryFindNewest(view, batch)) {
@@ -297,7 +300,7 @@ public final class KeyIndex implements AutoCloseable {
         }
     }
 
-    /** @return false when what was looked through has changed meanwhile */
+    /** Returns false if the view changed during the search. */
     private boolean tryFindNewest(KeyView known, KeyBatch batch) throws IOException {
         batch.restart();
         if (!known.tryUseRuns()) {
@@ -319,12 +322,12 @@ public final class KeyIndex implements AutoCloseable {
         }
     }
 
-    /** @return how many run files a lookup has to search at most. Any thread */
+    /** Returns the number of run files. Thread-safe. */
     public int runCount() {
         return view.runs().size();
     }
 
-    /** No other thread may use it any more. What is not in a run yet is forgotten; the log has it. */
+    /** Closes the index; no other thread may be using it. Buffered keys are discarded, since replay restores them. */
     @Override
     public void close() {
         KeyView last = change(known -> KeyView.EMPTY);

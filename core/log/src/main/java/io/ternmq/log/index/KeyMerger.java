@@ -5,9 +5,9 @@ import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Makes one run out of several neighbours, so that a lookup has few files to search. For one thread at a time. */
+/** Merges adjacent runs, to limit the number of files that a lookup searches. Not thread-safe. */
 final class KeyMerger {
-    /** So many runs of a level become one. */
+    /** Number of runs of one level that are merged at a time. */
     static final int FAN_IN = 8;
 
     static final int LEVEL_MAX = 3;
@@ -17,13 +17,17 @@ final class KeyMerger {
     private final LogDirectory directory;
     private final int bufferEntryCount;
 
-    /** @param bufferEntryCount how many entries a run of level 0 has at most */
+    /**
+     * Creates a merger.
+     *
+     * @param bufferEntryCount maximum number of entries in a level 0 run
+     */
     KeyMerger(LogDirectory directory, int bufferEntryCount) {
         this.directory = directory;
         this.bufferEntryCount = bufferEntryCount;
     }
 
-    /** @return the oldest runs of one level that are worth merging and lie before {@code endPosition}; empty when there are none */
+    /** Returns the oldest mergeable runs of one level before {@code endPosition}, or an empty list. */
     static List<KeyRun> choose(List<KeyRun> runs, long endPosition) {
         for (int from = 0; from + FAN_IN <= runs.size(); from++) {
             List<KeyRun> chosen = runs.subList(from, from + FAN_IN);
@@ -37,9 +41,9 @@ final class KeyMerger {
     }
 
     /**
-     * Writes the merged run. Entries before {@code startPosition} are left out.
+     * Writes the merged run, dropping entries before {@code startPosition}.
      *
-     * @throws IndexDamagedException when the entries of a run are not what was written
+     * @throws IndexDamagedException if a run is corrupt
      */
     KeyRun merge(List<KeyRun> runs, long startPosition) throws IOException {
         Source[] sources = new Source[runs.size()];
@@ -61,13 +65,13 @@ final class KeyMerger {
         }
     }
 
-    /** Small runs stay at their level until enough of them have come together, so levels tell of sizes. */
+    /** A small merged run keeps its level, so that levels reflect sizes. */
     private int levelOf(int mergedLevel, long count) {
         long halfOfNextLevel = ((long) bufferEntryCount << (3 * mergedLevel)) * FAN_IN / 2;
         return count >= halfOfNextLevel ? mergedLevel + 1 : mergedLevel;
     }
 
-    /** @return the source with the next entry; among those with the same prefix the oldest; null at the end */
+    /** Returns the source with the smallest next prefix, preferring the oldest, or null if all are exhausted. */
     private static @Nullable Source smallest(Source[] sources) {
         Source smallest = sources[0];
         for (Source source : sources) {
@@ -78,13 +82,13 @@ final class KeyMerger {
         return smallest.prefix == KeyRunLayout.PREFIX_END ? null : smallest;
     }
 
-    /** A run that is read from its beginning to its end. */
+    /** A run being read sequentially. */
     private static final class Source {
         private final KeyRun run;
         private final KeyRunSpan span;
         private final KeyRunCursor cursor;
         private long left;
-        /** Of the entry that is next; behind the last one what no entry has. */
+        /** Prefix of the next entry; {@code PREFIX_END} after the last one. */
         private long prefix = KeyRunLayout.PREFIX_END;
 
         Source(KeyRun run) throws IOException {

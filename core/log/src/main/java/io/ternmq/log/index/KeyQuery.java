@@ -2,7 +2,7 @@ package io.ternmq.log.index;
 
 import org.agrona.collections.LongArrayList;
 
-/** One lookup: what is looked for, and what has been found of it so far, newest first. For one thread. */
+/** The criteria of one key lookup and its results so far, newest first. Not thread-safe. */
 final class KeyQuery {
     private final long keyHash;
     private final long fromTimeMs;
@@ -20,10 +20,9 @@ final class KeyQuery {
         this.bounds = bounds;
     }
 
-    /** The times to look in, both included. */
+    /** A time range, inclusive at both ends. */
     record KeyTimes(long fromMs, long toMs) {}
 
-    /** Begins again. */
     void restart() {
         found.clear();
     }
@@ -44,7 +43,7 @@ final class KeyQuery {
         return toTimeMs;
     }
 
-    /** Takes an entry that is older than those before, when it is what is looked for. */
+    /** Adds the entry to the results if it matches. Entries must be offered newest first. */
     void offer(long hash, long position, long timeMs) {
         boolean matches = hash == keyHash
                 && timeMs >= fromTimeMs

@@ -8,7 +8,7 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** An open run file. Any thread may read it between {@link #tryUse} and {@link #release}. */
+/** An open, reference-counted run file. Any thread may read it between {@link #tryUse} and {@link #release}. */
 final class KeyRun {
     private final LogDirectory directory;
     private final StorageFile file;
@@ -23,7 +23,11 @@ final class KeyRun {
         this.span = span;
     }
 
-    /** @throws IndexDamagedException when it is no whole run; its entries are not read */
+    /**
+     * Opens a run without reading its entries.
+     *
+     * @throws IndexDamagedException if its header, size or name is invalid
+     */
     static KeyRun open(LogDirectory directory, String name) throws IOException {
         StorageFile file = directory.open(name, OpenMode.READ);
         try {
@@ -46,7 +50,7 @@ final class KeyRun {
         return span;
     }
 
-    /** Its entries are not what was written. It stays in use as it is: what a lookup finds is checked by the caller. */
+    /** Excludes a corrupt run from merging. Lookups still use it, because callers verify the results. */
     void markDamaged() {
         damaged = true;
     }
@@ -55,12 +59,12 @@ final class KeyRun {
         return !damaged && span.level() == level && span.lastPosition() < endPosition;
     }
 
-    /** @return a reader of its entries, for the time of its use */
+    /** Returns a cursor that is valid while the caller holds a reference. */
     KeyRunCursor cursor(int pageEntryCount) {
         return new KeyRunCursor(file, span.count(), pageEntryCount);
     }
 
-    /** @return false when the run is gone; then there is a newer view without it */
+    /** Acquires a reference. Returns false if the run is closed, in which case a newer view exists. */
     boolean tryUse() {
         int known = users.get();
         while (known > 0) {
@@ -85,7 +89,7 @@ final class KeyRun {
         }
     }
 
-    /** Nobody finds it any more; its file is deleted once the last reader has finished. */
+    /** Releases the index's reference; the file is deleted when the last reader finishes. */
     void retire() {
         deleteAtEnd = true;
         release();
@@ -106,7 +110,7 @@ final class KeyRun {
         }
     }
 
-    /** Looks for those of which nothing was found in what is newer. */
+    /** Looks up the hashes that were not found in newer runs. */
     void findNewest(KeyBatch batch, LogBounds bounds) throws IOException {
         KeyRunCursor cursor = cursor(KeyRunCursor.LOOKUP_PAGE_ENTRY_COUNT);
         for (int i = 0; i < batch.count(); i++) {

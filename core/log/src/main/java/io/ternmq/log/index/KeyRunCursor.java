@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
-/** Reads entries of a run, a page at a time. For one thread. */
+/** Reads the entries of a run, one page at a time. Not thread-safe. */
 final class KeyRunCursor {
     /** A page of about 4 KiB. */
     static final int LOOKUP_PAGE_ENTRY_COUNT = 170;
@@ -26,7 +26,7 @@ final class KeyRunCursor {
         this.page = ByteBuffer.allocate(pageEntryCount * KeyRunLayout.ENTRY_BYTES);
     }
 
-    /** Goes to entry {@code i}, which exists. */
+    /** Moves to entry {@code i}, which must exist. */
     void moveTo(long i) throws IOException {
         long wantedPageNo = i / pageEntryCount;
         if (wantedPageNo != pageNo) {
@@ -35,7 +35,7 @@ final class KeyRunCursor {
         index = (int) (i % pageEntryCount) * KeyRunLayout.ENTRY_BYTES;
     }
 
-    /** Goes to the entry behind this one, which exists. */
+    /** Moves to the next entry, which must exist. */
     void moveToNext() throws IOException {
         index += KeyRunLayout.ENTRY_BYTES;
         if (index == page.limit()) {
@@ -50,13 +50,13 @@ final class KeyRunCursor {
         page.clear().limit(wantedCount * KeyRunLayout.ENTRY_BYTES);
         int readBytes = file.read(page, KeyRunLayout.HEADER_BYTES + first * KeyRunLayout.ENTRY_BYTES);
         if (readBytes < page.limit()) {
-            throw new EOFException("run of keys: " + readBytes + " bytes (expected: " + page.limit() + ")");
+            throw new EOFException("key run: " + readBytes + " bytes (expected: " + page.limit() + ")");
         }
         pageNo = wantedPageNo;
         crc.update(page.flip());
     }
 
-    /** @return the CRC-32C of all pages in the order in which they were read; of the entries, when each was read once */
+    /** Returns the CRC-32C of all pages in read order; after one sequential pass, this is the CRC of the entries. */
     int crcOfPages() {
         return (int) crc.getValue();
     }
@@ -73,9 +73,12 @@ final class KeyRunCursor {
         return page.getLong(index + KeyRunLayout.TIME);
     }
 
-    /** @return the first entry that is behind all with this prefix up to this time; the count when none is */
+    /**
+     * Returns the index of the first entry that sorts after the given prefix and time, or the entry count if there is
+     * none.
+     */
     long firstBehind(long prefix, long timeMs) throws IOException {
-        // Hashes are spread evenly, so it is near where its prefix says, and few pages have to be read.
+        // Hashes are uniformly distributed, so interpolating from the prefix saves page reads.
         long guess = (long) ((double) prefix / (double) KeyRunLayout.PREFIX_END * (double) count);
         long margin = (long) Math.sqrt((double) count) + 1;
         long low = guess - margin;

@@ -6,11 +6,11 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/** Finds the runs in a folder after a start, and clears away what a crash left half done. */
+/** Opens the run files at startup and deletes those that a crash left incomplete or redundant. */
 final class KeyRunFiles {
     private KeyRunFiles() {}
 
-    /** @return the runs, oldest first and none twice */
+    /** Returns the runs, oldest first and without overlaps. */
     static List<KeyRun> open(LogDirectory directory) throws IOException {
         List<KeyRun> found = new ArrayList<>();
         for (String name : directory.list()) {
@@ -21,7 +21,7 @@ final class KeyRunFiles {
         return withoutParts(found);
     }
 
-    /** Damage needs no word here: the gap that is left is found when the chain of runs is checked. */
+    /** Deletes a corrupt run silently; the resulting gap is detected when the chain of runs is checked. */
     private static void openOrDelete(LogDirectory directory, String name, List<KeyRun> found) throws IOException {
         try {
             found.add(KeyRun.open(directory, name));
@@ -30,7 +30,7 @@ final class KeyRunFiles {
         }
     }
 
-    /** A crash can leave a merged run and the parts it was made of. */
+    /** A crash can leave both a merged run and its inputs. */
     private static List<KeyRun> withoutParts(List<KeyRun> found) {
         Comparator<KeyRun> byPosition =
                 Comparator.comparingLong(run -> run.span().firstPosition());

@@ -4,18 +4,16 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /**
- * A run of keys: an immutable file, big-endian. Its entries are sorted by the upper 47 bits of the hash, and those with
- * the same by position; since time never goes back in a log, these are in the order of time as well.
- *
+ * Byte layout of a key run, an immutable big-endian file. Entries are sorted by the upper 47 bits of the hash and then
+ * by position, which is also time order because log timestamps never decrease.
  * <pre>
  *   0       4        6       8       16               24              32
  *   +-------+--------+-------+-------+----------------+---------------+
  *   | magic | format | level | count | first position | last position |
  *   +-------+--------+-------+-------+-----+----------+-----+---------+
- *   | last position of the run before     | min time | max time | CRC-32C of entries | CRC-32C of this header |
+ *   | last position of the previous run    | min time | max time | CRC-32C of entries | CRC-32C of this header |
  *   +--------------------------------------+----------+----------+--------------------+------------------------+
  *   32                                     40         48         56                   60                       64
- *
  *   entry: hash u64 | position u64 | time ms u64
  * </pre>
  */
@@ -41,15 +39,15 @@ final class KeyRunLayout {
     static final int TIME = POSITION + Long.BYTES;
     static final int ENTRY_BYTES = TIME + Long.BYTES;
 
-    /** How many low bits of a hash do not count for the order: a buffer's entry number fits into their place. */
+    /** Number of low hash bits ignored for sorting; the sorter stores a buffer entry's number there. */
     static final int UNSORTED_BITS = 17;
 
-    /** Prefixes are less. */
+    /** Exclusive upper bound of prefixes. */
     static final long PREFIX_END = 1L << (Long.SIZE - UNSORTED_BITS);
 
     private KeyRunLayout() {}
 
-    /** @return what entries are sorted by; not negative */
+    /** Returns the non-negative sort key of a hash. */
     static long prefix(long hash) {
         return hash >>> UNSORTED_BITS;
     }

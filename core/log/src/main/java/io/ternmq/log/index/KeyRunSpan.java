@@ -4,13 +4,13 @@ import io.ternmq.log.storage.FileNames;
 import java.nio.ByteBuffer;
 
 /**
- * What a run's header says of its entries.
+ * The header of a key run.
  *
- * @param level how often its entries have been merged, roughly
- * @param count how many entries it holds
- * @param firstPosition from which position on; entries before the log's start may have been left out
- * @param lastPosition the position of the last record
- * @param positionBefore the last position in the run before this one, -1 when it is the first: a gap would show
+ * @param level roughly how many times its entries have been merged
+ * @param count the number of entries
+ * @param firstPosition start of the covered range; entries before the log start may have been dropped
+ * @param lastPosition position of the last record
+ * @param positionBefore last position of the previous run, or -1 for the first; used to detect gaps
  */
 record KeyRunSpan(
         int level,
@@ -25,7 +25,6 @@ record KeyRunSpan(
     private static final String NAME_PREFIX = "keys-";
     private static final int POSITION_DIGITS = 20;
 
-    /** @return the name of the file that holds this run */
     String fileName() {
         return NAME_PREFIX
                 + FileNames.padded(firstPosition, POSITION_DIGITS)
@@ -37,7 +36,6 @@ record KeyRunSpan(
         return name.startsWith(NAME_PREFIX);
     }
 
-    /** @return whether all of the other's records lie in this run's range */
     boolean contains(KeyRunSpan other) {
         return firstPosition <= other.firstPosition && other.lastPosition <= lastPosition;
     }
@@ -57,7 +55,11 @@ record KeyRunSpan(
         return header.putInt(KeyRunLayout.HEADER_CRC_AT, KeyRunLayout.headerCrc(header));
     }
 
-    /** @throws IndexDamagedException when it is not a whole header of this format */
+    /**
+     * Parses a header.
+     *
+     * @throws IndexDamagedException if it is incomplete, corrupt or of another format
+     */
     static KeyRunSpan fromHeader(ByteBuffer header) throws IndexDamagedException {
         if (header.limit() < KeyRunLayout.HEADER_BYTES
                 || header.getInt(KeyRunLayout.MAGIC_AT) != KeyRunLayout.MAGIC

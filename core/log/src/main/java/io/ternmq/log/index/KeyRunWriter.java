@@ -7,7 +7,9 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
-/** Writes a run: entries in order, then the header, a force, the name. Until then it does not exist. */
+/**
+ * Writes a run to a temporary file: sorted entries, then the header. The run exists only after the fsync and rename.
+ */
 final class KeyRunWriter implements AutoCloseable {
     private static final int BUFFER_ENTRY_COUNT = 2048;
 
@@ -50,7 +52,7 @@ final class KeyRunWriter implements AutoCloseable {
         return count;
     }
 
-    /** Gives the run its header and its name, both durable. */
+    /** Writes the header, fsyncs the file and durably renames it. */
     KeyRun finish(int level, long firstPosition, long lastPosition, long positionBefore) throws IOException {
         flush();
         KeyRunSpan span = new KeyRunSpan(

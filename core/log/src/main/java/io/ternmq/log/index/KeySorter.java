@@ -4,7 +4,7 @@ import io.ternmq.log.storage.LogDirectory;
 import java.io.IOException;
 import java.util.Arrays;
 
-/** Writes a sealed buffer as a sorted run. For one thread at a time. */
+/** Writes a sealed buffer as a sorted run. Not thread-safe. */
 final class KeySorter {
     private static final String UNFINISHED_NAME = "keys-sorted.tmp";
     private static final int NUMBER_MASK = KeyBuffer.ENTRY_COUNT_MAX - 1;
@@ -16,13 +16,13 @@ final class KeySorter {
         this.directory = directory;
     }
 
-    /** @param buffer has at least one entry */
+    /** Writes the buffer, which must not be empty. */
     KeyRun write(KeyBuffer buffer) throws IOException {
         int count = buffer.count();
         if (order.length < count) {
             order = new long[count];
         }
-        // The prefix of a hash above the entry's number: sorting these keeps entries with one prefix in log order.
+        // Sort by hash prefix (high bits), then entry number (low bits), which keeps equal prefixes in log order.
         for (int i = 0; i < count; i++) {
             order[i] = KeyRunLayout.prefix(buffer.hash(i)) << (KeyRunLayout.UNSORTED_BITS - 1) | i;
         }

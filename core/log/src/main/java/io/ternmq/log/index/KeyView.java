@@ -3,14 +3,11 @@ package io.ternmq.log.index;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * What a lookup has to look through, oldest first: runs, then buffers that are not sorted yet. Immutable; each change
- * is a new view.
- */
+/** An immutable snapshot of what a lookup searches, oldest first: runs, then unsorted buffers. */
 record KeyView(List<KeyRun> runs, List<BufferUse> buffers) {
     static final KeyView EMPTY = new KeyView(List.of(), List.of());
 
-    /** One use of a buffer that will be used again. */
+    /** One generation of a reusable buffer. */
     record BufferUse(KeyBuffer buffer, int use) {}
 
     KeyView withBuffer(KeyBuffer added) {
@@ -19,14 +16,14 @@ record KeyView(List<KeyRun> runs, List<BufferUse> buffers) {
         return new KeyView(runs, List.copyOf(grown));
     }
 
-    /** The oldest buffer has become this run. */
+    /** Returns a view in which the run replaces the oldest buffer. */
     KeyView withSorted(KeyRun run) {
         List<KeyRun> grown = new ArrayList<>(runs);
         grown.add(run);
         return new KeyView(List.copyOf(grown), buffers.subList(1, buffers.size()));
     }
 
-    /** Several neighbours have become one run. */
+    /** Returns a view in which the merged run replaces its inputs. */
     KeyView withMerged(List<KeyRun> parts, KeyRun merged) {
         List<KeyRun> left = new ArrayList<>(runs);
         left.add(left.indexOf(parts.get(0)), merged);
@@ -38,7 +35,7 @@ record KeyView(List<KeyRun> runs, List<BufferUse> buffers) {
         return new KeyView(runs.stream().filter(run -> !removed.contains(run)).toList(), buffers);
     }
 
-    /** @return false when a run is gone; none is in use then, and there is a newer view */
+    /** Acquires all runs, or none if one is closed; a newer view exists in that case. */
     boolean tryUseRuns() {
         for (int i = 0; i < runs.size(); i++) {
             if (!runs.get(i).tryUse()) {

@@ -1,10 +1,10 @@
 package io.ternmq.log.index;
 
-/** Between which positions the log may be read. Asked by readers on any thread, so both answers are volatile reads. */
+/** The readable range of the log. Called from any thread, so both methods are volatile reads. */
 public interface LogBounds {
-    /** @return the end of what is committed; entries at or behind it are not shown to readers. Never goes back */
+    /** Returns the end of the committed data; entries at or after it are invisible to readers. Never decreases. */
     long committedPosition();
 
-    /** @return the first position that is still in the log; entries before it are gone. Never goes back */
+    /** Returns the first retained position; earlier entries are deleted. Never decreases. */
     long startPosition();
 }

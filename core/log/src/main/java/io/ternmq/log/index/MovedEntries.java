@@ -6,21 +6,21 @@ import java.util.ArrayDeque;
 import java.util.Queue;
 
 /**
- * Puts entries of moved messages in their old places. Shard thread only.
+ * Updates index entries in place when their messages are moved. Shard thread only.
  *
- * <p>An entry that is overwritten cannot be taken back, and the files may reach the disk before the log does: were a move
- * noted at once, a power cut could leave an entry that points behind the log's end. So a move waits until its record is
- * on the disk and committed, and no row is written to a checkpoint while one waits.
+ * <p>An overwrite cannot be undone, and the index files may reach the disk before the log does, so an immediate update
+ * could leave an entry pointing past the log end after a power failure. A move therefore waits until its record is
+ * fsynced and committed, and no row is checkpointed while a move is pending.
  *
- * <p>While an index is made anew it meets moved messages whose neighbours are long gone: then the queue's list of blocks is
- * extended, downwards too, and blocks without a message are missing in it.
+ * <p>An index rebuild may meet moved messages whose neighbours were deleted long ago. The queue's block list is then
+ * extended, downwards too, and blocks without any message are left out.
  */
 final class MovedEntries {
     private final Blocks blocks;
     private final BlockAllocator allocator;
     private final Queue<Move> waiting = new ArrayDeque<>();
 
-    /** A message's new place. */
+    /** A message's new location. */
     record Move(int queueNo, long offset, long position, int size, int crc, int tagHash) {}
 
     MovedEntries(Blocks blocks, BlockAllocator allocator) {
@@ -28,22 +28,21 @@ final class MovedEntries {
         this.allocator = allocator;
     }
 
-    /** Takes a move whose record is not on the disk yet. */
+    /** Queues a move whose record is not yet durable. */
     void await(Move move) {
         waiting.add(move);
     }
 
-    /** @return how many moves wait */
     int waitingCount() {
         return waiting.size();
     }
 
-    /** The queue is deleted. */
+    /** Discards the pending moves of a deleted queue. */
     void drop(int queueNo) {
         waiting.removeIf(move -> move.queueNo() == queueNo);
     }
 
-    /** Puts the waiting moves before a position, which is on the disk and committed. */
+    /** Applies the pending moves before the position, which must be fsynced and committed. */
     void settle(QueueRows rows, long safePosition) {
         Move next = waiting.peek();
         while (next != null && next.position() < safePosition) {
@@ -53,12 +52,12 @@ final class MovedEntries {
         }
     }
 
-    /** Puts an entry in its place, and makes the place where there is none. */
+    /** Overwrites the entry, allocating its block if necessary. */
     void put(RowChunk chunk, Move move) {
         int row = move.queueNo() & RowChunk.ROW_MASK;
         long ordinal = BlockOrdinals.ordinalOf(move.offset());
         int block = blockFor(chunk, move.queueNo(), move.offset());
-        chunk.beginChange(row); // or a reader could copy one half of the old entry and one of the new
+        chunk.beginChange(row); // otherwise a reader could see a torn entry
         blocks.putEntry(
                 block,
                 (int) (move.offset() - BlockOrdinals.firstOffset(ordinal)),
@@ -112,7 +111,10 @@ final class MovedEntries {
         chunk.risingFrom(row, Math.max(chunk.risingFrom(row), minHint));
     }
 
-    /** Makes holes up to an offset; whole blocks of them are left out. In recovery only. The queue has a block. */
+    /**
+     * Fills the queue with holes up to an offset, omitting blocks that would hold only holes. Recovery only; the queue
+     * must have a block.
+     */
     void fill(RowChunk chunk, int queueNo, long newEnd) {
         int row = queueNo & RowChunk.ROW_MASK;
         long offset = chunk.end(row);
@@ -144,7 +146,7 @@ final class MovedEntries {
             blocks.putHoles(block, 0, BlockOrdinals.sizeOf(ordinal).entryCount());
             return block;
         } catch (IOException e) {
-            throw new UncheckedIOException("index: no room for another block", e);
+            throw new UncheckedIOException("index: failed to allocate a block", e);
         }
     }
 }

@@ -7,20 +7,20 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 
 /**
- * The n-th message of a queue → where its record is in the log. Queues are cheap: a row of 40 bytes, and 392 bytes of a
- * shared file once there is a message.
+ * Maps a queue offset to the log position of its record. Queues are cheap: a 40-byte row, plus 392 bytes of a shared
+ * file once there is a message.
  *
- * <p>The shard thread writes and sees its own entries at once ({@link #nextOffset}). {@link #minOffset},
- * {@link #maxOffset} and {@link #copy} may be called by any thread and show what lies between the log's start and the
- * committed position. {@link #forceFiles} and {@link #prepareRoom} belong to the maintenance thread.
+ * <p>The shard thread writes and sees its own entries immediately ({@link #nextOffset}). Any thread may call
+ * {@link #minOffset}, {@link #maxOffset} and {@link #copy}, which see the entries between the log start and the
+ * committed position. {@link #forceFiles} and {@link #prepareRoom} run on the maintenance thread.
  *
- * <p><b>Recovery.</b> {@link #open}, {@link #restoreSlice} for each slice, {@link #appendReplayed} and {@link #drop} for
- * the log from the lowest stamp on, {@link #recovered}. When that fails with an {@link IndexDamagedException}, or there
- * is no checkpoint: {@link #createEmpty}, {@link #restoreEnds} for each slice there is, the replay of all that the log
- * retains, {@link #recovered}.
+ * <p><b>Recovery.</b> Call {@link #open}, {@link #restoreSlice} for each slice, {@link #appendReplayed} and
+ * {@link #drop} for the log from the lowest stamp, then {@link #recovered}. Without a checkpoint, or after an
+ * {@link IndexDamagedException}, call {@link #createEmpty} and {@link #restoreEnds} for each slice, replay the whole
+ * retained log, then call {@link #recovered}.
  */
 public final class QueueIndex implements AutoCloseable {
-    /** How many offsets in a row may be without a record; more means that log and index contradict each other. */
+    /** Maximum number of consecutive holes; a larger gap means that the log and the index are inconsistent. */
     public static final int HOLES_MAX = 1 << 16;
 
     private static final int ROWS_SLICE = 1;
@@ -46,38 +46,34 @@ public final class QueueIndex implements AutoCloseable {
         this.moved = new MovedEntries(blocks, allocator);
     }
 
-    /**
-     * Opens the index files as they are, to be restored from a checkpoint.
-     *
-     * @param directory the folder of the index files
-     */
+    /** Opens the existing index files, to be restored from a checkpoint. */
     public static QueueIndex open(LogDirectory directory, LogBounds bounds) throws IOException {
         return new QueueIndex(Blocks.open(directory), bounds);
     }
 
     /**
-     * Gives up the block files and begins anew, to be filled by a replay of all that the log retains.
+     * Discards the block files and creates an empty index, to be filled by replaying the retained log.
      *
-     * @param directory the folder of the index files; no other index has them open
+     * @param directory the index directory; no other index may have it open
      */
     public static QueueIndex createEmpty(LogDirectory directory, LogBounds bounds) throws IOException {
         return new QueueIndex(Blocks.createEmpty(directory), bounds);
     }
 
-    /** @return the offset the next message of the queue gets, committed or not. Shard thread */
+    /** Returns the offset of the queue's next message, counting uncommitted messages too. Shard thread only. */
     public long nextOffset(int queueNo) {
         RowChunk chunk = rows.chunkOf(queueNo);
         return chunk == null ? 0 : chunk.end(queueNo & RowChunk.ROW_MASK);
     }
 
     /**
-     * Appends the queue's next entry. Shard thread.
+     * Appends the queue's next entry. Shard thread only.
      *
-     * @param position of the record; not before that of any entry appended earlier, in whatever queue
-     * @param size of the record in bytes, 0 for a hole
+     * @param position the record's position; must not decrease, across all queues
+     * @param size the record's size in bytes; 0 for a hole
      * @param crc CRC-32C of the whole record
-     * @param tagHash of the message's tag, 0 without one
-     * @throws UncheckedIOException when a new file was needed and could not be made; nothing has changed then
+     * @param tagHash hash of the message's tag; 0 if it has none
+     * @throws UncheckedIOException if a new file could not be created; the index is unchanged
      */
     public void append(int queueNo, long position, int size, int crc, int tagHash) {
         requireFollowing(queueNo, position, size);
@@ -117,23 +113,23 @@ public final class QueueIndex implements AutoCloseable {
         try {
             return allocator.allocate(size, owner);
         } catch (IOException e) {
-            throw new UncheckedIOException("index: no room for another file of " + size + " blocks", e);
+            throw new UncheckedIOException("index: failed to create a file of " + size + " blocks", e);
         }
     }
 
     private void requireFollowing(int queueNo, long position, int size) {
         if (position < newestPosition || size < 0) {
             throw new IndexMismatchException("queue " + queueNo + ": record of " + size + " bytes at " + position
-                    + " (expected: at or behind " + newestPosition + ")");
+                    + " (expected: at or after " + newestPosition + ")");
         }
     }
 
     /**
-     * Appends an entry that the log already has, during recovery. What the restored slice or an earlier replay knows is
-     * skipped. Offsets that are jumped over become holes; in a queue without entries they do not exist at all.
+     * Appends a replayed entry, unless the restored slice or an earlier replay already has it. Skipped offsets become
+     * holes, except in an empty queue, which simply starts at this offset.
      *
-     * @param offset what the log says the message's offset is
-     * @throws IndexMismatchException when it contradicts what the index holds
+     * @param offset the message's offset according to the log
+     * @throws IndexMismatchException if the entry contradicts the index
      */
     public void appendReplayed(int queueNo, long offset, long position, int size, int crc, int tagHash) {
         RowChunk chunk = rows.chunkToWrite(queueNo);
@@ -151,7 +147,7 @@ public final class QueueIndex implements AutoCloseable {
         if (offset >= chunk.end(row)) {
             return false;
         }
-        long comparable = Math.max(chunk.minHint(row), chunk.risingFrom(row)); // before it entries may have been moved
+        long comparable = Math.max(chunk.minHint(row), chunk.risingFrom(row)); // earlier entries may have been moved
         if (offset >= comparable && views.positionAt(chunk, row, offset) != position) {
             throw new IndexMismatchException("queue " + queueNo + ": offset " + offset + " at " + position
                     + " (expected: at " + views.positionAt(chunk, row, offset) + ")");
@@ -159,7 +155,7 @@ public final class QueueIndex implements AutoCloseable {
         return true;
     }
 
-    /** Holes get the position of the entry behind them, so that positions still do not fall. */
+    /** Holes get the position of the following entry, so that positions never decrease. */
     private void fillUpTo(RowChunk chunk, int queueNo, long offset, long position) {
         int row = queueNo & RowChunk.ROW_MASK;
         long holeCount = offset - chunk.end(row);
@@ -183,14 +179,14 @@ public final class QueueIndex implements AutoCloseable {
     }
 
     /**
-     * A message of the queue has a copy at a new position: same offset, from now on found there. The entry is changed by
-     * {@link #settleMoves}. Shard thread.
+     * Records that a message was copied to a new position with the same offset. {@link #settleMoves} updates the entry
+     * later. Shard thread only.
      *
-     * @param offset of a message that is in the index
-     * @param position of the copy; not before that of any entry appended earlier, in whatever queue
-     * @param size of the copy in bytes
+     * @param offset the offset of an indexed message
+     * @param position the copy's position; must not decrease, across all queues
+     * @param size the copy's size in bytes
      * @param crc CRC-32C of the copy
-     * @param tagHash of the message's tag, 0 without one
+     * @param tagHash hash of the message's tag; 0 if it has none
      */
     public void move(int queueNo, long offset, long position, int size, int crc, int tagHash) {
         requireFollowing(queueNo, position, size);
@@ -203,22 +199,22 @@ public final class QueueIndex implements AutoCloseable {
     }
 
     /**
-     * Lets readers find moved messages at their new positions, once their records cannot be lost any more. Shard thread.
+     * Points the entries of moved messages to their new positions, once those records are durable. Shard thread only.
      *
-     * @param safePosition records before it are on the disk and committed
-     * @return how many moves still wait; no checkpoint's slice may be written before there is none
+     * @param safePosition records before it are fsynced and committed
+     * @return the number of moves still pending; checkpoint slices may be written only when it is 0
      */
     public int settleMoves(long safePosition) {
         moved.settle(rows, safePosition);
         return moved.waitingCount();
     }
 
-    /** @return how many moves wait for {@link #settleMoves}. Shard thread */
+    /** Returns the number of moves waiting for {@link #settleMoves}. Shard thread only. */
     public int movesWaiting() {
         return moved.waitingCount();
     }
 
-    /** Takes a move that the log already has, during recovery. What a restored slice knows is skipped. */
+    /** Applies a replayed move, unless the restored slice already includes it. */
     public void moveReplayed(int queueNo, long offset, long position, int size, int crc, int tagHash) {
         RowChunk chunk = rows.chunkToWrite(queueNo);
         if (position >= chunk.stamp()) {
@@ -228,15 +224,15 @@ public final class QueueIndex implements AutoCloseable {
         }
     }
 
-    /** @return behind the last offset of the queue whose message may lie before the position. Any thread */
+    /** Returns the offset after the queue's last message that may be stored before the position. Thread-safe. */
     public long endBefore(int queueNo, long position) {
         return views.endBefore(queueNo, position);
     }
 
     /**
-     * The queue is deleted: it is empty and begins at 0. Shard thread, live or in recovery.
+     * Deletes the queue, so that it is empty and restarts at offset 0. Shard thread only, live or during recovery.
      *
-     * @param position of the record that says so; skipped when a restored slice knows it
+     * @param position the position of the deleting record; skipped if the restored slice already includes it
      */
     public void drop(int queueNo, long position) {
         RowChunk chunk = rows.chunkOf(queueNo);
@@ -248,63 +244,64 @@ public final class QueueIndex implements AutoCloseable {
     }
 
     /**
-     * Where a queue begins.
-     *
-     * @return the first offset that is retained, else {@link #maxOffset}; 0 of an unknown queue. Where messages were moved it
-     *     may be an earlier one for the moment after {@link LogBounds#startPosition} has changed. Any thread
+     * Returns the first retained offset, {@link #maxOffset} if there is none, or 0 for an unknown queue. In a queue
+     * with moved messages it may be too low shortly after {@link LogBounds#startPosition} advances. Thread-safe.
      */
     public long minOffset(int queueNo) {
         return views.minOffset(queueNo);
     }
 
-    /** @return the offset behind the last committed message; 0 of an unknown queue. Any thread */
+    /** Returns the offset after the last committed message, or 0 for an unknown queue. Thread-safe. */
     public long maxOffset(int queueNo) {
         return views.maxOffset(queueNo);
     }
 
     /**
-     * Copies committed entries, from {@code fromOffset} on or from the first retained offset when that is later. Any
-     * thread.
+     * Copies committed entries, starting at {@code fromOffset} or the first retained offset, whichever is higher.
+     * Thread-safe.
      *
-     * @param countMax at most so many, and at most what {@code dst} holds
-     * @param dst is overwritten; its {@link IndexEntries#firstOffset} says where it begins. Holes are in it, too, but for long
-     *     runs of them at the beginning
-     * @return how many were copied; 0 when there is none at or behind {@link IndexEntries#firstOffset} yet
+     * @param countMax maximum number to copy; also limited by the capacity of {@code dst}
+     * @param dst overwritten; {@link IndexEntries#firstOffset} gives its start. Includes holes, except long leading
+     *     runs
+     * @return the number copied; 0 if there is no entry at or after {@link IndexEntries#firstOffset} yet
      */
     public int copy(int queueNo, long fromOffset, int countMax, IndexEntries dst) {
         return views.copy(queueNo, fromOffset, countMax, dst);
     }
 
     /**
-     * Frees blocks whose entries all lie before the log's start. Shard thread.
+     * Frees blocks whose entries all precede the log start. Shard thread only.
      *
-     * @param rowCountMax how many queues to look at in this call
-     * @return how many were looked at; 0 when nothing is left to do until the start moves
+     * @param rowCountMax maximum number of queues to examine
+     * @return the number examined; 0 if there is nothing to do until the log start advances
      */
     public int sweep(int rowCountMax) {
         return sweep.sweep(rowCountMax);
     }
 
     /**
-     * A checkpoint begins; its slices are what there is now. Shard thread.
+     * Begins a checkpoint and fixes its slice count. Shard thread only.
      *
-     * @param number of the checkpoint, not less than that of any before; its position will do
+     * @param number a checkpoint number that never decreases, such as its position
      */
     public void checkpointBegun(long number) {
         allocator.checkpointBegun(number);
         sliceCount = rows.chunkCount() + 1;
     }
 
-    /** @return how many slices the checkpoint that has begun last consists of */
+    /** Returns the slice count of the most recently begun checkpoint. */
     public int sliceCount() {
         return sliceCount;
     }
 
-    /** Writes one slice, as of now. Shard thread. Slices are written in order: the last one tells of the rest. */
+    /**
+     * Writes the current content of one slice. Slices must be written in order, because the last one depends on the
+     * others. Shard thread only.
+     */
     public void writeSlice(int slice, SliceOutput out) {
         if (moved.waitingCount() > 0) {
             throw new IllegalStateException(
-                    "moves that wait: " + moved.waitingCount() + " (expected: none, in a slice)");
+                    "pending moves: " + moved.waitingCount() + " (expected: none while a slice is written)");
         }
         boolean isLast = slice == sliceCount - 1;
         out.writeByte(isLast ? ALLOCATOR_SLICE : ROWS_SLICE);
@@ -318,18 +315,18 @@ public final class QueueIndex implements AutoCloseable {
     }
 
     /**
-     * The checkpoint is on the disk, verified, and kept together with the one completed before it. Shard thread. One that
-     * failed is simply never completed.
+     * Called on the shard thread when the checkpoint is durable and verified; it is retained along with its
+     * predecessor. Not called for a failed checkpoint.
      */
     public void checkpointCompleted(long number) {
         allocator.checkpointCompleted(number);
     }
 
     /**
-     * Takes a slice of the checkpoint in, during recovery; all of them in the order in which they were written.
+     * Restores a checkpoint slice during recovery. Slices must be passed in the order written.
      *
-     * @param stamp the slice holds the effect of all records before this position
-     * @throws IndexDamagedException when the index files do not fit; this index is of no use then
+     * @param stamp the slice includes all records before this position
+     * @throws IndexDamagedException if the index files do not match; the index must then be rebuilt
      */
     public void restoreSlice(SliceInput in, long stamp) throws IOException {
         boolean isLast = in.readByte() == ALLOCATOR_SLICE;
@@ -353,10 +350,10 @@ public final class QueueIndex implements AutoCloseable {
     }
 
     /**
-     * Takes from a slice only where its queues ended, so that a queue of which nothing is retained goes on where it was.
-     * For an index that was just made by {@link #createEmpty}.
+     * Restores only the end offsets from a slice, so that a queue with no retained message continues at its old
+     * offset. For an index just created by {@link #createEmpty}.
      *
-     * @param stamp the slice holds the effect of all records before this position
+     * @param stamp the slice includes all records before this position
      */
     public void restoreEnds(SliceInput in, long stamp) throws IOException {
         boolean isLast = in.readByte() == ALLOCATOR_SLICE;
@@ -368,14 +365,14 @@ public final class QueueIndex implements AutoCloseable {
         }
     }
 
-    /** The replay is over. Shard thread. */
+    /** Called on the shard thread when replay has finished. */
     public void recovered() throws IOException {
         endsBefore.forEach(this::raiseEnd);
         endsBefore.clear();
         blocks.deleteUnfinished();
     }
 
-    /** What is missing up to the former end is either before the log's start or damaged. */
+    /** Offsets missing up to the previous end were either deleted by retention or corrupt. */
     private void raiseEnd(int queueNo, long end) {
         RowChunk chunk = rows.chunkToWrite(queueNo);
         if (chunk.end(queueNo & RowChunk.ROW_MASK) < end) {
@@ -384,10 +381,10 @@ public final class QueueIndex implements AutoCloseable {
     }
 
     /**
-     * Makes sure that the next appends need no new file, as far as {@link BlockAllocator#COMMAND_BLOCKS} blocks of each size go.
-     * Shard thread.
+     * Ensures that {@link BlockAllocator#COMMAND_BLOCKS} blocks of each size can be allocated without a new file.
+     * Shard thread only.
      *
-     * @return false when one is needed and the disk has no room for it
+     * @return false if a file is needed and the disk is full
      */
     public boolean makeRoom() {
         try {
@@ -398,7 +395,7 @@ public final class QueueIndex implements AutoCloseable {
         }
     }
 
-    /** Makes the next block files ahead of their need. Maintenance thread. */
+    /** Preallocates the next block files. Maintenance thread only. */
     public void prepareRoom() throws IOException {
         for (BlockSize size : BlockSize.values()) {
             if (allocator.isShort(size)) {
@@ -408,14 +405,14 @@ public final class QueueIndex implements AutoCloseable {
     }
 
     /**
-     * Returns once all that was appended before is on the disk. Maintenance thread: after the last slice of a checkpoint
-     * was written and before the checkpoint gets its name.
+     * Fsyncs everything appended so far. Called on the maintenance thread after a checkpoint's last slice is written
+     * and before its file is renamed.
      */
     public void forceFiles() throws IOException {
         blocks.force();
     }
 
-    /** No thread may read any more. */
+    /** Closes the index; no thread may be reading it. */
     @Override
     public void close() {
         rows.close();

@@ -4,18 +4,18 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rows of all queues, found through a table of chunks that is copied when it grows. The shard thread adds chunks,
- * any thread finds them.
+ * The rows of all queues, in a copy-on-write table of chunks. The shard thread adds chunks; any thread may look them
+ * up.
  */
 final class QueueRows implements AutoCloseable {
     private volatile @Nullable RowChunk[] chunks = new RowChunk[0];
 
-    /** @return how many chunks the table has room for, the missing ones included */
+    /** Returns the length of the table, including missing chunks. */
     int chunkCount() {
         return chunks.length;
     }
 
-    /** @return the chunk that holds the queue's row; null when no queue in its range was ever written to */
+    /** Returns the chunk with the queue's row, or null if no queue in its range was ever written. */
     @Nullable
     RowChunk chunkOf(int queueNo) {
         @Nullable RowChunk[] all = chunks;
@@ -23,13 +23,12 @@ final class QueueRows implements AutoCloseable {
         return chunkNo < all.length ? all[chunkNo] : null;
     }
 
-    /** @return the chunk with that number; null when there is none */
     @Nullable
     RowChunk chunk(int chunkNo) {
         return chunkOf(chunkNo << RowChunk.ROW_COUNT_SHIFT);
     }
 
-    /** Writer only. Makes the chunk when it is missing. */
+    /** Returns the queue's chunk, creating it if necessary. Writer thread only. */
     RowChunk chunkToWrite(int queueNo) {
         RowChunk chunk = chunkOf(queueNo);
         return chunk == null ? addChunk(chunkNoOf(queueNo)) : chunk;
@@ -50,7 +49,7 @@ final class QueueRows implements AutoCloseable {
         return queueNo >>> RowChunk.ROW_COUNT_SHIFT;
     }
 
-    /** No thread may read any more. */
+    /** Frees the rows; no thread may be reading them. */
     @Override
     public void close() {
         for (RowChunk chunk : chunks) {

@@ -1,11 +1,11 @@
 package io.ternmq.log.index;
 
 /**
- * Retention: frees blocks whose entries all lie before the log's start, some rows at a time, and notes in each row where
- * the retained ones begin. Shard thread only.
+ * Applies retention to the queue index incrementally: frees blocks whose entries all precede the log start, and
+ * records each row's first retained offset. Shard thread only.
  */
 final class QueueSweep {
-    /** What looking through a block costs, in rows. */
+    /** The cost of scanning one block, in rows. */
     private static final int ROWS_A_BLOCK = 64;
 
     private final QueueRows rows;
@@ -15,7 +15,7 @@ final class QueueSweep {
     private long sweptPosition;
     private long passPosition;
     private long nextQueueNo;
-    /** Where the sweep is within a queue of which messages were moved; 0 at its beginning. */
+    /** Progress within a queue that has moved messages; 0 at its start. */
     private long nextOrdinal;
 
     private final IndexEntries scratch = new IndexEntries(1);
@@ -27,7 +27,7 @@ final class QueueSweep {
         this.bounds = bounds;
     }
 
-    /** @return how many rows were looked at; 0 when all have been since the start moved last */
+    /** Returns the number of rows examined, or 0 if all were swept since the log start last advanced. */
     int sweep(int rowCountMax) {
         if (nextQueueNo == 0) {
             passPosition = bounds.startPosition();
@@ -59,9 +59,10 @@ final class QueueSweep {
     }
 
     /**
-     * Frees the next whole block of the part with moved messages when nothing in it is retained, though what is before it may be.
+     * Frees the next whole block in the range with moved messages if it has no retained entry, even if earlier blocks
+     * do.
      *
-     * @return false when there is no further one
+     * @return false if there are no more such blocks
      */
     private boolean sweepBlock(RowChunk chunk, int row) {
         long ordinal = Math.max(nextOrdinal, chunk.firstOrdinal(row));
@@ -96,7 +97,7 @@ final class QueueSweep {
             removeBefore(chunk, row, min);
         }
         if (moved && min >= chunk.risingFrom(row)) {
-            chunk.risingFrom(row, 0); // a reader who finds it gone a little early or late sees the same
+            chunk.risingFrom(row, 0); // readers get the same result whether they see this store early or late
         }
     }
 
@@ -111,7 +112,7 @@ final class QueueSweep {
         free(freed);
     }
 
-    /** Takes all blocks of a row away, whatever lies in them; its next message gets offset 0. */
+    /** Frees all blocks of a row; its next message gets offset 0. */
     void drop(RowChunk chunk, int row) {
         int[] freed = blocksOf(chunk, row, chunk.blockCount(row));
         chunk.reset(row, 0);
@@ -126,7 +127,7 @@ final class QueueSweep {
         return handles;
     }
 
-    /** Only once the row does not name them any more, see {@link RowChunk}. */
+    /** Call only after the row no longer references the blocks; see {@link RowChunk}. */
     private void free(int[] handles) {
         for (int handle : handles) {
             if (handle != Blocks.NONE) {

@@ -1,18 +1,19 @@
 package io.ternmq.log.index;
 
 /**
- * What readers see of the queues: the entries from the log's start to the committed position. Any thread. How a reader
- * gets along with the writer without a lock is told in {@link RowChunk}.
+ * The readers' view of the queues: entries from the log start to the committed position. Thread-safe; {@link RowChunk}
+ * describes the lock-free protocol.
  *
- * <p>Positions do not fall within a queue, holes included, so both ends are found by binary search. Where messages were
- * moved that holds only from {@link RowChunk#risingFrom} on. Before it everything is committed, what is gone is stepped
- * over entry by entry or, where the sweep has been, block by block, and the beginning is a lower bound until then.
+ * <p>Positions never decrease within a queue, including holes, so both ends are found by binary search. In a queue
+ * with moved messages this holds only from {@link RowChunk#risingFrom}. Earlier entries are all committed; deleted
+ * ones are skipped one by one, or block by block after a sweep, and until that sweep the min offset is only a lower
+ * bound.
  */
 final class QueueViews {
-    /** Where a search ends that met a row in the middle of a change. What it says is thrown away. */
+    /** Placeholder for a read that raced with a row change; the result is discarded. */
     private static final long ANY = 0;
 
-    /** So many entries of messages that are gone are passed over in one step at most; then the reader sees some as holes. */
+    /** Maximum number of deleted entries skipped in one step; the reader sees any further ones as holes. */
     private static final int SKIPPED_MAX = 1 << 16;
 
     private final QueueRows rows;
@@ -94,10 +95,10 @@ final class QueueViews {
     }
 
     /**
-     * Lets {@code dst} begin at {@code fromOffset} or, when nothing is there any more, at the first retained offset behind
-     * it; nothing is searched where most reads begin.
+     * Starts {@code dst} at {@code fromOffset} or, if that message is deleted, at the next retained offset. The common
+     * case needs no search.
      *
-     * @return where it begins
+     * @return the start offset
      */
     private long firstRetained(RowChunk chunk, int row, long fromOffset, long end, IndexEntries dst) {
         long offset = Math.max(fromOffset, chunk.minHint(row));
@@ -113,7 +114,10 @@ final class QueueViews {
         return dst.firstOffset();
     }
 
-    /** Lets {@code dst} begin behind what is gone, or where it grows tired of looking; in the part with moved messages. */
+    /**
+     * In the range with moved messages, starts {@code dst} after the deleted entries, skipping at most
+     * {@link #SKIPPED_MAX}.
+     */
     private void skipGone(RowChunk chunk, int row, long fromOffset, IndexEntries dst) {
         long end = chunk.end(row);
         long movedEnd = Math.min(chunk.risingFrom(row), end);
@@ -142,11 +146,7 @@ final class QueueViews {
         return min < chunk.risingFrom(row) ? min : firstAtOrBehind(chunk, row, min, end, bounds.startPosition());
     }
 
-    /**
-     * Finds the part of a queue that may lie before a position. Any thread.
-     *
-     * @return behind the last offset whose entry may be before it
-     */
+    /** Returns the offset after the queue's last entry that may precede the position. */
     long endBefore(int queueNo, long position) {
         RowChunk chunk = rows.chunkOf(queueNo);
         if (chunk == null) {
@@ -164,7 +164,7 @@ final class QueueViews {
         }
     }
 
-    /** What is not committed yet is a short piece at the end, so the search goes back from there in growing steps. */
+    /** Uncommitted entries are a short suffix, so this gallops backwards from the end. */
     private long maxOffset(RowChunk chunk, int row, long end) {
         long committedPosition = bounds.committedPosition();
         long low = Math.min(end, Math.max(chunk.minHint(row), chunk.risingFrom(row)));
@@ -179,7 +179,7 @@ final class QueueViews {
         return low;
     }
 
-    /** @return the first offset in [low, high) whose entry is at or behind {@code position}, else {@code high} */
+    /** Returns the first offset in [low, high) whose entry is at or after {@code position}, or {@code high}. */
     private long firstAtOrBehind(RowChunk chunk, int row, long low, long high, long position) {
         long first = low;
         long last = high;
@@ -203,22 +203,28 @@ final class QueueViews {
         return block == Blocks.NONE ? ANY : blocks.position(block, (int) (offset - BlockOrdinals.firstOffset(ordinal)));
     }
 
-    /** @return the first retained offset, committed or not, else the end. For the writer, who meets no change */
+    /**
+     * Returns the first retained offset, committed or not, or the end. Writer thread only, so it needs no version
+     * check.
+     */
     long firstRetained(RowChunk chunk, int row) {
         return minOffset(chunk, row, chunk.end(row));
     }
 
     /**
-     * As {@link #firstRetained(RowChunk, int)} where messages were moved; at least nearer to it than before.
+     * Like {@link #firstRetained(RowChunk, int)} for a queue with moved messages, but may return only an improved
+     * lower bound.
      *
-     * @param scratch is overwritten
+     * @param scratch overwritten
      */
     long firstRetainedOfMoved(RowChunk chunk, int row, IndexEntries scratch) {
         skipGone(chunk, row, chunk.minHint(row), scratch);
         return scratch.firstOffset();
     }
 
-    /** @return whether no entry of a block is retained, whose offsets all lie before {@link RowChunk#risingFrom}. Writer only */
+    /**
+     * Returns whether a block that ends before {@link RowChunk#risingFrom} has no retained entry. Writer thread only.
+     */
     boolean isGone(RowChunk chunk, int row, long ordinal) {
         long offset = Math.max(chunk.minHint(row), BlockOrdinals.firstOffset(ordinal));
         long end = BlockOrdinals.firstOffset(ordinal + 1);

@@ -12,32 +12,32 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rows of 4,096 queues with consecutive numbers, 40 bytes each and off the heap; also what one checkpoint slice
- * holds. The shard thread writes, any thread reads.
- *
+ * The off-heap rows of 4,096 consecutively numbered queues, 40 bytes each; also the unit of one checkpoint slice. The
+ * shard thread writes, and any thread reads.
  * <pre>
  *   0          8            16                           24                                36        40
  *   +----------+------------+----------------------------+-----------+---------+-----------+---------+
  *   | end      | min hint   | first ordinal, block count | block     | block   | block     | version |
  *   +----------+------------+----------------------------+-----------+---------+-----------+---------+
  * </pre>
+ * A row holds up to three block handles inline. A longer list is kept in a side array, as is, for a queue with moved
+ * messages, the offset from which its positions ascend.
  *
- * A row has the handles of up to three blocks itself; a longer list is an array beside it, and so is, for a queue of which
- * messages were moved, the offset from which its positions rise.
+ * <p><b>Why readers need no lock.</b> Each row is a seqlock. Its version is odd while the writer changes anything but
+ * the end, or overwrites the entry of a moved message ({@link #beginChange}, {@link #endChange}). A reader gets an
+ * even version ({@link #stableVersion}), reads the row and entries, and retries if the version has changed
+ * ({@link #isStill}).
  *
- * <p><b>Why readers need no lock.</b> A row's version is odd while the writer changes more of it than its end, or
- * overwrites an entry of the queue in place because its message was moved, and even otherwise ({@link #beginChange}, {@link #endChange}). A reader takes an even version ({@link #stableVersion}),
- * reads row and entries, and asks at the end whether the version is still the same ({@link #isStill}); if not it
- * begins again. That also answers whether the blocks it copied from were still the queue's own: to free a block the
- * writer first changes its owner's row, and only later can the block get another owner and other entries. In the
- * writer's program order: version (odd), release fence, row, version (even, release), ..., entries of the next owner.
- * So a reader that has seen one byte of a next owner's entry, and passes its acquire fence after that, must also see
- * the version that was written before. Within one version the end only grows, and it is released after the entry it
- * covers and acquired before the entry is read; an entry before the end is overwritten between versions only, so that nobody
- * copies one half of the old one and one of the new. Two things change within a version: the end, and where positions rise
- * from once nothing before it is left, which a reader may find early or late. A change of a row that takes several steps, each with
- * a version of its own, is made only while nobody reads. What a reader finds in the middle of a change makes no sense, but it
- * never leads outside the memory of the files: handles are released after the file of their block was added.
+ * <p>This also proves that the blocks read still belonged to the queue, because the writer changes the owner's row
+ * before a block can be reused. The writer's program order is: version (odd), release fence, row, version (even,
+ * release), ..., entries of the next owner. A reader that saw any byte of the next owner's entries and then passes its
+ * acquire fence must therefore see the new version.
+ *
+ * <p>Only two values change within a version. The end only grows; it is released after the entry it covers and
+ * acquired before that entry is read. The ascending offset is cleared once no earlier entry is retained, and readers
+ * may see that early or late. Entries before the end are overwritten only between versions, so they are never read
+ * torn. Changes that span several versions are made only while there are no readers. Values read during a change are
+ * meaningless but never point outside the mapped files, because a handle is released only after its file was added.
  */
 final class RowChunk implements AutoCloseable {
     static final int ROW_COUNT_SHIFT = 12;
@@ -60,41 +60,39 @@ final class RowChunk implements AutoCloseable {
 
     private final UnsafeBuffer rows = new UnsafeBuffer(ByteBuffer.allocateDirect(ROW_COUNT * ROW_BYTES));
     private volatile @Nullable AtomicReferenceArray<@Nullable AtomicIntegerArray> lists;
-    /** Only in a chunk of which a message was moved. */
+    /** Allocated only once a message in this chunk has been moved. */
     private volatile @Nullable AtomicLongArray risingFrom;
 
     private long stamp;
 
-    /** @return the position up to which a restored slice knew the log; 0 without one. Writer only */
+    /** Returns the log position that the restored slice covered, or 0 if there was none. Writer thread only. */
     long stamp() {
         return stamp;
     }
 
-    /** Writer only. */
+    /** Writer thread only. */
     void stamp(long position) {
         stamp = position;
     }
 
-    /** @return the offset the queue's next message gets */
+    /** Returns the offset of the queue's next message. */
     long end(int row) {
         return rows.getLongAcquire(row * ROW_BYTES + END);
     }
 
-    /** Writer only; the entries before {@code end} have been written. */
+    /** Publishes the end; all entries before it must be written. Writer thread only. */
     void publishEnd(int row, long end) {
         rows.putLongRelease(row * ROW_BYTES + END, end);
     }
 
-    /** @return an offset that is not behind the first retained one, and not before the first that has an entry */
+    /** Returns a lower bound for the first retained offset. It never precedes the first offset with an entry. */
     long minHint(int row) {
         return rows.getLong(row * ROW_BYTES + MIN_HINT);
     }
 
     /**
-     * Positions rise from this offset on; before it entries may have been moved, so that they lie in any order, and blocks
-     * may be missing. No entry before it is uncommitted.
-     *
-     * @return 0 when nothing was moved
+     * Returns the offset from which positions ascend, or 0 if no message was moved. Earlier entries are all committed,
+     * but their positions may be unordered and their blocks missing.
      */
     long risingFrom(int row) {
         AtomicLongArray known = risingFrom;
@@ -102,8 +100,9 @@ final class RowChunk implements AutoCloseable {
     }
 
     /**
-     * Writer only. An offset above the present one is set between {@link #beginChange} and {@link #endChange}, or while nobody
-     * reads; 0 at any time once nothing before the present one is retained: a reader then finds the same with either.
+     * Writer thread only. Raise the offset only between {@link #beginChange} and {@link #endChange}, or while there
+     * are no readers. It may be set to 0 at any time once no earlier entry is retained, since readers get the same
+     * result either way.
      */
     void risingFrom(int row, long offset) {
         AtomicLongArray known = risingFrom;
@@ -117,22 +116,15 @@ final class RowChunk implements AutoCloseable {
         known.setRelease(row, offset);
     }
 
-    /** @return the ordinal of the first block in the list */
     long firstOrdinal(int row) {
         return rows.getLong(row * ROW_BYTES + SHAPE) >>> BLOCK_COUNT_BITS;
     }
 
-    /** @return how many blocks the queue has */
     int blockCount(int row) {
         return (int) rows.getLong(row * ROW_BYTES + SHAPE) & BLOCK_COUNT_MAX;
     }
 
-    /**
-     * Finds a block.
-     *
-     * @return its handle; {@link Blocks#NONE} when the queue has no block of that ordinal, because it is outside the list
-     *     or because nothing in it is left
-     */
+    /** Returns a block's handle, or {@link Blocks#NONE} if the ordinal is outside the list or the block was freed. */
     int block(int row, long ordinal) {
         long shape = rows.getLongAcquire(row * ROW_BYTES + SHAPE);
         long i = ordinal - (shape >>> BLOCK_COUNT_BITS);
@@ -141,7 +133,7 @@ final class RowChunk implements AutoCloseable {
             return Blocks.NONE;
         }
         int block = count <= INLINE_BLOCK_COUNT ? rows.getIntAcquire(inlineBlock(row, (int) i)) : listed(row, (int) i);
-        // In the middle of a change a reader can find a neighbour's block here: at least its size must be right.
+        // During a change a reader may get a neighbouring block; checking its size keeps the access in bounds.
         return Blocks.sizeOf(block) == BlockOrdinals.sizeOf(ordinal) ? block : Blocks.NONE;
     }
 
@@ -151,38 +143,38 @@ final class RowChunk implements AutoCloseable {
         return list == null || i >= list.length() ? Blocks.NONE : list.getAcquire(i);
     }
 
-    /** @return an even version; waits for the few stores of a change to be over */
+    /** Returns an even version, spinning while a change is in progress. */
     int stableVersion(int row) {
         int version = rows.getIntAcquire(row * ROW_BYTES + VERSION);
         for (int spins = 0; (version & 1) != 0; spins++) {
             if (spins < SPINS_BEFORE_PARK) {
                 Thread.onSpinWait();
             } else {
-                LockSupport.parkNanos(PARK_NS); // the writer lost its core in between
+                LockSupport.parkNanos(PARK_NS); // the writer was descheduled during the change
             }
             version = rows.getIntAcquire(row * ROW_BYTES + VERSION);
         }
         return version;
     }
 
-    /** @return whether all that was read since {@link #stableVersion} belongs together and to this queue */
+    /** Returns whether everything read since {@link #stableVersion} is consistent and belongs to this queue. */
     boolean isStill(int row, int version) {
         VarHandle.acquireFence();
         return rows.getInt(row * ROW_BYTES + VERSION) == version;
     }
 
-    /** Writer only. Readers wait, and those that are reading will begin again. */
+    /** Makes new readers wait and current readers retry. Writer thread only. */
     void beginChange(int row) {
         rows.putInt(row * ROW_BYTES + VERSION, rows.getInt(row * ROW_BYTES + VERSION) + 1);
         VarHandle.releaseFence();
     }
 
-    /** Writer only. */
+    /** Writer thread only. */
     void endChange(int row) {
         rows.putIntRelease(row * ROW_BYTES + VERSION, rows.getInt(row * ROW_BYTES + VERSION) + 1);
     }
 
-    /** Writer only. A row without blocks: all that it had is gone, the next message gets {@code end}. */
+    /** Removes all blocks from the row; the next message gets offset {@code end}. Writer thread only. */
     void reset(int row, long end) {
         beginChange(row);
         rows.putLong(row * ROW_BYTES + END, end);
@@ -193,14 +185,14 @@ final class RowChunk implements AutoCloseable {
         endChange(row);
     }
 
-    /** Writer only. */
+    /** Writer thread only. */
     void raiseMinHint(int row, long offset) {
         beginChange(row);
         rows.putLong(row * ROW_BYTES + MIN_HINT, offset);
         endChange(row);
     }
 
-    /** Writer only. The first block of a row that has none; offsets before {@code minHint} do not exist. */
+    /** Sets the first block of an empty row; offsets before {@code minHint} do not exist. Writer thread only. */
     void beginAt(int row, long minHint, long ordinal, int handle) {
         beginChange(row);
         rows.putLong(row * ROW_BYTES + END, minHint);
@@ -210,7 +202,7 @@ final class RowChunk implements AutoCloseable {
         endChange(row);
     }
 
-    /** Writer only. Adds the block that follows the row's last. */
+    /** Appends a block to the row. Writer thread only. */
     void addBlock(int row, int handle) {
         int count = blockCount(row);
         if (count == BLOCK_COUNT_MAX) {
@@ -240,7 +232,7 @@ final class RowChunk implements AutoCloseable {
         list.setRelease(count, handle);
     }
 
-    /** Writer only. Puts a block, or {@link Blocks#NONE}, in the place of the one of that ordinal, which is in the list. */
+    /** Replaces the listed block of that ordinal with a handle or {@link Blocks#NONE}. Writer thread only. */
     void replaceBlock(int row, long ordinal, int handle) {
         int i = (int) (ordinal - firstOrdinal(row));
         beginChange(row);
@@ -253,8 +245,8 @@ final class RowChunk implements AutoCloseable {
     }
 
     /**
-     * Writer only, while nobody reads: it takes several changes, and between them the row ends too early. Puts blocks before the
-     * first one: {@code handle}, and then missing ones up to it.
+     * Prepends {@code handle}, followed by missing blocks up to the current first one. Writer thread only, and only
+     * without readers: the row's end is too low between the steps.
      */
     void extendDown(int row, long minHint, long ordinal, int handle) {
         long end = end(row);
@@ -277,7 +269,7 @@ final class RowChunk implements AutoCloseable {
         risingFrom(row, rising);
     }
 
-    /** Writer only, while nobody reads. */
+    /** Writer thread only, and only without readers. */
     void lowerMinHint(int row, long offset) {
         rows.putLong(row * ROW_BYTES + MIN_HINT, offset);
     }
@@ -291,7 +283,10 @@ final class RowChunk implements AutoCloseable {
         return copy;
     }
 
-    /** Writer only. Takes blocks off the beginning; at least one is left. Nothing before {@code minHint} is left. */
+    /**
+     * Removes leading blocks, leaving at least one. No entry before {@code minHint} may be retained. Writer thread
+     * only.
+     */
     void removeFirst(int row, int removedCount, long minHint) {
         int leftCount = blockCount(row) - removedCount;
         AtomicIntegerArray left =

@@ -6,15 +6,13 @@ import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rows of one chunk as bytes of a checkpoint. Rows that nothing was ever appended to are left out.
- *
+ * Serialises the rows of one chunk for a checkpoint. Unused rows are omitted.
  * <pre>
  *   row count u32 | rows: number in the chunk, end, end - min hint, first ordinal, block count, block handles
- *                 | number of rows with moved messages | for each: number in the chunk, from where on positions rise
+ *                 | number of rows with moved messages | for each: number in the chunk, offset from which positions ascend
  * </pre>
- *
- * The numbers of a row take one byte for each seven bits, lowest first. A missing block's handle is 2^31. Older
- * checkpoints end behind the rows.
+ * A row's numbers are varints, lowest seven bits first. A missing block has the handle 2^31. Older checkpoints end
+ * after the rows.
  */
 final class RowSlices {
     private static final int SEVEN_BITS = 0x7f;
@@ -32,7 +30,7 @@ final class RowSlices {
         }
     }
 
-    /** @return for each size, the numbers of the blocks that restored rows name */
+    /** Returns, for each size, the numbers of the blocks that restored rows reference. */
     BitSet[] usedBlocks() {
         return usedBlocks;
     }
@@ -82,9 +80,9 @@ final class RowSlices {
     }
 
     /**
-     * Fills the rows of an empty chunk.
+     * Restores the rows of an empty chunk.
      *
-     * @throws IndexDamagedException when a row names a block that is not there, not its queue's, or not as it was written
+     * @throws IndexDamagedException if a row references a block that is missing, corrupt or owned by another queue
      */
     void restore(RowChunk chunk, int firstQueueNo, SliceInput in) throws IndexDamagedException {
         for (int left = in.readInt(); left > 0; left--) {
@@ -119,9 +117,9 @@ final class RowSlices {
     }
 
     /**
-     * Reads only where the queues ended.
+     * Reads only the end offsets.
      *
-     * @param ends gets the end of each row that is in the slice
+     * @param ends receives the end offset of each row in the slice
      */
     static void readEnds(SliceInput in, long[] ends) throws IndexDamagedException {
         for (int left = in.readInt(); left > 0; left--) {
@@ -155,7 +153,7 @@ final class RowSlices {
         int fromSlot = (int) Math.max(0, from - first);
         int endSlot = (int) Math.min(BlockOrdinals.sizeOf(ordinal).entryCount(), end - first);
         if (handle != Blocks.NONE && !blocks.areGood(handle, fromSlot, endSlot)) {
-            throw new IndexDamagedException("index files: an entry of block " + handle + " is not what was written");
+            throw new IndexDamagedException("index files: an entry of block " + handle + " is corrupt");
         }
     }
 

@@ -8,12 +8,12 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The files of the blocks of one size, which are numbered through all of them. Files are only ever added, so a number
- * that a thread has seen in a row stays good for it. The writer adds files; the maintenance thread makes the next one
- * ahead, so that the writer seldom has to wait for zeros.
+ * The files that hold the blocks of one size, numbered consecutively across files. Files are only added, so a block
+ * number read from a row stays valid. The writer adds files; the maintenance thread preallocates the next one, so the
+ * writer rarely waits for zero-filling.
  */
 final class SizedBlocks implements AutoCloseable {
-    /** A handle keeps two bits for the size and stays positive. */
+    /** A handle uses two bits for the size and must stay positive. */
     static final int BLOCK_COUNT_MAX = 1 << 29;
 
     private final LogDirectory directory;
@@ -35,37 +35,36 @@ final class SizedBlocks implements AutoCloseable {
         this.blockBytes = size.blockBytes();
     }
 
-    /** Files are made with this generation. There are none yet. */
+    /** Sets the generation for new files. No files may exist yet. */
     void beginGeneration(long number) {
         synchronized (growing) {
             if (number != generation && (files.length > 0 || spare != null)) {
-                throw new IllegalStateException(size + " blocks: files of generation " + generation + " are there");
+                throw new IllegalStateException(size + " blocks: files of generation " + generation + " already exist");
             }
             generation = number;
         }
     }
 
-    /** @return how many blocks there are, used or free */
+    /** Returns the number of blocks, used or free. */
     int blockCount() {
         return files.length << fileShift;
     }
 
-    /** @return the memory that holds block {@code number}, from {@link #indexOf} on */
+    /** Returns the buffer that holds the block, at {@link #indexOf}. */
     UnsafeBuffer bufferOf(int number) {
         return files[number >>> fileShift].buffer();
     }
 
-    /** @return where in its file the block begins */
     int indexOf(int number) {
         return BlockLayout.FILE_HEADER_BYTES + (number & fileMask) * blockBytes;
     }
 
-    /** To be called after each change of a block. */
+    /** Must be called after each change to a block. */
     void markDirty(int number) {
         files[number >>> fileShift].markDirty();
     }
 
-    /** Maps the files that are there, up to {@code fileCount}; one that is missing or broken is made anew, empty. */
+    /** Maps the first {@code fileCount} files. A missing or corrupt file is recreated empty. */
     void openExisting(int fileCount) throws IOException {
         BlockFile[] opened = new BlockFile[fileCount];
         for (int i = 0; i < fileCount; i++) {
@@ -74,7 +73,7 @@ final class SizedBlocks implements AutoCloseable {
         files = opened;
     }
 
-    /** Nothing needs to be said here about a file made anew: rows that have blocks in it find that these are not theirs. */
+    /** Recreates a file silently: rows that reference its blocks fail their owner check on restore. */
     private BlockFile openOrCreate(int fileNumber) throws IOException {
         try {
             return BlockFile.open(directory, size, fileNumber, generation);
@@ -83,7 +82,7 @@ final class SizedBlocks implements AutoCloseable {
         }
     }
 
-    /** Writer only. Adds one file of free blocks. */
+    /** Adds one file of free blocks. Writer thread only. */
     void grow() throws IOException {
         synchronized (growing) {
             BlockFile added = spare;
@@ -97,7 +96,7 @@ final class SizedBlocks implements AutoCloseable {
         }
     }
 
-    /** Any thread but the writer. Makes the file that {@link #grow} will add, unless it is there already. */
+    /** Preallocates the file that {@link #grow} will add next. Any thread except the writer. */
     void prepareSpare() throws IOException {
         synchronized (growing) {
             if (spare == null) {
@@ -114,7 +113,7 @@ final class SizedBlocks implements AutoCloseable {
         return files.length;
     }
 
-    /** Maintenance thread. */
+    /** Maintenance thread only. */
     void force() throws IOException {
         for (BlockFile file : files) {
             file.forceIfDirty();

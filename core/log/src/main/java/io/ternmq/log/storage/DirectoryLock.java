@@ -14,10 +14,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**
- * A file that is locked while its owner lives, and holds the owner's process id for whoever comes second.
+ * A lock file that is held for its owner's lifetime and contains the owner's process id for error messages.
  *
- * <p>POSIX takes a process's lock from it when the process closes the file, through whatever descriptor. So who comes second within a process must not
- * open the file, and where it did must not close it: the next process would find the folder free.
+ * <p>POSIX releases a process's lock when the process closes any descriptor of the file. A second attempt within the
+ * same process must therefore not open the file, or must never close it; otherwise another process could take the
+ * lock.
  */
 final class DirectoryLock implements Closeable {
     private static final int PID_BYTES_MAX = 32;
@@ -25,7 +26,7 @@ final class DirectoryLock implements Closeable {
     /** Files that this process has locked. */
     private static final Set<Path> HELD = ConcurrentHashMap.newKeySet();
 
-    /** Of files that this process had locked through another class loader, as another web application does. */
+    /** Channels of files that this process locked through another class loader, such as another web application's. */
     private static final Collection<FileChannel> NEVER_CLOSED = new ConcurrentLinkedQueue<>();
 
     private final Path file;
@@ -36,7 +37,7 @@ final class DirectoryLock implements Closeable {
         this.channel = channel;
     }
 
-    /** @param folder exists */
+    /** Acquires the lock. The directory must exist. */
     static DirectoryLock take(Path folder, String name) throws IOException {
         Path file = folder.toRealPath().resolve(name);
         if (!HELD.add(file)) {
@@ -72,7 +73,7 @@ final class DirectoryLock implements Closeable {
 
     private static DirectoryLockedException lockedBy(Path file, String owner) {
         return new DirectoryLockedException(
-                file + " is locked by process " + owner + "; one process at a time may use this folder");
+                file + " is locked by process " + owner + "; only one process at a time may use this directory");
     }
 
     private static String ownerOf(FileChannel channel) throws IOException {

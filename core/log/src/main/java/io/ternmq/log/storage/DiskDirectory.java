@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** A folder of the real file system. */
+/** A directory in the real file system. */
 public final class DiskDirectory implements LogDirectory {
     private final Path path;
 
@@ -20,7 +20,7 @@ public final class DiskDirectory implements LogDirectory {
         this.path = path;
     }
 
-    /** @return the folder; made with its parents when it is missing */
+    /** Opens the directory, creating it and its parents if necessary. */
     public static DiskDirectory open(Path path) throws IOException {
         OwnerOnly.createDirectories(path);
         return new DiskDirectory(path);

@@ -7,7 +7,7 @@ import java.nio.channels.FileChannel;
 import org.agrona.IoUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** A file of the real file system. */
+/** A file in the real file system. */
 final class DiskFile implements StorageFile {
     private final FileChannel channel;
 
@@ -36,7 +36,7 @@ final class DiskFile implements StorageFile {
 
     @Override
     public void force() throws IOException {
-        channel.force(false); // the size counts as data for the system call behind it
+        channel.force(false); // fdatasync also flushes the file size
     }
 
     @Override

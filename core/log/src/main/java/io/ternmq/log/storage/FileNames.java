@@ -1,16 +1,11 @@
 package io.ternmq.log.storage;
 
-/** What names of files are made of. The same in every language: {@link String#format} writes the digits that a country uses. */
+/** Locale-independent formatting for file names; {@link String#format} would use localised digits. */
 public final class FileNames {
 
     private FileNames() {}
 
-    /**
-     * Writes a number so that names sort as their numbers do.
-     *
-     * @param number not negative
-     * @param digits how many there are at least; zeros are put in front
-     */
+    /** Pads a non-negative number with leading zeros, so that names sort numerically. */
     public static String padded(long number, int digits) {
         String text = Long.toString(number);
         return "0".repeat(Math.max(0, digits - text.length())) + text;

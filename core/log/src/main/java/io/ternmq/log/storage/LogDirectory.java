@@ -4,58 +4,60 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.util.List;
 
-/** One folder. Safe for use by any of the engine's threads; never handed to a caller's thread, whose interrupt would close the files. */
+/**
+ * A directory. Safe for use by any engine thread, but never by an application thread, whose interrupt would close the
+ * files.
+ */
 public interface LogDirectory {
     /**
-     * Opens a file of this folder.
+     * Opens a file in this directory.
      *
-     * @throws java.nio.file.NoSuchFileException when it does not exist and the mode does not make it
+     * @throws java.nio.file.NoSuchFileException if it does not exist and the mode does not create it
      */
     StorageFile open(String name, OpenMode mode) throws IOException;
 
-    /** @return the folder of that name in this one; made when it is missing */
+    /** Returns the subdirectory, creating it if necessary. */
     LogDirectory child(String name) throws IOException;
 
-    /** @return the names of the files, sorted; folders are left out */
+    /** Returns the sorted file names, excluding subdirectories. */
     List<String> list() throws IOException;
 
-    /** Deletes a file; nothing happens when there is none. Open files stay readable until they are closed. */
+    /** Deletes a file if it exists. An open file stays readable until it is closed. */
     void delete(String name) throws IOException;
 
-    /** Renames a file in one step, replacing what had the new name. */
+    /** Renames a file atomically, replacing any existing target. */
     void rename(String from, String to) throws IOException;
 
-    /** Makes the names in this folder durable: created, renamed and deleted files are what a power cut leaves. */
+    /** Fsyncs the directory, making file creations, renames and deletions durable. */
     void force() throws IOException;
 
     /**
-     * Asks the disk.
+     * Returns the free space on the disk, in bytes.
      *
-     * @return how many bytes may still be written on it
-     * @throws java.nio.file.NoSuchFileException when this folder is gone
+     * @throws java.nio.file.NoSuchFileException if this directory was deleted
      */
     long usableBytes() throws IOException;
 
-    /** @return how many bytes the disk has, used or not; 0 when it does not say */
+    /** Returns the size of the disk in bytes, or 0 if unknown. */
     default long totalBytes() throws IOException {
         return 0;
     }
 
-    /** @return what is full when there are no {@link #usableBytes} any more, as errors name it */
+    /** Returns the name of the storage, for error messages when it is full. */
     default String space() {
         return "disk";
     }
 
-    /** @return whether what is written here is there for the next start; false for a folder in memory */
+    /** Returns whether data survives a restart; false for an in-memory directory. */
     default boolean isLasting() {
         return true;
     }
 
     /**
-     * Takes the folder for this process.
+     * Locks the directory for this process.
      *
-     * @return closing it gives the folder free
-     * @throws DirectoryLockedException when another owner has it, naming its process id where known
+     * @return the lock; closing it releases the directory
+     * @throws DirectoryLockedException if it is already locked; the message gives the owner's process id if known
      */
     Closeable lock(String name) throws IOException;
 }

@@ -3,12 +3,12 @@ package io.ternmq.log.storage;
 import java.io.IOException;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** A part of a file as memory. */
+/** A memory-mapped region of a file. */
 public interface MappedRegion extends AutoCloseable {
-    /** @return the memory; not to be touched after {@link #close} */
+    /** Returns the mapped memory, which must not be accessed after {@link #close}. */
     UnsafeBuffer buffer();
 
-    /** Returns once all that was written to the memory before is on the disk. */
+    /** Blocks until all earlier writes to the region are on disk. */
     void force() throws IOException;
 
     @Override

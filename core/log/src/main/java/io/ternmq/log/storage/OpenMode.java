@@ -1,11 +1,11 @@
 package io.ternmq.log.storage;
 
-/** What may be done with an opened file. */
+/** The mode in which a file is opened. */
 public enum OpenMode {
-    /** The file exists and is only read. */
+    /** Opens an existing file read-only. */
     READ,
-    /** The file exists; it is read and written. */
+    /** Opens an existing file for reading and writing. */
     WRITE,
-    /** The file is made, or emptied when there is one; it is read and written. */
+    /** Creates or truncates the file, for reading and writing. */
     CREATE
 }

@@ -8,11 +8,10 @@ import io.ternmq.protocol.filter.Operand.Whole;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
-/** Makes a condition of an operator and what stands around it, for each pair of kinds that can be compared. */
+/** Builds the condition for a comparison operator, according to the types of its operands. */
 final class Comparison {
     private Comparison() {}
 
-    /** What is asked of two values. */
     enum Operator {
         EQUAL,
         LESS,
@@ -20,7 +19,7 @@ final class Comparison {
         GREATER,
         AT_LEAST;
 
-        /** @param order negative, 0 or positive, as of {@link Comparable#compareTo} */
+        /** Applies the operator to a result of {@link Comparable#compareTo}. */
         boolean holds(int order) {
             return switch (this) {
                 case EQUAL -> order == 0;
@@ -31,7 +30,7 @@ final class Comparison {
             };
         }
 
-        /** @return the operator that says the same with the sides exchanged */
+        /** Returns the equivalent operator for swapped operands. */
         Operator mirrored() {
             return switch (this) {
                 case EQUAL -> EQUAL;
@@ -43,7 +42,7 @@ final class Comparison {
         }
     }
 
-    /** @return the condition; null when such things cannot be compared */
+    /** Returns the condition, or null if the operand types cannot be compared. */
     static @Nullable Condition of(Operand left, Operator operator, Operand right) {
         if (left instanceof Property property) {
             return ofProperty(property, operator, right);
@@ -91,7 +90,7 @@ final class Comparison {
         return comparable ? new Logic.Constant(operator.holds(Double.compare(first, second))) : null;
     }
 
-    /** @return NaN when it is none */
+    /** Returns NaN if the operand is not a number. */
     private static double number(Operand operand) {
         if (operand instanceof Whole whole) {
             return whole.value();
@@ -143,7 +142,7 @@ final class Comparison {
         }
     }
 
-    @SuppressWarnings("ArrayRecordComponent") // never compared, never changed
+    @SuppressWarnings("ArrayRecordComponent") // never compared or modified
     private record EqualsText(int slot, byte[] text) implements Condition {
         @Override
         public Truth of(PropertyValues values) {
@@ -151,7 +150,7 @@ final class Comparison {
         }
     }
 
-    /** A property is TRUE when it reads 'true' in any case, and FALSE otherwise. */
+    /** A property is TRUE if it equals 'true' ignoring case, and FALSE otherwise. */
     private record IsFlag(int slot, boolean flag) implements Condition {
         @Override
         public Truth of(PropertyValues values) {

@@ -3,7 +3,7 @@ package io.ternmq.protocol.filter;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Cuts an expression into tokens; space and SQL's two kinds of comments fall away. For one expression. */
+/** Splits one expression into tokens, discarding whitespace and both kinds of SQL comments. */
 final class Lexer {
     private final String source;
     private final List<Token> tokens = new ArrayList<>();
@@ -13,7 +13,7 @@ final class Lexer {
         this.source = source;
     }
 
-    /** @return the tokens, the last of which is {@link Token.Kind#END} */
+    /** Returns the tokens, ending with {@link Token.Kind#END}. */
     static List<Token> tokens(String source) {
         Lexer lexer = new Lexer(source);
         lexer.skipSpace();
@@ -57,7 +57,7 @@ final class Lexer {
                 return new Token(Token.Kind.TEXT, text.toString(), begin + 1);
             }
         }
-        throw new BadFilterException("the text at " + (begin + 1) + " does not end", "a quote behind it");
+        throw new BadFilterException("the text at " + (begin + 1) + " does not end", "a closing quote");
     }
 
     private Token number() {
@@ -75,12 +75,12 @@ final class Lexer {
             whole = false;
             if (next == firstDigit) {
                 throw new BadFilterException(
-                        "the number at " + (begin + 1) + " has no exponent behind its E", "digits, as in 1E3");
+                        "the number at " + (begin + 1) + " has no exponent after its E", "digits, as in 1E3");
             }
         }
         String text = source.substring(begin, next);
         if (whole && next == beforeExponent) {
-            skipOneOf("lL"); // may be written, means nothing
+            skipOneOf("lL"); // the suffix is allowed and ignored
         }
         return new Token(whole ? Token.Kind.WHOLE : Token.Kind.DECIMAL, text, begin + 1);
     }

@@ -2,11 +2,10 @@ package io.ternmq.protocol.filter;
 
 import io.ternmq.protocol.filter.Operand.Condition;
 
-/** How conditions are combined. What stands to the left is looked at first, and settles it if it can. */
+/** Logical operators. They evaluate left to right and short-circuit. */
 final class Logic {
     private Logic() {}
 
-    /** Holds when both hold. */
     record And(Condition left, Condition right) implements Condition {
         @Override
         public Truth of(PropertyValues values) {
@@ -19,7 +18,6 @@ final class Logic {
         }
     }
 
-    /** Holds when one of them holds. */
     record Or(Condition left, Condition right) implements Condition {
         @Override
         public Truth of(PropertyValues values) {
@@ -32,7 +30,6 @@ final class Logic {
         }
     }
 
-    /** Holds when the other does not. */
     record Not(Condition condition) implements Condition {
         @Override
         public Truth of(PropertyValues values) {
@@ -40,7 +37,7 @@ final class Logic {
         }
     }
 
-    /** TRUE or FALSE, or what comes to the same. */
+    /** TRUE, FALSE or a constant expression. */
     record Constant(boolean holds) implements Condition {
         @Override
         public Truth of(PropertyValues values) {
@@ -53,7 +50,7 @@ final class Logic {
         }
     }
 
-    /** Holds when both say the same. */
+    /** True if both conditions have the same value. */
     record Same(Condition left, Condition right) implements Condition {
         @Override
         public Truth of(PropertyValues values) {
@@ -66,7 +63,7 @@ final class Logic {
         }
     }
 
-    /** Holds when the message has no such property. */
+    /** True if the message lacks the property. */
     record Missing(Operand.Property property) implements Condition {
         @Override
         public Truth of(PropertyValues values) {
@@ -74,7 +71,7 @@ final class Logic {
         }
     }
 
-    /** Holds when the condition is neither true nor false. */
+    /** True if the condition is neither true nor false. */
     record Unknown(Condition condition) implements Condition {
         @Override
         public Truth of(PropertyValues values) {
@@ -83,7 +80,7 @@ final class Logic {
         }
     }
 
-    /** A property where a condition is expected: properties are texts, and a text is never true. */
+    /** A property used as a condition. Properties are strings, so it is never true. */
     record Bare(Operand.Property property) implements Condition {
         @Override
         public Truth of(PropertyValues values) {

@@ -5,7 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 
-/** Values of properties that somebody has read already. */
+/** Property values taken from an already decoded map. */
 final class MapValues extends PropertyValues {
     private byte[] bytes = {};
 
@@ -13,7 +13,7 @@ final class MapValues extends PropertyValues {
         super(names);
     }
 
-    /** Takes those that the filter names. An empty value counts as none, as it does in records. */
+    /** Loads the properties that the filter references. An empty value counts as missing, as in records. */
     void load(Map<String, String> properties) {
         clear();
         ByteArrayOutputStream all = new ByteArrayOutputStream();

@@ -1,11 +1,11 @@
 package io.ternmq.protocol.filter;
 
-/** What stands to the left or the right of an operator. */
+/** An operand of an operator. */
 sealed interface Operand {
-    /** @return what it is, for a sentence that says why it does not fit */
+    /** Describes the operand for error messages. */
     String description();
 
-    /** A property of the message; its slot in {@link PropertyValues}. */
+    /** A message property, with its slot in {@link PropertyValues}. */
     record Property(String name, int slot) implements Operand {
         @Override
         public String description() {
@@ -13,7 +13,7 @@ sealed interface Operand {
         }
     }
 
-    /** A text, in single quotes. */
+    /** A string literal. */
     record Text(String value) implements Operand {
         @Override
         public String description() {
@@ -21,7 +21,7 @@ sealed interface Operand {
         }
     }
 
-    /** A whole number. */
+    /** An integer literal. */
     record Whole(long value) implements Operand {
         @Override
         public String description() {
@@ -29,7 +29,7 @@ sealed interface Operand {
         }
     }
 
-    /** A number with a point or an exponent. */
+    /** A numeric literal with a decimal point or an exponent. */
     record Decimal(double value) implements Operand {
         @Override
         public String description() {
@@ -37,7 +37,6 @@ sealed interface Operand {
         }
     }
 
-    /** The word NULL. */
     record Nothing() implements Operand {
         @Override
         public String description() {
@@ -45,9 +44,9 @@ sealed interface Operand {
         }
     }
 
-    /** Something that a message meets, or not. Immutable, so that any thread may ask it with values of its own. */
+    /** A predicate on a message. Immutable, so any thread may evaluate it with its own values. */
     non-sealed interface Condition extends Operand {
-        /** Says what it makes of the message whose values these are. */
+        /** Evaluates the condition on a message's property values. */
         Truth of(PropertyValues values);
 
         @Override

@@ -11,11 +11,10 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes a condition of an expression: a method for each line of the grammar that stands in the package's page. For one
- * expression.
+ * A recursive-descent parser for one expression, with one method per rule of the grammar in the package documentation.
  */
 final class Parser {
-    /** Parentheses, NOTs and signs inside each other; it bounds the stack that an expression needs. */
+    /** Maximum nesting of parentheses, NOTs and signs; bounds stack use. */
     static final int NESTING_MAX = 64;
 
     private static final Set<String> RESERVED = Set.of(
@@ -30,7 +29,7 @@ final class Parser {
         this.tokens = Lexer.tokens(source);
     }
 
-    /** @return what the whole expression says; to be called once */
+    /** Parses the whole expression. Call only once. */
     Condition condition() {
         Token first = peek();
         Condition condition = condition(expression(), first);
@@ -40,7 +39,7 @@ final class Parser {
         return condition;
     }
 
-    /** @return the properties that it names, by slot */
+    /** Returns the referenced property names, by slot. */
     List<String> names() {
         return names;
     }
@@ -76,7 +75,7 @@ final class Parser {
             } else if (take("IS")) {
                 boolean negated = take("NOT");
                 if (!take("NULL")) {
-                    throw unexpected(peek(), "NULL or NOT NULL behind IS");
+                    throw unexpected(peek(), "NULL or NOT NULL after IS");
                 }
                 left = negated ? new Logic.Not(isNull(left)) : isNull(left);
             } else {
@@ -263,7 +262,7 @@ final class Parser {
         if (operand instanceof Operand.Decimal number) {
             return new Operand.Decimal(-number.value());
         }
-        throw new BadFilterException(operand.description() + " behind the sign at " + sign.at(), "a number");
+        throw new BadFilterException(operand.description() + " after the sign at " + sign.at(), "a number");
     }
 
     private static Condition isNull(Operand operand) {
@@ -289,7 +288,11 @@ final class Parser {
         return condition;
     }
 
-    /** @param first where the operand begins */
+    /**
+     * Converts an operand to a condition.
+     *
+     * @param first the operand's first token, for error messages
+     */
     private static Condition condition(Operand operand, Token first) {
         if (operand instanceof Condition condition) {
             return condition;

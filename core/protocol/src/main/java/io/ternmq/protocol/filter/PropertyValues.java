@@ -4,7 +4,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 
-/** The values of the properties that a filter names, of one message, as UTF-8. For one thread; used again for the next message. */
+/**
+ * The UTF-8 values of the properties that a filter references, for one message at a time. Reusable; not thread-safe.
+ */
 abstract class PropertyValues {
     private static final int MISSING = -1;
     private static final int DECIMAL_CHARS_MAX = 64;
@@ -15,27 +17,29 @@ abstract class PropertyValues {
     private final int[] lengths;
     private long whole;
 
-    /** @param names by slot; ASCII, each once */
+    /**
+     * Creates the holder.
+     *
+     * @param names distinct ASCII property names, by slot
+     */
     PropertyValues(List<String> names) {
         this.names = names.toArray(String[]::new);
         this.begins = new int[this.names.length];
         this.lengths = new int[this.names.length];
     }
 
-    /** @return the byte there; {@link #found} said where values lie */
+    /** Returns the byte at an index within a range passed to {@link #found}. */
     abstract byte byteAt(int index);
 
-    /** Forgets the message before. */
     final void clear() {
         Arrays.fill(begins, MISSING);
     }
 
-    /** @return the names, by slot */
     final String[] names() {
         return names;
     }
 
-    /** Notes where the value of a slot lies. Of two with one name the later counts. */
+    /** Records the location of a slot's value. If a property occurs twice, the later value wins. */
     final void found(int slot, int begin, int length) {
         begins[slot] = begin;
         lengths[slot] = length;
@@ -99,7 +103,11 @@ abstract class PropertyValues {
         };
     }
 
-    /** Reads digits, with or without a sign, into {@link #whole}. @return false when there is anything else, or too much */
+    /**
+     * Parses an optionally signed integer into {@link #whole}.
+     *
+     * @return false if the value is malformed or overflows
+     */
     boolean readWhole(int slot) {
         int index = begins[slot];
         int end = index + lengths[slot];
@@ -107,7 +115,7 @@ abstract class PropertyValues {
         if (sign == '-' || sign == '+') {
             index++;
         }
-        long negative = 0; // has room for the smallest number there is
+        long negative = 0; // accumulate negatively, so that Long.MIN_VALUE fits
         boolean sound = index < end;
         while (sound && index < end) {
             int digit = byteAt(index++) - '0';
@@ -118,12 +126,12 @@ abstract class PropertyValues {
         return sound && (sign == '-' || negative != Long.MIN_VALUE);
     }
 
-    /** @return what {@link #readWhole} read last */
+    /** Returns the last value parsed by {@link #readWhole}. */
     long whole() {
         return whole;
     }
 
-    /** @return the number that the property is; NaN when it is none */
+    /** Parses the property as a number, or returns NaN. */
     double decimal(int slot) {
         if (lengths[slot] > DECIMAL_CHARS_MAX) {
             return Double.NaN;

@@ -2,9 +2,9 @@ package io.ternmq.protocol.filter;
 
 import org.agrona.DirectBuffer;
 
-/** Looks at records where they lie. For one thread. */
+/** Filters message records in place. Not thread-safe. */
 @FunctionalInterface
 public interface RecordFilter {
-    /** @return whether the message, whose record is sound, is wanted */
+    /** Returns whether the message matches. The record must be valid. */
     boolean matches(DirectBuffer buffer, int index, int length);
 }

@@ -4,7 +4,7 @@ import io.ternmq.protocol.filter.Operand.Condition;
 import io.ternmq.protocol.message.MessageRecord;
 import org.agrona.DirectBuffer;
 
-/** Looks at message records one after the other, where they lie. For one thread. */
+/** Evaluates an SQL92 filter on message records in place. Not thread-safe. */
 public final class RecordMatcher implements RecordFilter {
     private final MessageRecord record = new MessageRecord();
     private final Condition condition;
@@ -21,7 +21,7 @@ public final class RecordMatcher implements RecordFilter {
         return matchesProperties(buffer, record.propertiesIndex(), record.propertiesLength());
     }
 
-    /** @return whether a message with the properties that lie there meets the expression */
+    /** Returns whether the encoded properties in the given range match the expression. */
     boolean matchesProperties(DirectBuffer buffer, int index, int length) {
         values.load(buffer, index, length);
         return condition.of(values) == Truth.TRUE;

@@ -5,7 +5,7 @@ import java.util.List;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** Values where they lie in a record, found by one walk over the message's properties, whatever the filter asks. */
+/** Property values located in place in a record, by a single pass over its properties. */
 final class RecordValues extends PropertyValues {
     private final PropertyScanner scanner = new PropertyScanner();
     private DirectBuffer buffer = new UnsafeBuffer(0, 0);
@@ -14,7 +14,6 @@ final class RecordValues extends PropertyValues {
         super(names);
     }
 
-    /** Takes the properties that lie there. */
     void load(DirectBuffer newBuffer, int index, int length) {
         buffer = newBuffer;
         clear();

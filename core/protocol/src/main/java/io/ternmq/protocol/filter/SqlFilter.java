@@ -4,9 +4,9 @@ import io.ternmq.protocol.filter.Operand.Condition;
 import java.util.List;
 import java.util.Map;
 
-/** A compiled expression. Immutable; any number of threads may make a {@link RecordMatcher} of it, each its own. */
+/** A compiled SQL92 expression. Immutable; each thread creates its own {@link RecordMatcher}. */
 public final class SqlFilter {
-    /** An expression may have so many characters. */
+    /** Maximum length of an expression, in characters. */
     public static final int LENGTH_MAX = 4_096;
 
     private final Condition condition;
@@ -20,7 +20,7 @@ public final class SqlFilter {
     /**
      * Compiles an expression.
      *
-     * @throws BadFilterException saying why it cannot be understood
+     * @throws BadFilterException if it is invalid
      */
     public static SqlFilter compile(String expression) {
         if (expression.length() > LENGTH_MAX) {
@@ -30,17 +30,12 @@ public final class SqlFilter {
         return new SqlFilter(parser.condition(), parser.names());
     }
 
-    /** @return what looks at records for one thread */
+    /** Returns a new matcher for use by one thread. */
     public RecordMatcher matcher() {
         return new RecordMatcher(condition, new RecordValues(names));
     }
 
-    /**
-     * Looks at a message whose properties were read before.
-     *
-     * @param properties of the message
-     * @return whether it meets the expression, as a {@link #matcher} would say of its record
-     */
+    /** Evaluates the filter on decoded properties, with the same result as {@link #matcher} on the record. */
     public boolean matches(Map<String, String> properties) {
         MapValues values = new MapValues(names);
         values.load(properties);

@@ -3,8 +3,8 @@ package io.ternmq.protocol.filter;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Looks for a text in bytes, in time that grows with the bytes alone and never with their product with the text (the
- * algorithm of Knuth, Morris and Pratt): both come from outside. Immutable.
+ * Knuth-Morris-Pratt substring search. It runs in linear time, which matters because clients control both the pattern
+ * and the input. Immutable.
  */
 final class TextSearch {
     private final byte[] text;
@@ -19,17 +19,15 @@ final class TextSearch {
         return text.length == 0;
     }
 
-    /** @return whether the bytes begin with the text */
     boolean isAtBegin(PropertyValues values, int index, int length) {
         return length >= text.length && isAt(values, index);
     }
 
-    /** @return whether the bytes end with the text */
     boolean isAtEnd(PropertyValues values, int index, int length) {
         return length >= text.length && isAt(values, index + length - text.length);
     }
 
-    /** @return whether the text, which is not empty, is among the bytes */
+    /** Returns whether the bytes contain the text, which must not be empty. */
     boolean isIn(PropertyValues values, int index, int length) {
         int matched = 0;
         for (int i = index; i < index + length; i++) {
@@ -56,7 +54,10 @@ final class TextSearch {
         return true;
     }
 
-    /** For each place in the text: how many of the bytes up to there are also its beginning. */
+    /**
+     * Computes the KMP failure function: for each prefix, the length of its longest proper suffix that is also a
+     * prefix.
+     */
     private static int[] fallbacks(byte[] text) {
         int[] fallbacks = new int[text.length];
         int matched = 0;

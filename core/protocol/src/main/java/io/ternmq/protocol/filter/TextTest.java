@@ -3,20 +3,18 @@ package io.ternmq.protocol.filter;
 import io.ternmq.protocol.filter.Operand.Condition;
 import java.util.Set;
 
-/** What can be asked of a property as a text, other than whether it equals another. */
+/** String predicates on a property, other than equality. */
 final class TextTest {
     private TextTest() {}
 
-    /** Where a text is looked for. */
     enum Place {
         ANYWHERE,
         BEGIN,
         END
     }
 
-    /** Holds when the property is one of the texts. */
+    /** The IN predicate. */
     record OneOf(int slot, Set<String> texts) implements Condition {
-        /** Keeps a copy. */
         OneOf {
             texts = Set.copyOf(texts);
         }
@@ -28,8 +26,8 @@ final class TextTest {
     }
 
     /**
-     * Holds when the property has the text there, or ({@code wanted} is false) has it not. A missing property and an empty
-     * text make it false either way: so RocketMQ's brokers have it.
+     * CONTAINS, STARTSWITH or ENDSWITH, negated if {@code wanted} is false. As in RocketMQ, a missing property or an
+     * empty pattern gives false even when negated.
      */
     record Has(int slot, Place place, TextSearch search, boolean wanted) implements Condition {
         @Override
@@ -38,7 +36,7 @@ final class TextTest {
         }
     }
 
-    /** @return what {@link Has} would say of a constant text */
+    /** Evaluates {@link Has} on a string literal. */
     static Condition ofConstant(String text, Place place, String part, boolean wanted) {
         boolean has = switch (place) {
             case ANYWHERE -> text.contains(part);

@@ -3,13 +3,12 @@ package io.ternmq.protocol.filter;
 import java.util.Locale;
 
 /**
- * A piece of an expression.
+ * A token of an expression.
  *
- * @param text a word or symbol as it stands there; of a text what is between its quotes
- * @param at its first character, counted from 1
+ * @param text the word or symbol as written; for a string literal, its content
+ * @param at the 1-based position of its first character
  */
 record Token(Kind kind, String text, int at) {
-    /** What it is. */
     enum Kind {
         WORD,
         TEXT,
@@ -19,7 +18,7 @@ record Token(Kind kind, String text, int at) {
         END
     }
 
-    /** @param upperCase a reserved word; @return whether it is this one, in any case */
+    /** Returns whether this token is the given keyword, ignoring case. */
     boolean isWord(String upperCase) {
         return kind == Kind.WORD && text.toUpperCase(Locale.ROOT).equals(upperCase);
     }
@@ -28,7 +27,7 @@ record Token(Kind kind, String text, int at) {
         return kind == Kind.SYMBOL && text.equals(symbol);
     }
 
-    /** @return what it is and where, for the one who wrote it */
+    /** Describes the token and its position for error messages. */
     String description() {
         String what = kind == Kind.END ? "the end" : kind == Kind.TEXT ? "the text '" + text + "'" : "'" + text + "'";
         return what + " at " + at;

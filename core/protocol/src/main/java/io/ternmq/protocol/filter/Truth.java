@@ -1,14 +1,12 @@
 package io.ternmq.protocol.filter;
 
-/** What a condition says of a message. */
+/** The result of evaluating a condition on a message. */
 enum Truth {
-    /** It holds. */
     TRUE,
-    /** It does not. */
     FALSE,
-    /** A property that it asks for is missing. */
+    /** A referenced property is missing. */
     UNKNOWN,
-    /** A property is no number where a number is needed: nothing that rests on it matches, not even its negation. */
+    /** A property is not numeric where a number is required. No dependent condition matches, even when negated. */
     BROKEN;
 
     static Truth of(boolean holds) {

@@ -1,7 +1,5 @@
 /**
- * SQL92 filters: a consumer says by an expression over the properties of messages which of them it wants, in the language
- * that RocketMQ's clients know.
- *
+ * SQL92 message filters, in RocketMQ's dialect: a consumer selects messages with an expression over their properties.
  * <pre>
  *   expression     = and { OR and }
  *   and            = equality { AND equality }
@@ -12,10 +10,9 @@
  *                  |  TRUE  |  FALSE  |  NULL
  * </pre>
  *
- * <p>Properties are texts. One that is compared with a number is read as a number; where it is none the message does not
- * match, whatever else the expression says, unless an AND or an OR before it has settled the matter. What a missing property is compared with
- * is neither true nor false (SQL's three values). A filter looks at the bytes of a record where they lie. Start at {@link
- * io.ternmq.protocol.filter.SqlFilter}.
+ * <p>Properties are strings. A property compared with a number is parsed as a number; if that fails, the message does
+ * not match at all, unless an earlier AND or OR has short-circuited. A comparison with a missing property is unknown
+ * (SQL's three-valued logic). Filters evaluate records in place. Start at {@link io.ternmq.protocol.filter.SqlFilter}.
  */
 @NullMarked
 package io.ternmq.protocol.filter;

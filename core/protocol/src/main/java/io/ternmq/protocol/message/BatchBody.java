@@ -6,7 +6,8 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Walks over the messages in the body of a batch: {@code while (batch.next()) …}. Big-endian, one behind the other:
+ * Iterates over the messages in a batch body: {@code while (batch.next()) …}. The messages are concatenated,
+ * big-endian:
  * <pre>
  *   0       4       8       12      16      20
  *   +-------+-------+-------+-------+-------+---…--+-----------+---…--------+
@@ -14,7 +15,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  *   |  size |(any)  | (any) |       |length |      | length  2 |            |
  *   +-------+-------+-------+-------+-------+---…--+-----------+---…--------+
  * </pre>
- * Reuse it; not thread-safe.
+ * Reusable; not thread-safe.
  */
 public final class BatchBody {
     private static final int FLAG = 12;
@@ -27,7 +28,6 @@ public final class BatchBody {
     private int next;
     private int end;
 
-    /** Starts anew, over a body of {@code length} bytes at {@code index}. */
     public BatchBody wrap(DirectBuffer buffer, int index, int length) {
         buffer.boundsCheck(index, length);
         this.buffer = buffer;
@@ -38,10 +38,10 @@ public final class BatchBody {
     }
 
     /**
-     * Goes to the next message and checks its lengths.
+     * Advances to the next message and validates its lengths.
      *
-     * @return false when there is none
-     * @throws MalformedMessageException when the bytes are no message
+     * @return false if there are no more messages
+     * @throws MalformedMessageException if the message is malformed
      */
     public boolean next() {
         if (next == end) {
@@ -68,27 +68,23 @@ public final class BatchBody {
         return true;
     }
 
-    /** @return what the sending application put there */
+    /** Returns the application-defined flag. */
     public int flag() {
         return buffer.getInt(current + FLAG, BIG_ENDIAN);
     }
 
-    /** @return where the message's body begins in the buffer */
     public int bodyIndex() {
         return current + BODY;
     }
 
-    /** @return bytes of the message's body */
     public int bodyLength() {
         return buffer.getInt(current + BODY_LENGTH, BIG_ENDIAN);
     }
 
-    /** @return where the message's properties begin in the buffer */
     public int propertiesIndex() {
         return bodyIndex() + bodyLength() + Short.BYTES;
     }
 
-    /** @return bytes of the message's properties */
     public int propertiesLength() {
         return buffer.getShort(bodyIndex() + bodyLength(), BIG_ENDIAN);
     }

@@ -38,7 +38,7 @@ final class BodyChecksum {
         }
     }
 
-    /** A view of an address alone: the checksum can be taken of arrays and byte buffers only. */
+    /** Fallback for a raw-address buffer: CRC32 accepts only arrays and byte buffers. */
     private void updateByCopies(DirectBuffer buffer, int index, int length) {
         if (copy.length == 0) {
             copy = new byte[COPY_BYTES];

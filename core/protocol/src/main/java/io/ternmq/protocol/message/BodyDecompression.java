@@ -7,65 +7,56 @@ import java.util.zip.GZIPInputStream;
 import java.util.zip.InflaterInputStream;
 
 /**
- * Undoes what a sender did to a long body. A body that cannot be made whole is handed over as it is stored: its consumer finds out, and its attempts
- * come to an end, while an error here would keep it, and what comes with it, from ever being consumed.
+ * Decompresses message bodies. A body that cannot be decompressed is returned as stored, so that its consumer fails
+ * and eventually exhausts its retries; throwing here would block that message and the rest of its batch forever.
  *
- * <p>Only zlib, which RocketMQ's clients use by default, and gzip, as clients of its gRPC protocol may call it, are known here; who has libraries for the others plugs them in.
+ * <p>zlib (the default of RocketMQ's clients) and gzip (used by its gRPC clients) are built in. Callers can plug in
+ * other codecs.
  */
 public final class BodyDecompression {
 
     private static final int BODY_BYTES_MAX = 64 << 20;
 
-    /** Nothing else tells gzip from zlib: what begins like this cannot be zlib. */
+    /** Only the magic distinguishes gzip from zlib; no zlib stream starts with it. */
     private static final int GZIP_MAGIC = GZIPInputStream.GZIP_MAGIC;
 
     private BodyDecompression() {}
 
-    /** Kinds of compression that need a library. */
+    /** Provides the codecs that need a third-party library. */
     @FunctionalInterface
     public interface Library {
 
         /**
-         * Begins to decompress.
+         * Opens a decompressing stream.
          *
-         * @param type       one of {@link SysFlag#COMPRESSION_LZ4} and {@link SysFlag#COMPRESSION_ZSTD}
-         * @param compressed the body
-         * @return the body as it was before
-         * @throws IOException when it is damaged, or of a kind that is not known
+         * @param type {@link SysFlag#COMPRESSION_LZ4} or {@link SysFlag#COMPRESSION_ZSTD}
+         * @throws IOException if the body is corrupt or the type is unsupported
          */
         InputStream open(int type, InputStream compressed) throws IOException;
     }
 
     /**
-     * Decompresses where it can.
+     * Returns the decompressed body, or the same array if it is not compressed or cannot be decompressed.
      *
-     * @param sysFlag the record's, which says how
-     * @param body    as it is stored
-     * @return the body as it was before; as it is, when it is not compressed or cannot be decompressed
+     * @param sysFlag the record's flags, which name the codec
      */
     public static byte[] decompress(int sysFlag, byte[] body) {
         return decompress(sysFlag, body, BodyDecompression::openNone);
     }
 
     /**
-     * Decompresses where it can, and where it does not become too large.
-     *
-     * @param sysFlag  the record's, which says how
-     * @param body     as it is stored
-     * @param bytesMax so many bytes the body had before at most
-     * @return the body as it was before; the same array when it is not compressed, or cannot be decompressed, or was larger
+     * Like {@link #decompress(int, byte[])}, but also returns the same array if the result would exceed
+     * {@code bytesMax}.
      */
     public static byte[] decompress(int sysFlag, byte[] body, int bytesMax) {
         return decompress(sysFlag, body, bytesMax, BodyDecompression::openNone);
     }
 
     /**
-     * Decompresses where it can.
+     * Like {@link #decompress(int, byte[])}, with additional codecs.
      *
-     * @param sysFlag the record's, which says how
-     * @param body    as it is stored
-     * @param library for what is not zlib; a {@link LinkageError} says that it is not there
-     * @return the body as it was before; as it is, when it is not compressed or cannot be decompressed
+     * @param library handles types other than zlib; a {@link LinkageError} means that the codec is not on the class
+     *     path
      */
     public static byte[] decompress(int sysFlag, byte[] body, Library library) {
         return decompress(sysFlag, body, BODY_BYTES_MAX, library);
@@ -97,6 +88,6 @@ public final class BodyDecompression {
     }
 
     private static InputStream openNone(int type, InputStream compressed) throws IOException {
-        throw new IOException("compression " + type + " is not known");
+        throw new IOException("compression " + type + " is not supported");
     }
 }

@@ -5,8 +5,8 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
 import org.agrona.DirectBuffer;
 
 /**
- * Looks at eight bytes at a time. What is found is a word with the top bit set in the first byte that fits, the first one
- * being the lowest; what stands in later bytes means nothing.
+ * Searches eight bytes at a time (SWAR). A result has the top bit set in the first matching byte, counting from the
+ * least significant; later bytes of the result are unspecified.
  *
  * @see <a href="https://graphics.stanford.edu/~seander/bithacks.html#ZeroInWord">Bit Twiddling Hacks</a>
  */
@@ -16,26 +16,27 @@ public final class EightBytes {
 
     private EightBytes() {}
 
-    /** @return the eight bytes at {@code index}, the first one lowest */
+    /** Returns the eight bytes at {@code index}, little-endian. */
     public static long at(DirectBuffer buffer, int index) {
         return buffer.getLong(index, LITTLE_ENDIAN);
     }
 
-    /** @return where one of the eight is that byte; 0 when none is */
+    /** Returns a mask that marks the first byte equal to the given one, or 0 if there is none. */
     public static long equalTo(long eight, byte wanted) {
         long difference = eight ^ (wanted & 0xFF) * EACH;
         return (difference - EACH) & ~difference & TOP_BITS;
     }
 
     /**
+     * Returns a mask that marks the first byte below the limit (unsigned), or 0 if there is none.
+     *
      * @param limit 1 to 128
-     * @return where one of the eight is less than that, unsigned; 0 when none is
      */
     public static long lessThan(long eight, int limit) {
         return (eight - limit * EACH) & ~eight & TOP_BITS;
     }
 
-    /** @return which byte was found, 0 to 7; 8 when none was */
+    /** Returns the index of the marked byte, 0 to 7, or 8 if there is none. */
     public static int first(long found) {
         return Long.numberOfTrailingZeros(found) / Byte.SIZE;
     }

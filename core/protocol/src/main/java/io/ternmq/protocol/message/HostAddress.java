@@ -8,7 +8,7 @@ import java.util.Arrays;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
-/** An IP address of 4 or 16 bytes with a port, as records and message ids hold it. Immutable. */
+/** An IP address of 4 or 16 bytes with a port, as stored in records and message ids. Immutable. */
 public final class HostAddress {
     private static final int IPV4_BYTES = 4;
     private static final int IPV6_BYTES = 16;
@@ -22,9 +22,11 @@ public final class HostAddress {
     }
 
     /**
-     * @param address 4 or 16 bytes, network order; copied
-     * @param port any int: clients write what they like
-     * @throws IllegalArgumentException when the address has another length
+     * Creates an address.
+     *
+     * @param address 4 or 16 bytes in network order; copied
+     * @param port any int, since clients send arbitrary values
+     * @throws IllegalArgumentException if the address has another length
      */
     public static HostAddress of(byte[] address, int port) {
         if (address.length != IPV4_BYTES && address.length != IPV6_BYTES) {
@@ -34,8 +36,9 @@ public final class HostAddress {
     }
 
     /**
-     * @param address a resolved socket address
-     * @throws IllegalArgumentException when it is not resolved
+     * Converts a socket address.
+     *
+     * @throws IllegalArgumentException if it is unresolved
      */
     public static HostAddress of(InetSocketAddress address) {
         InetAddress ip = address.getAddress();
@@ -51,36 +54,32 @@ public final class HostAddress {
         return new HostAddress(address, buffer.getInt(index + address.length, ByteOrder.BIG_ENDIAN));
     }
 
-    /** @return bytes in a record: 8, or 20 for IPv6 */
+    /** Returns the encoded size: 8 bytes, or 20 for IPv6. */
     public int encodedLength() {
         return address.length + Integer.BYTES;
     }
 
-    /** Writes address and port. @return {@link #encodedLength} */
+    /** Writes the address and port, and returns {@link #encodedLength}. */
     public int encode(MutableDirectBuffer dst, int index) {
-        for (int i = 0; i < address.length; i++) { // so few that a copy's own checks would take longer
+        for (int i = 0; i < address.length; i++) { // for so few bytes, a loop is faster than a bulk copy's checks
             dst.putByte(index + i, address[i]);
         }
         dst.putInt(index + address.length, port, ByteOrder.BIG_ENDIAN);
         return encodedLength();
     }
 
-    /** @return whether the address has 16 bytes */
     public boolean isIpv6() {
         return address.length == IPV6_BYTES;
     }
 
-    /** @return the port, as it was written */
     public int port() {
         return port;
     }
 
-    /** @return the same address with port 0 */
     public HostAddress withoutPort() {
         return port == 0 ? this : new HostAddress(address, 0);
     }
 
-    /** @return address and port as the JDK knows them */
     public InetSocketAddress toSocketAddress() {
         try {
             return new InetSocketAddress(InetAddress.getByAddress(address), port);
@@ -99,7 +98,7 @@ public final class HostAddress {
         return 31 * Arrays.hashCode(address) + port;
     }
 
-    /** @return like {@code 10.0.0.1:10911} */
+    /** Returns a string such as {@code 10.0.0.1:10911}. */
     @Override
     public String toString() {
         try {

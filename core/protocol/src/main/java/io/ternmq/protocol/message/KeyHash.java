@@ -5,10 +5,10 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * The hash under which the key index finds a message: of its topic and one of its keys. It stands in files, so it never changes.
- * From a basis on it takes the UTF-8 of the topic, then that of the key, eight bytes at a time, the first one lowest and the last ones
- * filled up with zeros: {@code h = mix(h ^ eight)}, where {@code mix} is {@code h *= 0xD6E8FEB86659FD93; h ^= h >>> 32}. One
- * more {@code mix} ends it; 0 becomes 1, for 0 means 'no key' in an index.
+ * The key index's hash of a topic and a message key. It is persisted, so it must never change. Starting from a basis,
+ * it consumes the UTF-8 bytes of the topic and then of the key in little-endian 8-byte words, zero-padding the last of
+ * each: {@code h = mix(h ^ word)}, where {@code mix} is {@code h *= 0xD6E8FEB86659FD93; h ^= h >>> 32}. A final
+ * {@code mix} follows. 0 is mapped to 1, because an index uses 0 for 'no key'.
  */
 public final class KeyHash {
     private static final long BASIS = 0xCBF29CE484222325L;
@@ -16,22 +16,22 @@ public final class KeyHash {
 
     private KeyHash() {}
 
-    /** @return the hash, never 0 */
+    /** Returns the hash, which is never 0. */
     public static long of(String topic, String key) {
         byte[] bytes = key.getBytes(StandardCharsets.UTF_8);
         return of(topicSeed(topic), new UnsafeBuffer(bytes), 0, bytes.length);
     }
 
-    /** @return what all keys of a topic begin with, for {@link #of(long, DirectBuffer, int, int)} */
+    /** Returns the hash state after the topic, for {@link #of(long, DirectBuffer, int, int)}. */
     public static long topicSeed(String topic) {
         byte[] bytes = topic.getBytes(StandardCharsets.UTF_8);
         return update(BASIS, new UnsafeBuffer(bytes), 0, bytes.length);
     }
 
     /**
-     * Like {@link #of(String, String)} for a key that lies in a buffer.
+     * Like {@link #of(String, String)}, for a key in a buffer.
      *
-     * @param topicSeed of {@link #topicSeed}
+     * @param topicSeed the result of {@link #topicSeed}
      */
     public static long of(long topicSeed, DirectBuffer buffer, int index, int length) {
         long hash = mix(update(topicSeed, buffer, index, length));

@@ -6,8 +6,8 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a record is made of, but for what the log fills in. A carrier to reuse: set everything anew for each message
- * ({@link #clear} first). It refers to the buffers it is given and copies nothing. Not thread-safe.
+ * The fields of a message record, except those that the log assigns. Reusable: call {@link #clear} before each
+ * message. It references the given buffers without copying. Not thread-safe.
  */
 public final class MessageFields {
     private static final UnsafeBuffer REGION =
@@ -30,7 +30,7 @@ public final class MessageFields {
     private long preparedTransactionOffset;
     private boolean region;
 
-    /** Forgets everything, buffers too. */
+    /** Resets all fields and drops the buffer references. */
     public MessageFields clear() {
         topicBytes.wrap(0, 0);
         propertiesBytes.wrap(0, 0);
@@ -49,67 +49,65 @@ public final class MessageFields {
         return this;
     }
 
-    /** @param utf8 the topic, 1 to {@link MessageRecordLayout#TOPIC_BYTES_MAX} bytes */
+    /** Sets the topic: 1 to {@link MessageRecordLayout#TOPIC_BYTES_MAX} bytes of UTF-8. */
     public MessageFields topic(byte[] utf8) {
         topicBytes.wrap(utf8);
         return this;
     }
 
-    /** Like {@link #topic(byte[])}, from a part of a buffer. */
     public MessageFields topic(DirectBuffer buffer, int index, int length) {
         topicBytes.wrap(buffer, index, length);
         return this;
     }
 
-    /** @param queueId the queue in its topic */
     public MessageFields queueId(int queueId) {
         this.queueId = queueId;
         return this;
     }
 
-    /** @param flag what the sending application says */
+    /** Sets the application-defined flag. */
     public MessageFields flag(int flag) {
         this.flag = flag;
         return this;
     }
 
-    /** The two bits for IPv6 hosts need not be set: the encoder sets them as the hosts are. */
+    /** Sets the system flags. The encoder derives the two IPv6 bits from the hosts. */
     public MessageFields sysFlag(int sysFlag) {
         this.sysFlag = sysFlag;
         return this;
     }
 
-    /** @param bornTimestamp milliseconds of the epoch, by the sender's clock */
+    /** Sets the producer's timestamp, in epoch milliseconds. */
     public MessageFields bornTimestamp(long bornTimestamp) {
         this.bornTimestamp = bornTimestamp;
         return this;
     }
 
-    /** @param bornHost who sent the message */
+    /** Sets the producer's address. */
     public MessageFields bornHost(HostAddress bornHost) {
         this.bornHost = bornHost;
         return this;
     }
 
-    /** @param storeHost the address that clients are told */
+    /** Sets the broker's advertised address. */
     public MessageFields storeHost(HostAddress storeHost) {
         this.storeHost = storeHost;
         return this;
     }
 
-    /** @param reconsumeTimes how often the message was sent back */
+    /** Sets the number of times the message was sent back for retry. */
     public MessageFields reconsumeTimes(int reconsumeTimes) {
         this.reconsumeTimes = reconsumeTimes;
         return this;
     }
 
-    /** @param preparedTransactionOffset position of the half message, 0 when there is none */
+    /** Sets the position of the half message; 0 if there is none. */
     public MessageFields preparedTransactionOffset(long preparedTransactionOffset) {
         this.preparedTransactionOffset = preparedTransactionOffset;
         return this;
     }
 
-    /** The body, as it was sent (compressed or not), at most {@link MessageRecordLayout#BODY_BYTES_MAX} bytes. */
+    /** Sets the body as sent (possibly compressed), at most {@link MessageRecordLayout#BODY_BYTES_MAX} bytes. */
     public MessageFields body(DirectBuffer buffer, int index, int length) {
         body = buffer;
         bodyIndex = index;
@@ -117,22 +115,23 @@ public final class MessageFields {
         return this;
     }
 
-    /** Properties as {@link MessageProperties} describes them, at most {@link MessageRecordLayout#PROPERTIES_BYTES_MAX} bytes. */
+    /**
+     * Sets the properties, encoded as in {@link MessageProperties}; at most
+     * {@link MessageRecordLayout#PROPERTIES_BYTES_MAX} bytes.
+     */
     public MessageFields properties(byte[] bytes) {
         propertiesBytes.wrap(bytes);
         return this;
     }
 
-    /** Like {@link #properties(byte[])}, from a part of a buffer. */
     public MessageFields properties(DirectBuffer buffer, int index, int length) {
         propertiesBytes.wrap(buffer, index, length);
         return this;
     }
 
     /**
-     * RocketMQ's consumers trace only messages that name a region, which its brokers add.
-     *
-     * @param region whether the region stands before the other properties, where there is room for it
+     * Sets whether to prepend the region property, if it fits. RocketMQ's consumers trace only messages that have this
+     * property, which its brokers add.
      */
     public MessageFields region(boolean region) {
         this.region = region;
@@ -143,7 +142,7 @@ public final class MessageFields {
         return topicBytes;
     }
 
-    /** @return the properties' bytes, the whole buffer */
+    /** Returns a buffer that holds exactly the encoded properties. */
     public DirectBuffer propertiesBytes() {
         return propertiesBytes;
     }
@@ -173,7 +172,7 @@ public final class MessageFields {
         return flag;
     }
 
-    /** The flag bits with those of the hosts as they really are. */
+    /** Returns the system flags with the IPv6 bits derived from the hosts. */
     int effectiveSysFlag() {
         int withoutHosts = sysFlag & ~(SysFlag.BORN_HOST_IPV6 | SysFlag.STORE_HOST_IPV6);
         return withoutHosts
@@ -193,7 +192,6 @@ public final class MessageFields {
         return required("storeHost", storeHost);
     }
 
-    /** @return how often the message was sent back */
     public int reconsumeTimes() {
         return reconsumeTimes;
     }

@@ -7,11 +7,12 @@ import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Properties as they stand in records and send requests, in UTF-8:
+ * The UTF-8 encoding of properties in records and send requests:
  * <pre>
  *   name 0x01 value 0x02 name 0x01 value 0x02 …     (the last 0x02 may be missing)
  * </pre>
- * A name ends at the first 0x01, so a value may hold more of them; there is no escape. Of two properties with one name the later counts.
+ * A name ends at the first 0x01, so a value may contain that byte; there is no escaping. If a name occurs twice, the
+ * later value wins.
  */
 public final class MessageProperties {
     static final byte NAME_SEPARATOR = 1;
@@ -19,12 +20,7 @@ public final class MessageProperties {
 
     private MessageProperties() {}
 
-    /**
-     * Looks a property up without making a map.
-     *
-     * @param name ASCII
-     * @return its value, or null
-     */
+    /** Returns a property's value, or null, without building a map. The name must be ASCII. */
     public static @Nullable String find(DirectBuffer buffer, int index, int length, String name) {
         PropertyScanner scanner = new PropertyScanner().wrap(buffer, index, length);
         int valueIndex = -1;
@@ -38,7 +34,7 @@ public final class MessageProperties {
         return valueIndex < 0 ? null : Utf8.decode(buffer, valueIndex, valueLength);
     }
 
-    /** @return all properties, in the order in which they stand */
+    /** Returns all properties in their stored order. */
     public static Map<String, String> parse(DirectBuffer buffer, int index, int length) {
         Map<String, String> properties = new LinkedHashMap<>();
         PropertyScanner scanner = new PropertyScanner().wrap(buffer, index, length);
@@ -49,10 +45,9 @@ public final class MessageProperties {
     }
 
     /**
-     * @param properties names and values, in the order in which they shall stand
-     * @return their bytes
-     * @throws MalformedMessageException when it could not be read back: a name or a value is empty or holds 0x02, or a
-     *     name holds 0x01. What was parsed can always be formatted.
+     * Encodes properties in iteration order. Any result of {@link #parse} can be encoded.
+     *
+     * @throws MalformedMessageException if a name or value is empty or contains 0x02, or a name contains 0x01
      */
     public static byte[] format(Map<String, String> properties) {
         StringBuilder text = new StringBuilder(properties.size() * 32);

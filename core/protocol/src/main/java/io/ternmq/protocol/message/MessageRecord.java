@@ -8,9 +8,8 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a record where it lies. {@link #wrap} it on bytes, ask {@link #validate} first when they may be damaged, then
- * read. It copies nothing but what it returns as String or address, and keeps no reference after the next wrap. Not
- * thread-safe.
+ * A flyweight over a message record. Call {@link #wrap}, then {@link #validate} if the bytes may be corrupt, then the
+ * accessors. Only returned strings, arrays and addresses are copies. Not thread-safe.
  */
 public final class MessageRecord {
     private final BodyChecksum checksum = new BodyChecksum(new CRC32());
@@ -19,10 +18,6 @@ public final class MessageRecord {
     private int index;
     private int length;
 
-    /**
-     * @param index where the record begins
-     * @param length how many bytes there are for it
-     */
     public MessageRecord wrap(DirectBuffer buffer, int index, int length) {
         buffer.boundsCheck(index, length);
         this.buffer = buffer;
@@ -32,10 +27,10 @@ public final class MessageRecord {
     }
 
     /**
-     * Checks that every length lies within the record, and nothing is left over. It never reads outside of what was
-     * wrapped; the other methods rely on it. Checksums are another question: {@link #bodyCrcMatches}.
+     * Checks that the length fields exactly fill the record, which the other methods rely on. Never reads outside the
+     * wrapped range. Does not verify the checksum; see {@link #bodyCrcMatches}.
      *
-     * @return null when the structure is sound, else what is wrong with it
+     * @return a description of the problem, or null if the structure is valid
      */
     public @Nullable String validate() {
         if (length < MessageRecordLayout.RECORD_BYTES_MIN) {
@@ -55,7 +50,7 @@ public final class MessageRecord {
         int afterBodyLength = MessageRecordLayout.bodyLength(sysFlag()) + Integer.BYTES;
         int roomForBody = length - afterBodyLength - topicLengthBytes - Short.BYTES;
         if (roomForBody < 0) {
-            return wrong("record", length, "room for both hosts");
+            return wrong("record", length, "enough bytes for both hosts");
         }
         if (bodyLength() < 0 || bodyLength() > roomForBody) {
             return wrong("bodyLength", bodyLength(), "0.." + roomForBody);
@@ -75,7 +70,6 @@ public final class MessageRecord {
         return name + ": " + value + " (expected: " + expectation + ")";
     }
 
-    /** @return whether the body is the one that was checksummed */
     public boolean bodyCrcMatches() {
         return checksum.of(buffer, bodyIndex(), bodyLength()) == bodyCrc();
     }
@@ -85,133 +79,120 @@ public final class MessageRecord {
         return buffer;
     }
 
-    /** @return where in the buffer the record begins */
     public int recordIndex() {
         return index;
     }
 
-    /** @return bytes of the whole record */
     public int totalSize() {
         return intAt(MessageRecordLayout.TOTAL_SIZE);
     }
 
-    /** @return {@link MessageRecordLayout#MAGIC_V1} or {@link MessageRecordLayout#MAGIC_V2} */
+    /** Returns {@link MessageRecordLayout#MAGIC_V1} or {@link MessageRecordLayout#MAGIC_V2}. */
     public int magic() {
         return intAt(MessageRecordLayout.MAGIC);
     }
 
-    /** @return the checksum that the record holds */
     public int bodyCrc() {
         return intAt(MessageRecordLayout.BODY_CRC);
     }
 
-    /** @return the queue in its topic */
     public int queueId() {
         return intAt(MessageRecordLayout.QUEUE_ID);
     }
 
-    /** @return what the sending application put there */
+    /** Returns the application-defined flag. */
     public int flag() {
         return intAt(MessageRecordLayout.FLAG);
     }
 
-    /** @return the message's number in its queue */
     public long queueOffset() {
         return longAt(MessageRecordLayout.QUEUE_OFFSET);
     }
 
-    /** @return the record's first byte in the shard's log */
+    /** Returns the record's position in the shard's log. */
     public long position() {
         return longAt(MessageRecordLayout.PHYSICAL_OFFSET);
     }
 
-    /** @return bits of {@link SysFlag} */
+    /** Returns the {@link SysFlag} bits. */
     public int sysFlag() {
         return intAt(MessageRecordLayout.SYS_FLAG);
     }
 
-    /** @return milliseconds of the epoch, by the sender's clock */
+    /** Returns the producer's timestamp, in epoch milliseconds. */
     public long bornTimestamp() {
         return longAt(MessageRecordLayout.BORN_TIMESTAMP);
     }
 
-    /** @return who sent it */
+    /** Returns the producer's address. */
     public HostAddress bornHost() {
         return HostAddress.read(
                 buffer, index + MessageRecordLayout.BORN_HOST, MessageRecordLayout.bornHostBytes(sysFlag()));
     }
 
-    /** @return milliseconds of the epoch, by our clock */
+    /** Returns the broker's timestamp, in epoch milliseconds. */
     public long storeTimestamp() {
         return longAt(MessageRecordLayout.storeTimestamp(sysFlag()));
     }
 
-    /** @return the address that was advertised when it was stored */
+    /** Returns the broker's advertised address at the time of storing. */
     public HostAddress storeHost() {
         int sysFlag = sysFlag();
         return HostAddress.read(
                 buffer, index + MessageRecordLayout.storeHost(sysFlag), MessageRecordLayout.storeHostBytes(sysFlag));
     }
 
-    /** @return how often it was sent back */
+    /** Returns the number of times the message was sent back for retry. */
     public int reconsumeTimes() {
         return intAt(MessageRecordLayout.reconsumeTimes(sysFlag()));
     }
 
-    /** @return position of the half message it came from, 0 when there is none */
+    /** Returns the position of the originating half message, or 0 if there is none. */
     public long preparedTransactionOffset() {
         return longAt(MessageRecordLayout.preparedTransactionOffset(sysFlag()));
     }
 
-    /** @return bytes of the body */
     public int bodyLength() {
         return intAt(MessageRecordLayout.bodyLength(sysFlag()));
     }
 
-    /** @return where the body begins in {@link #buffer} */
     public int bodyIndex() {
         return index + MessageRecordLayout.bodyLength(sysFlag()) + Integer.BYTES;
     }
 
-    /** @return a copy of the body, as it was sent (compressed or not) */
+    /** Returns a copy of the body as sent (possibly compressed). */
     public byte[] body() {
         byte[] body = new byte[bodyLength()];
         buffer.getBytes(bodyIndex(), body);
         return body;
     }
 
-    /** @return bytes of the topic */
     public int topicLength() {
         int at = topicLengthIndex();
         return magic() == MessageRecordLayout.MAGIC_V2 ? buffer.getShort(at, BIG_ENDIAN) : buffer.getByte(at);
     }
 
-    /** @return where the topic's UTF-8 begins in {@link #buffer} */
     public int topicIndex() {
         return topicLengthIndex() + MessageRecordLayout.topicLengthBytes(magic());
     }
 
-    /** @return the topic, as a new String */
     public String topic() {
         return Utf8.decode(buffer, topicIndex(), topicLength());
     }
 
-    /** @return bytes of the properties */
     public int propertiesLength() {
         return buffer.getShort(propertiesLengthIndex(), BIG_ENDIAN);
     }
 
-    /** @return where the properties begin in {@link #buffer} */
     public int propertiesIndex() {
         return propertiesLengthIndex() + Short.BYTES;
     }
 
-    /** @return the property's value, or null */
     public @Nullable String property(String name) {
         return MessageProperties.find(buffer, propertiesIndex(), propertiesLength(), name);
     }
 
-    /** Calls {@code consumer} with every property, in the order in which they stand. */
+    /** Calls {@code consumer} for each property, in stored order. */
     public void forEachProperty(PropertyConsumer consumer) {
         scanner.wrap(buffer, propertiesIndex(), propertiesLength());
         while (scanner.next()) {
@@ -235,7 +216,6 @@ public final class MessageRecord {
         return buffer.getLong(index + field, BIG_ENDIAN);
     }
 
-    /** Receives properties. */
     @FunctionalInterface
     public interface PropertyConsumer {
         void accept(String name, String value);

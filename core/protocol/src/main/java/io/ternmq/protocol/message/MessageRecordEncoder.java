@@ -7,17 +7,17 @@ import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * Writes records whose queue offset, physical position and store timestamp are 0: holes, which the log fills when it
- * knows them ({@link MessageRecordHoles}). Everything expensive about a message (checksum, copying) is done here, so by
- * the thread that received it. One instance a thread: it owns a checksum.
+ * Encodes message records with 0 as a placeholder for the queue offset, physical position and store timestamp, which
+ * the log fills in later ({@link MessageRecordHoles}). The expensive work (checksum and copying) thus runs on the
+ * thread that received the message. Not thread-safe; use one instance per thread.
  */
 public final class MessageRecordEncoder {
     private final BodyChecksum checksum = new BodyChecksum(new CRC32());
 
     /**
-     * @param fields a whole message
-     * @return bytes that {@link #encode} will write
-     * @throws MalformedMessageException when topic, body or properties break a limit of {@link MessageRecordLayout}
+     * Returns the number of bytes that {@link #encode} will write.
+     *
+     * @throws MalformedMessageException if the topic, body or properties exceed a limit of {@link MessageRecordLayout}
      */
     public int encodedLength(MessageFields fields) {
         int topicLength = checked("topic", fields.topicBytes().capacity(), 1, MessageRecordLayout.TOPIC_BYTES_MAX);
@@ -35,12 +35,11 @@ public final class MessageRecordEncoder {
     }
 
     /**
-     * Writes the record with its holes.
+     * Writes the record with its placeholders.
      *
-     * @param fields a whole message
-     * @param dst has {@link #encodedLength} bytes at {@code index}
-     * @return bytes written
-     * @throws MalformedMessageException when topic, body or properties break a limit of {@link MessageRecordLayout}
+     * @param dst must have {@link #encodedLength} bytes available at {@code index}
+     * @return the number of bytes written
+     * @throws MalformedMessageException if the topic, body or properties exceed a limit of {@link MessageRecordLayout}
      */
     public int encode(MessageFields fields, MutableDirectBuffer dst, int index) {
         int length = encodedLength(fields);
@@ -61,7 +60,7 @@ public final class MessageRecordEncoder {
         MessageRecordHoles.fill(dst, index, 0, 0, 0);
         int bodyLengthAt = index + MessageRecordLayout.bodyLength(sysFlag);
         encodeVariableParts(fields, dst, bodyLengthAt);
-        // Over the copy: it is in the cache, and our own buffer is one that the checksum reads in place.
+        // Checksum the copy: it is in the CPU cache, and our own buffer can be read in place.
         int bodyCrc = checksum.of(dst, bodyLengthAt + Integer.BYTES, fields.bodyLength());
         dst.putInt(index + MessageRecordLayout.BODY_CRC, bodyCrc, BIG_ENDIAN);
         return length;

@@ -4,15 +4,15 @@ import static java.nio.ByteOrder.BIG_ENDIAN;
 
 import org.agrona.MutableDirectBuffer;
 
-/** Fills in what only the log knows: where a record stands and when it was stored. */
+/** Fills in the record fields that the log assigns: queue offset, position and store timestamp. */
 public final class MessageRecordHoles {
     private MessageRecordHoles() {}
 
     /**
-     * @param buffer holds a record at {@code index}
-     * @param queueOffset the message's number in its queue
-     * @param position the record's first byte in the shard's log
-     * @param storeTimeMs milliseconds of the epoch
+     * Fills the placeholders of the record at {@code index}.
+     *
+     * @param position the record's position in the shard's log
+     * @param storeTimeMs epoch milliseconds
      */
     public static void fill(MutableDirectBuffer buffer, int index, long queueOffset, long position, long storeTimeMs) {
         int sysFlag = buffer.getInt(index + MessageRecordLayout.SYS_FLAG, BIG_ENDIAN);
@@ -22,11 +22,8 @@ public final class MessageRecordHoles {
     }
 
     /**
-     * Gives a record that was stored before its new place. Where it was first stays in it, as its prepared position: committed
-     * transactions have it there, too.
-     *
-     * @param buffer holds the record at {@code index}
-     * @param position its first byte in the shard's log from now on
+     * Sets the new position of a moved record. Its original position is preserved in the prepared-transaction offset,
+     * where committed transactional messages also keep theirs.
      */
     public static void move(MutableDirectBuffer buffer, int index, long position) {
         int sysFlag = buffer.getInt(index + MessageRecordLayout.SYS_FLAG, BIG_ENDIAN);

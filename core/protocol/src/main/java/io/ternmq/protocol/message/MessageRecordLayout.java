@@ -1,7 +1,7 @@
 package io.ternmq.protocol.message;
 
 /**
- * Where the fields of a message record sit; big-endian. It is the layout that RocketMQ clients decode.
+ * Byte layout of a message record, big-endian, as RocketMQ clients decode it.
  * <pre>
  *    0        4        8        12       16       20                28
  *    +--------+--------+--------+--------+--------+-----------------+
@@ -11,7 +11,7 @@ package io.ternmq.protocol.message;
  *    +-----------------+--------+-----------------+-----------------+
  *    |physical position|sys flag| born timestamp  |  born host      |
  *    +-----------------+--------+-----------------+-----------------+
- *    behind the born host       + 8 or 20
+ *    after the born host        + 8 or 20
  *    +-----------------+-----------------+--------+-----------------+
  *    | store timestamp |   store host    |retried |prepared position|
  *    +-----------------+-----------------+--------+-----------------+
@@ -20,8 +20,9 @@ package io.ternmq.protocol.message;
  *    |    4   |        |      |length | UTF-8| length  2  | UTF-8
  *    +--------+------…-+------+---…---+------+-----…------+
  * </pre>
- * A host is an address of 4 bytes (16 when its bit of {@link SysFlag} is set) and a port of 4. The topic's length takes
- * one byte with {@link #MAGIC_V1}, two with {@link #MAGIC_V2}. The body's checksum is CRC-32 with the top bit cleared.
+ * A host is a 4-byte address (16 bytes if its {@link SysFlag} bit is set) and a 4-byte port. The topic length takes
+ * one byte with {@link #MAGIC_V1} and two with {@link #MAGIC_V2}. The body checksum is CRC-32 with the top bit
+ * cleared.
  */
 public final class MessageRecordLayout {
     public static final int TOTAL_SIZE = 0;
@@ -35,57 +36,41 @@ public final class MessageRecordLayout {
     public static final int BORN_TIMESTAMP = SYS_FLAG + Integer.BYTES;
     public static final int BORN_HOST = BORN_TIMESTAMP + Long.BYTES;
 
-    /** A topic of at most 127 bytes. */
+    /** Magic for a topic of at most 127 bytes. */
     public static final int MAGIC_V1 = 0xDAA320A7;
-    /** A longer topic. */
+    /** Magic for a longer topic. */
     public static final int MAGIC_V2 = 0xDAA320AB;
 
-    /** A host with an IPv4 address and its port. */
     public static final int HOST_BYTES_IPV4 = 4 + Integer.BYTES;
-    /** A host with an IPv6 address and its port. */
     public static final int HOST_BYTES_IPV6 = 16 + Integer.BYTES;
 
-    /** The longest topic that is written with {@link #MAGIC_V1}. */
     public static final int TOPIC_BYTES_MAX_V1 = 127;
-    /** The longest topic there is. */
     public static final int TOPIC_BYTES_MAX = 255;
-    /** Properties have a length of two bytes, and clients read it with a sign. */
+    /** The properties length is a two-byte field that clients read as signed. */
     public static final int PROPERTIES_BYTES_MAX = Short.MAX_VALUE;
-    /** A body, as it comes over the wire (compressed or not). */
+    /** Maximum body size on the wire, after any compression. */
     public static final int BODY_BYTES_MAX = 4 * 1024 * 1024;
 
-    /** Everything but hosts, body, topic and properties, with {@link #MAGIC_V1}. */
+    /** Record size without hosts, body, topic and properties, with {@link #MAGIC_V1}. */
     private static final int FIXED_BYTES =
             BORN_HOST + Long.BYTES + Integer.BYTES + Long.BYTES + Integer.BYTES + Byte.BYTES + Short.BYTES;
 
-    /** The shortest record: two IPv4 hosts; body, topic and properties empty. */
+    /** Minimum record size: two IPv4 hosts, and empty body, topic and properties. */
     public static final int RECORD_BYTES_MIN = FIXED_BYTES + 2 * HOST_BYTES_IPV4;
-    /** The longest record there can be within the limits above. */
     public static final int RECORD_BYTES_MAX =
             FIXED_BYTES + Byte.BYTES + 2 * HOST_BYTES_IPV6 + BODY_BYTES_MAX + TOPIC_BYTES_MAX + PROPERTIES_BYTES_MAX;
 
     private MessageRecordLayout() {}
 
-    /**
-     * @param sysFlag flag bits of the record
-     * @return bytes of the born host: 8 or 20
-     */
     public static int bornHostBytes(int sysFlag) {
         return (sysFlag & SysFlag.BORN_HOST_IPV6) == 0 ? HOST_BYTES_IPV4 : HOST_BYTES_IPV6;
     }
 
-    /**
-     * @param sysFlag flag bits of the record
-     * @return bytes of the store host: 8 or 20
-     */
     public static int storeHostBytes(int sysFlag) {
         return (sysFlag & SysFlag.STORE_HOST_IPV6) == 0 ? HOST_BYTES_IPV4 : HOST_BYTES_IPV6;
     }
 
-    /**
-     * @param sysFlag flag bits of the record
-     * @return where the store timestamp sits, behind the born host
-     */
+    /** Returns the offset of the store timestamp within a record with these flags. */
     public static int storeTimestamp(int sysFlag) {
         return BORN_HOST + bornHostBytes(sysFlag);
     }
@@ -94,10 +79,7 @@ public final class MessageRecordLayout {
         return storeTimestamp(sysFlag) + Long.BYTES;
     }
 
-    /**
-     * @param sysFlag flag bits of the record
-     * @return where the number of redeliveries sits, behind the store host
-     */
+    /** Returns the offset of the redelivery count within a record with these flags. */
     public static int reconsumeTimes(int sysFlag) {
         return storeHost(sysFlag) + storeHostBytes(sysFlag);
     }

@@ -6,23 +6,22 @@ import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * The id that a broker gives a message: who has it, and where. Clients find the message by it.
+ * The broker-assigned message id, which encodes where the message is stored so that clients can look it up.
  * <pre>
  *   hex of:  address (4 or 16 bytes) · port (4) · position (8)       so 32 or 56 characters, upper case
  * </pre>
  *
- * @param host the address that clients are told
- * @param position the record's first byte in the shard's log
+ * @param host the broker's advertised address
+ * @param position the record's position in the shard's log
  */
 public record OffsetMessageId(HostAddress host, long position) {
-    /** Characters of an id with an IPv4 address. */
     public static final int TEXT_LENGTH_IPV4 = 2 * (MessageRecordLayout.HOST_BYTES_IPV4 + Long.BYTES);
-    /** Characters of an id with an IPv6 address. */
     public static final int TEXT_LENGTH_IPV6 = 2 * (MessageRecordLayout.HOST_BYTES_IPV6 + Long.BYTES);
 
     /**
-     * @param text an id; digits in any case
-     * @throws MalformedMessageException when it is no id
+     * Parses an id, ignoring case.
+     *
+     * @throws MalformedMessageException if it is malformed
      */
     public static OffsetMessageId decode(String text) {
         if (text.length() != TEXT_LENGTH_IPV4 && text.length() != TEXT_LENGTH_IPV6) {
@@ -36,16 +35,15 @@ public record OffsetMessageId(HostAddress host, long position) {
         return new OffsetMessageId(HostAddress.read(bytes, 0, hostBytes), bytes.getLong(hostBytes, BIG_ENDIAN));
     }
 
-    /** @return the id as clients see it */
     public String encode() {
         UnsafeBuffer text = new UnsafeBuffer(new byte[TEXT_LENGTH_IPV6]);
         return text.getStringWithoutLengthAscii(0, encode(host, position, text, 0));
     }
 
-    /** Writes an id as ASCII without making a String. @return characters written */
+    /** Writes an id as ASCII without allocating, and returns the number of characters written. */
     public static int encode(HostAddress host, long position, MutableDirectBuffer dst, int index) {
         int hostBytes = host.encodedLength();
-        // The bytes go to the second half of where their digits will stand; digits overwrite only what was read.
+        // Stage the raw bytes in the second half of the output; the digits only overwrite bytes already read.
         int from = index + hostBytes + Long.BYTES;
         host.encode(dst, from);
         dst.putLong(from + hostBytes, position, BIG_ENDIAN);
@@ -56,7 +54,7 @@ public record OffsetMessageId(HostAddress host, long position) {
         return 2 * byteCount;
     }
 
-    /** @return the eight digits of four bytes, made side by side: a batch is answered with an id for each message */
+    /** Converts four bytes to eight hex digits in parallel. This is hot: a batch response has one id per message. */
     private static long digits(int bytes) {
         long spread = Integer.toUnsignedLong(bytes);
         spread = ((spread << 16) | spread) & 0x0000FFFF0000FFFFL;

@@ -4,14 +4,13 @@ import java.nio.charset.StandardCharsets;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 
-/** Writes properties as {@link MessageProperties} describes them into a buffer of its own, which is used again. Not thread-safe. */
+/** Encodes properties, as described in {@link MessageProperties}, into a reusable internal buffer. Not thread-safe. */
 public final class PropertiesWriter {
     private static final int ASCII_MAX = 0x7F;
 
     private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer(512);
     private int length;
 
-    /** Forgets what was written. */
     public PropertiesWriter clear() {
         length = 0;
         return this;
@@ -20,8 +19,8 @@ public final class PropertiesWriter {
     /**
      * Adds a property.
      *
-     * @return where its value begins
-     * @throws MalformedMessageException when it could not be read back, as with {@link MessageProperties#format}
+     * @return the buffer index of its value
+     * @throws MalformedMessageException under the same conditions as {@link MessageProperties#format}
      */
     public int put(String name, String value) {
         MessageProperties.check(name, value);
@@ -33,12 +32,11 @@ public final class PropertiesWriter {
         return valueIndex;
     }
 
-    /** @return holds what was written, from 0 on, until the next change */
+    /** Returns the encoded properties, starting at index 0; valid until the next change. */
     public DirectBuffer buffer() {
         return buffer;
     }
 
-    /** @return how many bytes were written */
     public int length() {
         return length;
     }

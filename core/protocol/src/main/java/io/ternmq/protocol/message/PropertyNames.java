@@ -1,6 +1,6 @@
 package io.ternmq.protocol.message;
 
-/** The names of properties that RocketMQ clients and brokers agree on. */
+/** The system property names shared by RocketMQ clients and brokers. */
 public final class PropertyNames {
     public static final String KEYS = "KEYS";
     public static final String TAGS = "TAGS";
@@ -21,7 +21,7 @@ public final class PropertyNames {
     public static final String RECONSUME_TIME = "RECONSUME_TIME";
     public static final String MAX_RECONSUME_TIMES = "MAX_RECONSUME_TIMES";
     public static final String MSG_REGION = "MSG_REGION";
-    /** The region that RocketMQ's brokers and producers name where nobody chose another. */
+    /** The default region of RocketMQ's brokers and producers. */
     public static final String DEFAULT_REGION = "DefaultRegion";
 
     public static final String TRACE_ON = "TRACE_ON";
@@ -39,43 +39,42 @@ public final class PropertyNames {
     public static final String PUSH_REPLY_TIME = "PUSH_REPLY_TIME";
     public static final String POP_CHECK = "POP_CK";
 
-    /** Who prepared a message that waits to be committed, as it calls itself: it is asked first what became of it. */
+    /** Client id of the producer that sent a half message; transaction checks go to it first. */
     public static final String PREPARED_BY = "__PREPARED_BY";
 
-    /** The lane that a message was sent down: RocketMQ has no such thing, its clients pass it on as any other property. */
+    /** The message's lane (canary routing). TernMQ-specific; RocketMQ clients treat it as an ordinary property. */
     public static final String LANE = "__LANE";
 
-    /** How urgent a message is. */
     public static final String PRIORITY = "_SYS_MSG_PRIORITY_";
 
-    /** Which stored message this is, stored again on purpose, as a dead letter is that was sent again: its offset id. */
+    /** Offset message id of the original of a deliberately resent message, such as a redriven dead letter. */
     public static final String REDRIVEN_FROM = "REDRIVEN_FROM";
 
-    /** The lite topic of a message, a kind of topic that only RocketMQ has. */
+    /** The message's lite topic, a feature that only RocketMQ supports. */
     public static final String LITE_TOPIC = "__LITE_TOPIC";
 
-    /** Pairs a request with its answer. */
+    /** Correlates a request with its reply. */
     public static final String CORRELATION_ID = "CORRELATION_ID";
 
-    /** How long who asked waits for an answer, in milliseconds. */
+    /** The requester's timeout, in milliseconds. */
     public static final String TTL = "TTL";
 
-    /** When an answer came. */
+    /** The time at which a reply arrived. */
     public static final String REPLY_ARRIVED = "ARRIVE_TIME";
 
-    /** The sender's own name for its host, as gRPC's consumers are shown it. */
+    /** The producer's self-reported host name, shown to gRPC consumers. */
     public static final String BORN_HOST = "__BORNHOST";
 
-    /** What ties the traces of gRPC's clients together. */
+    /** The trace context of gRPC clients. */
     public static final String TRACE_CONTEXT = "TRACE_CONTEXT";
 
-    /** Why a group could not handle a message: on its retries and its dead letter, where the consumer's client tells it. */
+    /** Why consumption failed. Set on retries and dead letters if the consumer's client reports it. */
     public static final String FAILURE = "FAILURE";
 
-    /** When that was, in milliseconds since 1970. */
+    /** The time of that failure, in epoch milliseconds. */
     public static final String FAILURE_MS = "FAILURE_MS";
 
-    /** Keys stand in {@link #KEYS}, one behind the other, with this between them. */
+    /** Separates the keys in {@link #KEYS}. */
     public static final char KEY_SEPARATOR = ' ';
 
     private PropertyNames() {}

@@ -4,8 +4,8 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Walks over properties where they lie, without a map: {@code while (scanner.next()) …}. Entries that RocketMQ clients
- * ignore (no name, no value, no separator) are skipped. Reuse it; not thread-safe.
+ * Iterates over encoded properties in place: {@code while (scanner.next()) …}. Entries without a name, value or
+ * separator are skipped, as in RocketMQ clients. Reusable; not thread-safe.
  */
 public final class PropertyScanner {
     private DirectBuffer buffer = new UnsafeBuffer(0, 0);
@@ -15,7 +15,6 @@ public final class PropertyScanner {
     private int valueIndex;
     private int valueEnd;
 
-    /** Starts anew, over {@code length} bytes at {@code index}. */
     public PropertyScanner wrap(DirectBuffer buffer, int index, int length) {
         buffer.boundsCheck(index, length);
         this.buffer = buffer;
@@ -24,7 +23,7 @@ public final class PropertyScanner {
         return this;
     }
 
-    /** Goes to the next property. @return false when there is none */
+    /** Advances to the next property; returns false if there is none. */
     public boolean next() {
         while (next < end) {
             int entryIndex = next;
@@ -41,7 +40,6 @@ public final class PropertyScanner {
         return false;
     }
 
-    /** @return whether the name of the current property is {@code asciiName} */
     public boolean nameIs(String asciiName) {
         if (nameLength() != asciiName.length()) {
             return false;
@@ -54,32 +52,27 @@ public final class PropertyScanner {
         return true;
     }
 
-    /** @return where the name begins in the buffer */
     public int nameIndex() {
         return nameIndex;
     }
 
-    /** @return bytes of the name */
     public int nameLength() {
         return valueIndex - 1 - nameIndex;
     }
 
-    /** @return where the value begins in the buffer */
     public int valueIndex() {
         return valueIndex;
     }
 
-    /** @return bytes of the value; never 0 */
+    /** Returns the value's length in bytes, which is never 0. */
     public int valueLength() {
         return valueEnd - valueIndex;
     }
 
-    /** @return the name, as a new String */
     public String name() {
         return Utf8.decode(buffer, nameIndex, nameLength());
     }
 
-    /** @return the value, as a new String */
     public String value() {
         return Utf8.decode(buffer, valueIndex, valueLength());
     }

@@ -4,7 +4,7 @@ import static io.ternmq.protocol.message.PropertyNames.*;
 
 import java.util.Set;
 
-/** The names of properties that mean something to brokers and clients. Applications cannot use them, and do not see them. */
+/** The property names reserved for brokers and clients. Applications can neither set nor see them. */
 public final class ReservedProperties {
 
     private static final String TRANSIENT_PREFIX = "__RMQ.TRANSIENT.";
@@ -81,12 +81,6 @@ public final class ReservedProperties {
 
     private ReservedProperties() {}
 
-    /**
-     * Whether a name is taken.
-     *
-     * @param name of a property
-     * @return true when applications cannot use it
-     */
     public static boolean contains(String name) {
         return ALL.contains(name) || name.startsWith(TRANSIENT_PREFIX);
     }

@@ -1,13 +1,13 @@
 package io.ternmq.protocol.message;
 
-/** The bits of RocketMQ's {@code sysFlag}, as they stand in a record and in a send request. */
+/** The bits of RocketMQ's {@code sysFlag} in records and send requests. */
 public final class SysFlag {
     public static final int COMPRESSED = 1;
     public static final int MULTI_TAGS = 1 << 1;
     public static final int TRANSACTION_PREPARED = 1 << 2;
     public static final int TRANSACTION_COMMIT = 2 << 2;
     public static final int TRANSACTION_ROLLBACK = 3 << 2;
-    /** Both bits that hold the transaction's phase; 0 is no transaction. */
+    /** The two bits of the transaction state; 0 means not transactional. */
     public static final int TRANSACTION_MASK = 3 << 2;
 
     public static final int BORN_HOST_IPV6 = 1 << 4;
@@ -16,7 +16,7 @@ public final class SysFlag {
     public static final int NEED_UNWRAP = 1 << 6;
 
     public static final int INNER_BATCH = 1 << 7;
-    /** Which compression; 0 and 3 are zlib. */
+    /** The compression type; 0 and 3 both mean zlib. */
     public static final int COMPRESSION_MASK = 7 << 8;
 
     public static final int COMPRESSION_LZ4 = 1 << 8;

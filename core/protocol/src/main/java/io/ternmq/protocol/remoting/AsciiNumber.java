@@ -1,15 +1,13 @@
 package io.ternmq.protocol.remoting;
 
-/** Decimal numbers in ASCII bytes, to and from long. */
+/** Parses and formats longs as ASCII decimal digits. */
 final class AsciiNumber {
-    /** Digits and sign of {@link Long#MIN_VALUE}. */
+    /** Length of {@link Long#MIN_VALUE}, including its sign. */
     static final int LENGTH_MAX = 20;
 
     private AsciiNumber() {}
 
-    /**
-     * @return whether the bytes are a decimal number within the range; {@link #parse} then gives it
-     */
+    /** Returns whether the bytes are a decimal number that fits into a long. */
     static boolean isLong(byte[] text, int begin, int end) {
         boolean negative = begin < end && text[begin] == '-';
         int from = negative ? begin + 1 : begin;
@@ -27,7 +25,7 @@ final class AsciiNumber {
         return negative || value != Long.MIN_VALUE;
     }
 
-    /** @return the number that {@link #isLong} found there */
+    /** Parses bytes that {@link #isLong} has accepted. */
     static long parse(byte[] text, int begin, int end) {
         boolean negative = text[begin] == '-';
         long value = 0;
@@ -37,7 +35,7 @@ final class AsciiNumber {
         return negative ? value : -value;
     }
 
-    /** Writes the number. @return where its last digit ends; {@link #LENGTH_MAX} bytes are enough room */
+    /** Writes the number, in at most {@link #LENGTH_MAX} bytes, and returns the end index. */
     static int format(long value, byte[] dst, int begin) {
         long rest = value < 0 ? value : -value;
         int length = value < 0 ? 2 : 1;

@@ -3,17 +3,17 @@ package io.ternmq.protocol.remoting;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A field of a well-formed frame is missing or holds the wrong kind of value; the request is answered with an error, the
- * connection stays. The message names the field, its value and what was expected. The client's mistake: no stack trace.
+ * Thrown when a field of a well-formed frame is missing or invalid. The request gets an error response and the
+ * connection stays open. It has no stack trace, because it reports a client error.
  */
 public final class BadFieldException extends RuntimeException {
     private static final long serialVersionUID = 1L;
     private static final int SHOWN_LENGTH_MAX = 64;
 
     /**
-     * @param name the field
-     * @param value what it was, null when missing; only its beginning is shown
-     * @param expectation what it should have been
+     * Creates the exception.
+     *
+     * @param value the offending value, truncated in the message; null if the field is missing
      */
     public BadFieldException(String name, @Nullable String value, String expectation) {
         super(name + ": " + shown(value) + " (expected: " + expectation + ")", null, false, false);

@@ -4,7 +4,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Reads RocketMQ's binary header; big-endian:
+ * Reads RocketMQ's binary header, big-endian:
  * <pre>
  *   +------+----------+---------+--------+------+--------+---…--+--------+-----…------+
  *   | code | language | version | opaque | flag | remark |remark| fields | ext fields |
@@ -12,14 +12,18 @@ import java.nio.charset.StandardCharsets;
  *   +------+----------+---------+--------+------+--------+---…--+--------+-----…------+
  *   an ext field:  name length 2 · name · value length 4 · value
  * </pre>
- * As in RocketMQ, a remark or a value of length 0 is none, and code and version have a sign.
+ * As in RocketMQ, an empty remark or value counts as absent, and code and version are signed.
  */
 final class BinaryHeaderReader {
     private static final int FIXED_BYTES = 2 + 1 + 2 + 4 + 4 + 4 + 4;
 
     private BinaryHeaderReader() {}
 
-    /** @throws MalformedFrameException when the bytes are no header */
+    /**
+     * Parses a header.
+     *
+     * @throws MalformedFrameException if it is malformed
+     */
     static void read(byte[] bytes, FrameHeader header) {
         if (bytes.length < FIXED_BYTES) {
             throw new MalformedFrameException("binary header", bytes.length + " bytes", "at least " + FIXED_BYTES);

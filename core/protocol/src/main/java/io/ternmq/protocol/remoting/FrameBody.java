@@ -3,13 +3,13 @@ package io.ternmq.protocol.remoting;
 import io.netty.buffer.ByteBuf;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** Lets Agrona's views look at what is in a Netty buffer. */
+/** Adapts a Netty buffer to an Agrona view. */
 public final class FrameBody {
     private FrameBody() {}
 
     /**
-     * Wraps the readable bytes, without copying where they lie in one piece (as those of a frame do). The view is valid as long as
-     * the buffer is not released.
+     * Wraps the readable bytes, without copying if they are contiguous (as a frame's are). The view is valid until the
+     * buffer is released.
      */
     public static void wrap(UnsafeBuffer view, ByteBuf body) {
         int length = body.readableBytes();

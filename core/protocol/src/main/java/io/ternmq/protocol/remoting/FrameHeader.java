@@ -2,7 +2,7 @@ package io.ternmq.protocol.remoting;
 
 import org.jspecify.annotations.Nullable;
 
-/** What a header says, while it is being read. */
+/** The mutable fields of a header being decoded. */
 final class FrameHeader {
     final HeaderFormat format;
     final HeaderFields fields;

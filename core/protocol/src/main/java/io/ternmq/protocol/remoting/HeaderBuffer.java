@@ -4,7 +4,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import org.agrona.DirectBuffer;
 
-/** The bytes of a header that is being written. Grows; shrinks again after a large header. */
+/** A growable buffer for encoding a header; it shrinks again after a large one. */
 final class HeaderBuffer {
     private static final int BYTES_USUAL = 1024;
     private static final int BYTES_KEPT_MAX = 64 * 1024;
@@ -23,7 +23,6 @@ final class HeaderBuffer {
         return end;
     }
 
-    /** Forgets what was written from {@code newEnd} on. */
     void truncate(int newEnd) {
         end = newEnd;
     }
@@ -68,7 +67,7 @@ final class HeaderBuffer {
         bytes[at + 3] = (byte) value;
     }
 
-    /** Decimal digits. @return how many bytes they are */
+    /** Writes decimal digits and returns the number of bytes written. */
     int putNumber(long value) {
         ensureRoom(AsciiNumber.LENGTH_MAX);
         int begin = end;
@@ -76,7 +75,7 @@ final class HeaderBuffer {
         return end - begin;
     }
 
-    /** UTF-8. @return how many bytes it is */
+    /** Writes UTF-8 and returns the number of bytes written. */
     int putText(String text) {
         int length = text.length();
         ensureRoom(length);

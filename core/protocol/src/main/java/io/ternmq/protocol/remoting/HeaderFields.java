@@ -4,8 +4,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * The ext fields of one header: names and values as ranges of UTF-8 in one array, so that a field costs no object. Of
- * two fields with one name the later counts, as in the map that clients keep.
+ * The ext fields of one header, stored as UTF-8 ranges of one array to avoid allocating per field. If a name occurs
+ * twice, the later value wins, as in the clients' map.
  */
 final class HeaderFields {
     private static final int INTS_A_FIELD = 4;
@@ -13,7 +13,7 @@ final class HeaderFields {
 
     private final byte[] text;
     private final int countMax;
-    /** For each field: begin and end of its name, begin and end of its value. */
+    /** For each field: start and end of its name, then start and end of its value. */
     private int[] bounds = new int[FIELD_COUNT_USUAL * INTS_A_FIELD];
 
     private int count;
@@ -62,7 +62,7 @@ final class HeaderFields {
         return bounds[field * INTS_A_FIELD + 3];
     }
 
-    /** @return the field's number, -1 when there is none */
+    /** Returns the field's index, or -1 if it is absent. */
     int find(String asciiName) {
         for (int field = count - 1; field >= 0; field--) {
             if (nameIs(field, asciiName)) {

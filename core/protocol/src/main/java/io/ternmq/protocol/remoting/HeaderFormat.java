@@ -1,8 +1,7 @@
 package io.ternmq.protocol.remoting;
 
-/** How the header of a frame is written. */
+/** The serialisation format of a frame's header. */
 public enum HeaderFormat {
-    /** A JSON object. */
     JSON(0),
     /** RocketMQ's own binary form. */
     BINARY(1);
@@ -13,7 +12,7 @@ public enum HeaderFormat {
         this.code = code;
     }
 
-    /** @return the top byte of the frame's header length */
+    /** Returns the format code, stored in the top byte of the header length field. */
     public int code() {
         return code;
     }

@@ -3,7 +3,7 @@ package io.ternmq.protocol.remoting;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** Writes one header in one of the formats: begin, fields, end. */
+/** Encodes a header in one format. Call begin, then field for each ext field, then end. */
 sealed interface HeaderWriter permits JsonHeaderWriter, BinaryHeaderWriter {
     void begin(HeaderBuffer out, int code, int opaque, int flag, @Nullable String remark);
 

@@ -3,21 +3,16 @@ package io.ternmq.protocol.remoting;
 import java.util.Optional;
 
 /**
- * Where a server listens.
+ * A server address.
  *
- * @param host name or address, an IPv6 address without brackets
- * @param port 1..65535
+ * @param host host name or IP address; an IPv6 address has no brackets
+ * @param port 1 to 65535
  */
 public record HostPort(String host, int port) {
 
     private static final int PORT_MAX = 65_535;
 
-    /**
-     * Reads {@code host:port}; an IPv6 address may stand in brackets.
-     *
-     * @param text as written
-     * @return the address; empty when it is none
-     */
+    /** Parses {@code host:port}, where an IPv6 address may be in brackets. Returns empty if the text is malformed. */
     public static Optional<HostPort> parse(String text) {
         int colon = text.lastIndexOf(':');
         if (colon <= 0) {

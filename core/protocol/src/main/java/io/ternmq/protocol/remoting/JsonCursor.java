@@ -1,8 +1,9 @@
 package io.ternmq.protocol.remoting;
 
 /**
- * Goes over JSON in an array, and decodes texts where they stand: an escape is never shorter than what it means. Lenient where it harms
- * nothing (control characters in texts, the grammar of numbers, UTF-8 is not checked), as the parsers are that clients are used to.
+ * A JSON tokenizer over a byte array. Strings are unescaped in place, which works because an escape is never shorter
+ * than its value. Like RocketMQ's parsers, it is lenient about control characters in strings, number syntax and UTF-8
+ * validity.
  */
 final class JsonCursor {
     private static final int DEPTH_MAX = 16;
@@ -18,7 +19,7 @@ final class JsonCursor {
         this.bytes = bytes;
     }
 
-    /** Where the last text or other scalar begins. */
+    /** Returns the start of the last string or other scalar. */
     int textBegin() {
         return textBegin;
     }
@@ -27,17 +28,14 @@ final class JsonCursor {
         return textEnd;
     }
 
-    /** @return whether the last scalar stood in quotes */
     boolean isQuoted() {
         return quoted;
     }
 
-    /** @return whether the last scalar is {@code null} */
     boolean isNull() {
         return !quoted && bytes[textBegin] == 'n';
     }
 
-    /** @return whether the last text is this one */
     boolean textIs(String ascii) {
         if (textEnd - textBegin != ascii.length()) {
             return false;
@@ -50,7 +48,7 @@ final class JsonCursor {
         return true;
     }
 
-    /** Skips white space. @return the byte that follows, 0 at the end */
+    /** Skips whitespace and returns the next byte, or 0 at the end. */
     byte peek() {
         while (at < bytes.length) {
             byte b = bytes[at];
@@ -62,7 +60,7 @@ final class JsonCursor {
         return 0;
     }
 
-    /** @return whether {@code expected} came, and was passed */
+    /** Consumes {@code expected} if it is next, and returns whether it was. */
     boolean accept(char expected) {
         if (peek() != expected) {
             return false;
@@ -84,7 +82,6 @@ final class JsonCursor {
         }
     }
 
-    /** Reads a text in quotes. */
     void readText() {
         expect('"');
         quoted = true;
@@ -105,7 +102,7 @@ final class JsonCursor {
         throw malformed("a closing quote");
     }
 
-    /** Reads a text, number, boolean or null. */
+    /** Reads a string, number, boolean or null. */
     void readScalar() {
         if (peek() == '"') {
             readText();
@@ -124,7 +121,6 @@ final class JsonCursor {
         }
     }
 
-    /** Passes a value of any kind. */
     void skipValue() {
         skipValue(0);
     }
@@ -154,7 +150,7 @@ final class JsonCursor {
         }
     }
 
-    /** Decodes from the first escape on, into its place. */
+    /** Unescapes the rest of a string in place, starting at its first escape. */
     private void decodeRest() {
         int to = at;
         while (at < bytes.length) {

@@ -4,11 +4,12 @@ import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads JSON headers: {@code {"code":310,"language":"JAVA","version":1,"opaque":7,"flag":0,"remark":…,"extFields":{"a":"b"}}}, in
- * any order; what else there is, is skipped.
+ * Reads JSON headers: {@code
+ * {"code":310,"language":"JAVA","version":1,"opaque":7,"flag":0,"remark":…,"extFields":{"a":"b"}}}. Members may be in
+ * any order, and unknown ones are skipped.
  *
- * <p>A header is read for every message, so this is done by hand: fields stay where they stand in the array and are decoded there, no
- * text becomes a String. A general parser in its place measured at a microsecond and 800 bytes of garbage more a message.
+ * <p>Hand-written because it runs for every message: fields are decoded in place without creating strings. A
+ * general-purpose parser was measured to add a microsecond and 800 bytes of garbage per message.
  */
 final class JsonHeaderReader {
     private static final int SHOWN_BYTES_MAX = 64;
@@ -16,8 +17,10 @@ final class JsonHeaderReader {
     private JsonHeaderReader() {}
 
     /**
-     * @param bytes the header; texts with escapes are decoded in place, so it is the fields' own array from here on
-     * @throws MalformedFrameException when the bytes are no header
+     * Parses a header.
+     *
+     * @param bytes the header; modified in place and owned by the header's fields afterwards
+     * @throws MalformedFrameException if it is malformed
      */
     static void read(byte[] bytes, FrameHeader header) {
         JsonCursor json = new JsonCursor(bytes);

@@ -7,7 +7,7 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** Writes what {@link JsonHeaderReader} reads. Values of ext fields are always texts, as clients expect. */
+/** Writes the format that {@link JsonHeaderReader} reads. Ext field values are always strings, as clients expect. */
 final class JsonHeaderWriter implements HeaderWriter {
     private static final byte[] CODE = "{\"code\":".getBytes(US_ASCII);
     private static final byte[] FLAG = ",\"flag\":".getBytes(US_ASCII);

@@ -1,6 +1,6 @@
 package io.ternmq.protocol.remoting;
 
-/** The language that a peer says it is written in: a number in binary headers, a name in JSON. */
+/** The implementation language that a peer reports: a number in binary headers, a name in JSON. */
 public final class LanguageCode {
     public static final int JAVA = 0;
     public static final int CPP = 1;
@@ -24,12 +24,12 @@ public final class LanguageCode {
 
     private LanguageCode() {}
 
-    /** @return the name of a code; {@code OTHER} when it is unknown */
+    /** Returns the name for a code, or {@code OTHER} if it is unknown. */
     public static String name(int code) {
         return code >= 0 && code < NAMES.length ? NAMES[code] : NAMES[OTHER];
     }
 
-    /** @return the code of a name; {@link #OTHER} when it is unknown */
+    /** Returns the code for a name, or {@link #OTHER} if it is unknown. */
     static int code(String name) {
         for (int code = 0; code < NAMES.length; code++) {
             if (NAMES[code].equals(name)) {

@@ -4,8 +4,8 @@ import io.netty.handler.codec.DecoderException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The bytes of a connection are not a frame; where the next one begins is unknown, so the connection is to be closed.
- * The message names the part, its value and what was expected. Garbage is normal on an open port: no stack trace.
+ * Thrown when the input is not a valid frame. The next frame boundary is unknown, so the connection must be closed. It
+ * has no stack trace, because garbage is common on an open port.
  */
 public final class MalformedFrameException extends DecoderException {
     private static final long serialVersionUID = 1L;

@@ -5,9 +5,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Remembers the Strings of names that come again and again (topics, groups, brokers), so that bytes become a String
- * once. Bounded: a slot holds one name, a newcomer replaces it. Any thread: an entry never changes, and a lost update only costs a
- * String more.
+ * A bounded, direct-mapped cache of strings for recurring names (topics, groups, brokers), to avoid decoding them
+ * repeatedly. Thread-safe without locks: entries are immutable, and a lost update only costs one more allocation.
  */
 public final class NameCache {
     private static final int SLOT_COUNT = 1024;

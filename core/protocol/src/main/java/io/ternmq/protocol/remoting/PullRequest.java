@@ -3,17 +3,16 @@ package io.ternmq.protocol.remoting;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a pull asks for: the ext fields of {@link RequestCode#PULL_MESSAGE} and {@link RequestCode#LITE_PULL_MESSAGE}.
+ * The ext fields of {@link RequestCode#PULL_MESSAGE} and {@link RequestCode#LITE_PULL_MESSAGE}.
  *
- * @param queueOffset the first message wanted
- * @param maxMessages at most so many
- * @param sysFlag bits {@code FLAG_…} below
- * @param commitOffset what the group has consumed, when {@link #commits}
- * @param suspendTimeoutMs how long to wait for a message, when {@link #suspends}
- * @param subscription the filter, null unless it {@link #carriesSubscription}
- * @param subVersion the subscription's version, milliseconds of the epoch
+ * @param queueOffset the offset to pull from
+ * @param sysFlag the {@code FLAG_…} bits
+ * @param commitOffset the group's offset to commit, if {@link #commits}
+ * @param suspendTimeoutMs the long-poll timeout, if {@link #suspends}
+ * @param subscription the filter expression; null unless {@link #carriesSubscription}
+ * @param subVersion the subscription's version, in epoch milliseconds
  * @param expressionType {@code TAG} or {@code SQL92}; null means {@code TAG}
- * @param maxBytes at most so many bytes; -1 when the request does not say
+ * @param maxBytes maximum bytes to return; -1 if unspecified
  */
 public record PullRequest(
         String consumerGroup,
@@ -34,7 +33,11 @@ public record PullRequest(
     public static final int FLAG_CLASS_FILTER = 1 << 3;
     public static final int FLAG_LITE_PULL = 1 << 4;
 
-    /** @throws BadFieldException when a field is missing or unreadable */
+    /**
+     * Decodes the request.
+     *
+     * @throws BadFieldException if a field is missing or invalid
+     */
     public static PullRequest read(RemotingFrame frame, NameCache names) {
         return new PullRequest(
                 name(frame, "consumerGroup", names),
@@ -51,22 +54,21 @@ public record PullRequest(
                 frame.getInt("maxMsgBytes", -1));
     }
 
-    /** @return whether {@link #commitOffset} is to be kept */
+    /** Returns whether {@link #commitOffset} should be committed. */
     public boolean commits() {
         return (sysFlag & FLAG_COMMIT_OFFSET) != 0;
     }
 
-    /** @return whether the client wants to wait for a message */
+    /** Returns whether the client requests a long poll. */
     public boolean suspends() {
         return (sysFlag & FLAG_SUSPEND) != 0;
     }
 
-    /** @return whether the filter is in the request */
     public boolean carriesSubscription() {
         return (sysFlag & FLAG_SUBSCRIPTION) != 0;
     }
 
-    /** Clients send one also where it does not count; it may be long, and who waits keeps the request. */
+    /** Ignores a subscription sent without its flag: it may be long, and a suspended pull would keep it in memory. */
     private static @Nullable String subscription(RemotingFrame frame, NameCache names) {
         return (frame.getInt("sysFlag") & FLAG_SUBSCRIPTION) == 0 ? null : optionalName(frame, "subscription", names);
     }

@@ -3,21 +3,20 @@ package io.ternmq.protocol.remoting;
 import org.jspecify.annotations.Nullable;
 
 /**
- * By this a client names a message that it got by lease. Clients make the text themselves out of an answer's fields, and call it {@code extraInfo} or
- * {@code POP_CK}:
+ * Identifies a leased (POP) message. Clients build the string from the response's fields and call it {@code extraInfo}
+ * or {@code POP_CK}:
  * <pre>
  *   startOffset popTimeMs invisibleMs reviveQueueId mark brokerName queueId offset
  * </pre>
- * with one space between the words. Words that follow have no meaning here.
+ * Fields are separated by single spaces, and additional ones are ignored.
  *
- * @param startOffset   the first offset of that queue in the answer
- * @param popTimeMs     when the message was handed out or last renewed, by the server's clock
- * @param invisibleMs   for how long
- * @param reviveQueueId a number of the server's own
- * @param mark          whose queue it is: {@link #OF_TOPIC}, {@link #OF_RETRY_TOPIC} or {@link #OF_RETRY_TOPIC_V2}
- * @param broker        the broker that has the queue
- * @param queueId       its number
- * @param offset        the message's number in the queue
+ * @param startOffset the queue's first offset in the response
+ * @param popTimeMs when the message was delivered or its lease last renewed, by the server's clock
+ * @param invisibleMs the invisible time
+ * @param reviveQueueId a server-defined number
+ * @param mark the kind of topic: {@link #OF_TOPIC}, {@link #OF_RETRY_TOPIC} or {@link #OF_RETRY_TOPIC_V2}
+ * @param broker the broker that hosts the queue
+ * @param offset the message's queue offset
  */
 public record ReceiptHandle(
         long startOffset,
@@ -29,25 +28,20 @@ public record ReceiptHandle(
         int queueId,
         long offset) {
 
-    /** The queue is one of the topic that was asked for. */
+    /** The queue belongs to the requested topic. */
     public static final char OF_TOPIC = '0';
-    /** The queue is one of a topic for what came back to the group. */
+    /** The queue belongs to the group's retry topic. */
     public static final char OF_RETRY_TOPIC = '1';
-    /** The same, in the way of clients that name such topics otherwise. */
+    /** The queue belongs to the group's retry topic, under RocketMQ's V2 naming scheme. */
     public static final char OF_RETRY_TOPIC_V2 = '2';
 
-    /** How a handle looks, for those who sent none. */
+    /** The handle format, for error messages. */
     public static final String EXPECTED = "startOffset popTime invisibleTime reviveQid mark brokerName queueId offset";
 
     private static final String SEPARATOR = " ";
     private static final int WORDS = 8;
 
-    /**
-     * Reads a handle.
-     *
-     * @param text as {@link #encode} writes it, perhaps with more words
-     * @return null when it is none
-     */
+    /** Parses a handle in the format of {@link #encode}, or returns null if it is malformed. */
     public static @Nullable ReceiptHandle parse(String text) {
         String[] words = text.split(SEPARATOR, WORDS + 1);
         if (words.length < WORDS || words[4].length() != 1 || words[5].isEmpty()) {
@@ -72,24 +66,12 @@ public record ReceiptHandle(
         }
     }
 
-    /**
-     * Writes the handle.
-     *
-     * @return the text that clients know
-     */
     public String encode() {
         return startOffset + " " + popTimeMs + ' ' + invisibleMs + ' ' + reviveQueueId + ' ' + mark + ' ' + broker + ' '
                 + queueId + ' ' + offset;
     }
 
-    /**
-     * The handle after the lease was given another deadline.
-     *
-     * @param newPopTimeMs     when that was
-     * @param newInvisibleMs   for how long
-     * @param newReviveQueueId the server's number now
-     * @return names the same message
-     */
+    /** Returns the handle for the same message after its lease was renewed. */
     public ReceiptHandle renewed(long newPopTimeMs, long newInvisibleMs, int newReviveQueueId) {
         return new ReceiptHandle(offset, newPopTimeMs, newInvisibleMs, newReviveQueueId, mark, broker, queueId, offset);
     }

@@ -4,16 +4,16 @@ import io.netty.buffer.ByteBuf;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A decoded request or response. The header is a copy; the body is a part of the connection's buffer, so whoever gets
- * the frame calls {@link #release} once, when the body is no longer needed. Reading the header is safe after that, and from any thread.
+ * A decoded request or response. The header is a copy, but the body is a slice of the connection's buffer, so the
+ * receiver must call {@link #release} exactly once. The header stays readable afterwards, from any thread.
  *
- * <p>Numbers and booleans are read from text where it lies, without a String. A missing or unreadable field is a
- * {@link BadFieldException} that names it.
+ * <p>Numbers and booleans are parsed in place without allocating. A missing or invalid field causes a
+ * {@link BadFieldException}.
  */
 public final class RemotingFrame {
-    /** Bit of {@link #flag}: a response. */
+    /** The {@link #flag} bit of a response. */
     public static final int FLAG_RESPONSE = 1;
-    /** Bit of {@link #flag}: a request that wants no answer. */
+    /** The {@link #flag} bit of a one-way request. */
     public static final int FLAG_ONEWAY = 1 << 1;
 
     private final FrameHeader header;
@@ -28,115 +28,129 @@ public final class RemotingFrame {
         this.body = body;
     }
 
-    /** @return how the header was written, and an answer shall be */
+    /** Returns the header format, which the response must use too. */
     public HeaderFormat format() {
         return header.format;
     }
 
-    /** @return what is asked ({@link RequestCode}) or answered ({@link ResponseCode}) */
+    /** Returns the {@link RequestCode} or {@link ResponseCode}. */
     public int code() {
         return header.code;
     }
 
-    /** @return one of {@link LanguageCode}, or a number that no one knows */
+    /** Returns a {@link LanguageCode}, or an unknown number. */
     public int language() {
         return header.language;
     }
 
-    /** @return the peer's version, RocketMQ's number for it */
+    /** Returns the peer's RocketMQ version number. */
     public int version() {
         return header.version;
     }
 
-    /** @return the number by which the peer recognises the answer */
+    /** Returns the id that correlates a request with its response. */
     public int opaque() {
         return header.opaque;
     }
 
-    /** @return bits {@code FLAG_…} */
     public int flag() {
         return header.flag;
     }
 
-    /** @return whether it answers a request */
     public boolean isResponse() {
         return (header.flag & FLAG_RESPONSE) != 0;
     }
 
-    /** @return whether it is a request that wants no answer */
     public boolean isOneway() {
         return (header.flag & FLAG_ONEWAY) != 0;
     }
 
-    /** @return a reason for people, or null */
+    /** Returns the human-readable remark, or null. */
     public @Nullable String remark() {
         return header.remark;
     }
 
-    /** @return the body, perhaps empty; valid until {@link #release} */
+    /** Returns the body, which may be empty; valid until {@link #release}. */
     public ByteBuf body() {
         return body;
     }
 
-    /** @return bytes of a body that was too long to be taken in; {@link #body} is empty then. 0 as a rule */
+    /** Returns the size of an oversized body that was skipped, in which case {@link #body} is empty; otherwise 0. */
     public int skippedBytes() {
         return skippedBytes;
     }
 
-    /** Gives the body back. */
     public void release() {
         body.release();
     }
 
-    /** @return ext fields, as they stand; {@link #fieldName} and {@link #fieldValue} give the i-th */
+    /** Returns the number of ext fields, for {@link #fieldName} and {@link #fieldValue}. */
     public int fieldCount() {
         return fields.count();
     }
 
-    /** @return the name of the i-th field, as a new String */
     public String fieldName(int field) {
         return fields.name(field);
     }
 
-    /** @return the value of the i-th field, as a new String */
     public String fieldValue(int field) {
         return fields.value(field);
     }
 
-    /** @return the field's value, or null when it is missing */
+    /** Returns the field's value, or null if it is missing. */
     public @Nullable String get(String name) {
         int field = fields.find(name);
         return field < 0 ? null : fields.value(field);
     }
 
-    /** @throws BadFieldException when the field is missing */
+    /**
+     * Returns the field's value.
+     *
+     * @throws BadFieldException if it is missing
+     */
     public String getRequired(String name) {
         return fields.value(required(name));
     }
 
-    /** @throws BadFieldException when the field is missing or no int */
+    /**
+     * Returns an int field.
+     *
+     * @throws BadFieldException if it is missing or not an int
+     */
     public int getInt(String name) {
         return intValue(name, required(name));
     }
 
-    /** @throws BadFieldException when the field is there and no int */
+    /**
+     * Returns an optional int field.
+     *
+     * @throws BadFieldException if it is present but not an int
+     */
     public int getInt(String name, int absent) {
         int field = fields.find(name);
         return field < 0 ? absent : intValue(name, field);
     }
 
-    /** @throws BadFieldException when the field is missing or no long */
+    /**
+     * Returns a long field.
+     *
+     * @throws BadFieldException if it is missing or not a long
+     */
     public long getLong(String name) {
         return longValue(name, required(name));
     }
 
-    /** @throws BadFieldException when the field is there and no long */
+    /**
+     * Returns an optional long field.
+     *
+     * @throws BadFieldException if it is present but not a long
+     */
     public long getLong(String name, long absent) {
         int field = fields.find(name);
         return field < 0 ? absent : longValue(name, field);
     }
 
-    /** @return whether the field says {@code true}, in any case; {@code absent} when it is missing */
+    /** Returns whether the field equals {@code true} ignoring case, or {@code absent} if it is missing. */
     public boolean getBoolean(String name, boolean absent) {
         int field = fields.find(name);
         return field < 0 ? absent : booleanValue(field);

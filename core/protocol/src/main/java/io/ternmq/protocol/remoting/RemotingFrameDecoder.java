@@ -7,7 +7,7 @@ import io.netty.handler.codec.ByteToMessageDecoder;
 import java.util.List;
 
 /**
- * Cuts the bytes of one connection into {@link RemotingFrame}s. Big-endian:
+ * Decodes the bytes of one connection into {@link RemotingFrame}s. Big-endian:
  * <pre>
  *   0        4        5              8
  *   +--------+--------+--------------+------…-----+-----…-----+
@@ -16,11 +16,11 @@ import java.util.List;
  *   +--------+--------+--------------+------…-----+-----…-----+
  *            |◄──────────────── length ──────────────────────►|
  * </pre>
- * Every length is checked against {@link WireLimits} as soon as its four bytes are there, before anything is allocated for
- * it. After a {@link MalformedFrameException} the rest of the connection's bytes is dropped: the handler behind should close it.
+ * Each length is checked against {@link WireLimits} as soon as it arrives, before any allocation. After a
+ * {@link MalformedFrameException} all further input is discarded, and the next handler should close the connection.
  *
- * <p>Of a frame that is too long, but not absurdly so, the body is skipped as it comes: the handler gets the header, can say that the body is
- * too large, and the connection goes on.
+ * <p>The body of a moderately oversized frame is skipped as it arrives. The handler still gets the header, so it can
+ * respond with an error and keep the connection open.
  */
 public final class RemotingFrameDecoder extends ByteToMessageDecoder {
     private static final int LENGTH_BYTES = Integer.BYTES;
@@ -31,21 +31,25 @@ public final class RemotingFrameDecoder extends ByteToMessageDecoder {
     private final WireLimits limits;
     private final int skippedFrameBytesMax;
     private boolean malformed;
-    /** What is still to come of a body that nobody gets. */
+    /** Remaining bytes of an oversized body. */
     private int toSkip;
 
-    /** @param limits what the peer may make us hold */
     public RemotingFrameDecoder(WireLimits limits) {
         this(limits, limits.frameBytesMax());
     }
 
-    /** @param skippedFrameBytesMax a frame up to this length is no malformed one; beyond the limits its body is skipped */
+    /**
+     * Creates a decoder.
+     *
+     * @param skippedFrameBytesMax an oversized frame up to this length has its body skipped instead of being treated
+     *     as malformed
+     */
     public RemotingFrameDecoder(WireLimits limits, int skippedFrameBytesMax) {
         this.limits = limits;
         this.skippedFrameBytesMax = Math.max(skippedFrameBytesMax, limits.frameBytesMax());
     }
 
-    /** @return bytes held of a frame that is not whole yet; event loop of the connection only */
+    /** Returns the number of buffered bytes of an incomplete frame. Call only on the connection's event loop. */
     public int unparsedBytes() {
         return actualReadableBytes();
     }
@@ -73,7 +77,7 @@ public final class RemotingFrameDecoder extends ByteToMessageDecoder {
         }
     }
 
-    /** Checks the lengths that are there already. */
+    /** Validates the lengths received so far and returns whether a frame can be decoded. */
     private boolean isWhole(ByteBuf in) {
         int readable = in.readableBytes();
         if (readable < LENGTH_BYTES) {

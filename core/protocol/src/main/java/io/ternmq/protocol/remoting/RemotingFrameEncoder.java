@@ -5,14 +5,14 @@ import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes frames in the format that the other side uses, header first:
+ * Encodes frames in the peer's header format:
  * <pre>{@code
  *   encoder.beginResponse(format, opaque, ResponseCode.SUCCESS, null)
  *          .field("queueOffset", offset)
- *          .end(out, bodyBytes);         // the body's bytes are to follow
+ *          .end(out, bodyBytes);         // the caller then writes the body
  * }</pre>
- * The header grows in an array of the encoder and is copied to the buffer once, when its length is known. Names of fields are ASCII
- * without quotes; values may hold anything. To reuse; one a thread.
+ * The header is built in an internal array and copied to the buffer once its length is known. Field names must be
+ * ASCII without quotes; values are unrestricted. Reusable; use one instance per thread.
  */
 public final class RemotingFrameEncoder {
     private static final int FORMAT_SHIFT = 24;
@@ -24,31 +24,23 @@ public final class RemotingFrameEncoder {
     private HeaderWriter writer = json;
 
     /**
-     * Begins an answer.
+     * Begins a response.
      *
-     * @param format of the request
-     * @param opaque of the request
-     * @param code one of {@link ResponseCode}
-     * @param remark a reason for people, or null
+     * @param format the request's format
+     * @param opaque the request's opaque
+     * @param code a {@link ResponseCode}
+     * @param remark a human-readable reason, or null
      */
     public RemotingFrameEncoder beginResponse(HeaderFormat format, int opaque, int code, @Nullable String remark) {
         return begin(format, opaque, code, RemotingFrame.FLAG_RESPONSE, remark);
     }
 
-    /**
-     * Begins a request.
-     *
-     * @param code one of {@link RequestCode}
-     */
+    /** Begins a request with a {@link RequestCode}. */
     public RemotingFrameEncoder beginRequest(HeaderFormat format, int opaque, int code) {
         return begin(format, opaque, code, 0, null);
     }
 
-    /**
-     * Begins a request that wants no answer.
-     *
-     * @param code one of {@link RequestCode}
-     */
+    /** Begins a one-way request with a {@link RequestCode}. */
     public RemotingFrameEncoder beginOneway(HeaderFormat format, int opaque, int code) {
         return begin(format, opaque, code, RemotingFrame.FLAG_ONEWAY, null);
     }
@@ -61,19 +53,17 @@ public final class RemotingFrameEncoder {
         return this;
     }
 
-    /** Adds an ext field. */
     public RemotingFrameEncoder field(String name, long value) {
         writer.field(header, name, value);
         return this;
     }
 
-    /** Adds an ext field. */
     public RemotingFrameEncoder field(String name, boolean value) {
         writer.field(header, name, value ? "true" : "false");
         return this;
     }
 
-    /** A null value leaves the field out. */
+    /** Adds an ext field, unless the value is null. */
     public RemotingFrameEncoder field(String name, @Nullable String value) {
         if (value != null) {
             writer.field(header, name, value);
@@ -88,10 +78,9 @@ public final class RemotingFrameEncoder {
     }
 
     /**
-     * Ends the header and writes everything up to the body.
+     * Finishes the header and appends everything except the body to {@code out}.
      *
-     * @param out where it is appended
-     * @param bodyBytes how many bytes of body will follow
+     * @param bodyBytes the size of the body that will follow
      */
     public void end(ByteBuf out, int bodyBytes) {
         writer.end(header);

@@ -1,8 +1,8 @@
 package io.ternmq.protocol.remoting;
 
-/** RocketMQ's numbers for its versions, as they stand in headers. */
+/** RocketMQ's version numbers, as sent in headers. */
 public final class RemotingVersion {
-    /** The version that we answer with: clients of 5.x then use all that is here. */
+    /** The version that TernMQ reports, so that 5.x clients use all supported features. */
     public static final int V5_5_0 = 513;
 
     private RemotingVersion() {}

@@ -1,6 +1,6 @@
 package io.ternmq.protocol.remoting;
 
-/** What requests ask for: the numbers that stand in {@link RemotingFrame#code}. */
+/** The request codes in {@link RemotingFrame#code}. */
 public final class RequestCode {
     public static final int SEND_MESSAGE = 10;
     public static final int PULL_MESSAGE = 11;
@@ -127,13 +127,16 @@ public final class RequestCode {
     public static final int POP_ROLLBACK = 200056;
     public static final int BATCH_ACK_MESSAGE = 200151;
 
-    /** The first of TernMQ's own, which RocketMQ's servers refuse. Lists the timed messages that come next. */
+    /**
+     * Lists the next scheduled messages. This and the following codes are TernMQ extensions, which RocketMQ servers
+     * reject.
+     */
     public static final int TERN_LIST_TIMERS = 910_001;
 
-    /** Looks at schedules and changes them. */
+    /** Queries and modifies schedules. */
     public static final int TERN_SCHEDULES = 910_002;
 
-    /** Looks at users, their rights and tokens, and changes them. */
+    /** Queries and modifies users, permissions and tokens. */
     public static final int TERN_ACCOUNTS = 910_003;
 
     private RequestCode() {}

@@ -1,6 +1,6 @@
 package io.ternmq.protocol.remoting;
 
-/** What responses say: the numbers that stand in {@link RemotingFrame#code}. */
+/** The response codes in {@link RemotingFrame#code}. */
 public final class ResponseCode {
     public static final int SUCCESS = 0;
     public static final int SYSTEM_ERROR = 1;

@@ -6,12 +6,13 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a send asks for: the ext fields of {@link RequestCode#SEND_MESSAGE} (long names), {@link RequestCode#SEND_MESSAGE_V2} and
- * {@link RequestCode#SEND_BATCH_MESSAGE} (one letter each). A reader to reuse: {@link #read} replaces everything. Not thread-safe.
+ * Decodes the ext fields of {@link RequestCode#SEND_MESSAGE} (long names), and of {@link RequestCode#SEND_MESSAGE_V2}
+ * and {@link RequestCode#SEND_BATCH_MESSAGE} (one-letter names). Reusable: {@link #read} overwrites all fields. Not
+ * thread-safe.
  */
 public final class SendRequest {
     private static final byte[] NO_BYTES = {};
-    /** The field of a letter is its number here; long names stand in the order of their letters. */
+    /** The long names, in the order of their one-letter names: index 0 is 'a'. */
     private static final String[] LONG_NAMES = {
         "producerGroup",
         "topic",
@@ -45,7 +46,7 @@ public final class SendRequest {
     private static final int BROKER_NAME = 13;
 
     private final NameCache names;
-    /** Which ext field holds what; -1 when it is missing. */
+    /** The ext field index of each name; -1 if it is missing. */
     private final int[] fieldOf = new int[LONG_NAMES.length];
 
     private final UnsafeBuffer topicBytes = new UnsafeBuffer(NO_BYTES);
@@ -64,15 +65,15 @@ public final class SendRequest {
     private int maxReconsumeTimes;
     private boolean batch;
 
-    /** @param names may be shared */
+    /** Creates a reader. The name cache may be shared. */
     public SendRequest(NameCache names) {
         this.names = names;
     }
 
     /**
-     * @param frame a request with one of the codes that send; its header is referred to, not copied
-     * @return this
-     * @throws BadFieldException when a field is missing or unreadable
+     * Decodes a send request and returns this. The frame's header is referenced, not copied.
+     *
+     * @throws BadFieldException if a field is missing or invalid
      */
     public SendRequest read(RemotingFrame frame) {
         if (frame.code() == RequestCode.SEND_MESSAGE || frame.code() == RequestCode.SEND_REPLY_MESSAGE) {
@@ -98,77 +99,75 @@ public final class SendRequest {
         return this;
     }
 
-    /** @return the group of the sender */
     public String producerGroup() {
         return producerGroup;
     }
 
-    /** @return the topic; a remembered String */
     public String topic() {
         return topic;
     }
 
-    /** @return the topic as UTF-8, the whole buffer; valid until the next {@link #read} */
+    /** Returns the topic as UTF-8; valid until the next {@link #read}. */
     public DirectBuffer topicBytes() {
         return topicBytes;
     }
 
-    /** @return the topic after whose model a new one is made */
+    /** Returns the template topic for auto-creation. */
     public String defaultTopic() {
         return defaultTopic;
     }
 
-    /** @return how many queues a new topic gets */
+    /** Returns the queue count for an auto-created topic. */
     public int defaultTopicQueues() {
         return defaultTopicQueues;
     }
 
-    /** @return the queue in the topic; negative: any */
+    /** Returns the target queue; negative means any. */
     public int queueId() {
         return queueId;
     }
 
-    /** @return bits of {@link io.ternmq.protocol.message.SysFlag}, as the client claims them */
+    /** Returns the unvalidated {@link io.ternmq.protocol.message.SysFlag} bits sent by the client. */
     public int sysFlag() {
         return sysFlag;
     }
 
-    /** @return milliseconds of the epoch, by the sender's clock */
+    /** Returns the producer's timestamp, in epoch milliseconds. */
     public long bornTimestamp() {
         return bornTimestamp;
     }
 
-    /** @return what the sending application says */
+    /** Returns the application-defined flag. */
     public int flag() {
         return flag;
     }
 
-    /** @return the properties' bytes, the whole buffer, perhaps empty; valid until the next {@link #read} */
+    /** Returns the encoded properties, possibly empty; valid until the next {@link #read}. */
     public DirectBuffer properties() {
         return properties;
     }
 
-    /** @return how often a retried message was sent back; 0 when the request does not say */
+    /** Returns the number of times a retried message was sent back; 0 if unspecified. */
     public int reconsumeTimes() {
         return reconsumeTimes;
     }
 
-    /** @return whether the sender works in units; false when the request does not say */
+    /** Returns RocketMQ's unit mode flag; false if unspecified. */
     public boolean unitMode() {
         return unitMode;
     }
 
-    /** @return how often a retried message is delivered; -1 when the request does not say */
+    /** Returns the retry limit of a retried message; -1 if unspecified. */
     public int maxReconsumeTimes() {
         return maxReconsumeTimes;
     }
 
-    /** @return whether the body is a {@link io.ternmq.protocol.message.BatchBody} */
+    /** Returns whether the body is a {@link io.ternmq.protocol.message.BatchBody}. */
     public boolean isBatch() {
         return batch;
     }
 
-    /** @return the broker that the client means, or null */
+    /** Returns the name of the target broker, or null. */
     public @Nullable String brokerName() {
         return brokerName;
     }

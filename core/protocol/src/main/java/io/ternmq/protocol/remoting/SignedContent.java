@@ -6,36 +6,38 @@ import javax.crypto.Mac;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What clients of RocketMQ sign of a request: the values of its fields, in the order of their names, and the body. The signature itself is left
- * out. Reused for one request after the other, on one thread; costs no object for a field.
+ * Computes the content that RocketMQ clients sign: the request's field values sorted by field name, without the
+ * signature itself, followed by the body. Reusable and does not allocate per field; not thread-safe.
  */
 public final class SignedContent {
-    /** The user, whom RocketMQ calls access key. */
+    /** The user name, which RocketMQ calls the access key. */
     public static final String ACCESS_KEY = "AccessKey";
 
-    /** What a user has from whom he got his key for a while. */
+    /** The token that accompanies temporary credentials. */
     public static final String SECURITY_TOKEN = "SecurityToken";
 
-    /** Base64 of the signature, HMAC with SHA-1. */
+    /** The Base64-encoded HMAC-SHA1 signature. */
     public static final String SIGNATURE = "Signature";
 
     /** The fields that a signature adds to a request. */
     public static final Set<String> OWN_FIELDS = Set.of(ACCESS_KEY, SECURITY_TOKEN, SIGNATURE);
 
-    /** Up to 4.9.3, clients add this to a query once it is signed. */
+    /** Clients up to 4.9.3 add this field to a query after signing it. */
     private static final String ADDED_LATER = "_UNIQUE_KEY_QUERY";
 
     private int[] order = new int[32];
 
-    /** @return whether a client may have added a field after it had signed: then both ways to count are to be tried */
+    /**
+     * Returns whether the client may have added a field after signing. If so, verify both with and without that field.
+     */
     public static boolean isAmbiguous(RemotingFrame request) {
         return request.fields().find(ADDED_LATER) >= 0;
     }
 
     /**
-     * Hands over what was signed.
+     * Feeds the signed content to the MAC.
      *
-     * @param withLateField whether a field counts that some clients add later
+     * @param withLateField whether to include the field that some clients add after signing
      */
     public void addTo(Mac mac, RemotingFrame request, boolean withLateField) {
         HeaderFields fields = request.fields();
@@ -49,7 +51,10 @@ public final class SignedContent {
         }
     }
 
-    /** By insertion: there are some twenty, and clients send many of them in order. Of those with one name the last counts. */
+    /**
+     * Uses insertion sort, since there are about twenty fields, often nearly sorted. If a name occurs twice, the last
+     * one wins.
+     */
     private int sort(HeaderFields fields, @Nullable String without) {
         if (order.length <= fields.count()) {
             order = new int[2 * fields.count()];
@@ -75,7 +80,7 @@ public final class SignedContent {
         return count;
     }
 
-    /** As strings compare, but for characters that no field's name has. */
+    /** Compares bytes, which matches String order for all characters used in field names. */
     private static int compare(HeaderFields fields, int one, int other) {
         byte[] text = fields.text();
         return Arrays.compareUnsigned(

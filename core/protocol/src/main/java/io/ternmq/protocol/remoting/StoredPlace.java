@@ -5,26 +5,23 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * Where a message of a batch lies. Answers have only the first one's queue and offset, and clients count on from there. Where that would be wrong,
- * since some of the batch were stored before, TernMQ tells all in the field {@value #FIELD}: {@code queue:offset,queue:offset}.
- *
- * @param queueId the queue of the topic
- * @param offset its number there
+ * The queue and offset of one message of a batch. A send response normally gives only the first message's, and clients
+ * increment from there. If that would be wrong because some messages were deduplicated, TernMQ lists all of them in
+ * the field {@value #FIELD}, as {@code queue:offset,queue:offset}.
  */
 public record StoredPlace(int queueId, long offset) {
-    /** The answer's field. */
+    /** The name of the response field. */
     public static final String FIELD = "storedAt";
 
-    /** @return the field's value */
     public static String format(List<StoredPlace> places) {
         return places.stream().map(place -> place.queueId + ":" + place.offset).collect(Collectors.joining(","));
     }
 
     /**
-     * Reads where the messages of a batch lie.
+     * Reads the locations of a batch's messages from a send response.
      *
-     * @param count how many messages there are
-     * @throws BadFieldException when the answer does not say
+     * @param count the number of messages in the batch
+     * @throws BadFieldException if the response lacks them
      */
     public static List<StoredPlace> of(RemotingFrame answer, int count) throws BadFieldException {
         String all = answer.get(FIELD);

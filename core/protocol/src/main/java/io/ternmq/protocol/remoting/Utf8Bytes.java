@@ -1,10 +1,10 @@
 package io.ternmq.protocol.remoting;
 
-/** Writes characters as UTF-8. */
+/** Encodes code points as UTF-8. */
 final class Utf8Bytes {
     private Utf8Bytes() {}
 
-    /** Writes a character; half of a surrogate pair becomes a question mark. @return where it ends */
+    /** Writes a code point and returns the end index. A lone surrogate becomes a question mark. */
     static int put(byte[] dst, int begin, int codePoint) {
         int at = begin;
         if (codePoint < 0x80) {

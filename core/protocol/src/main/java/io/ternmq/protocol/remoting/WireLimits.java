@@ -1,14 +1,17 @@
 package io.ternmq.protocol.remoting;
 
 /**
- * What a peer may make us hold.
+ * Limits on the memory that a peer's frame may use.
  *
- * @param frameBytesMax a frame without its length field; checked before anything of it is kept
- * @param headerBytesMax its header
- * @param fieldCountMax ext fields in the header
+ * @param frameBytesMax maximum frame size, excluding the length field; checked before the frame is buffered
+ * @param headerBytesMax maximum header size
+ * @param fieldCountMax maximum number of ext fields
  */
 public record WireLimits(int frameBytesMax, int headerBytesMax, int fieldCountMax) {
-    /** A body of 4 MiB and its header; properties of 32 KiB fit the header even when every character is escaped. */
+    /**
+     * Allows a 4 MiB body plus its header. 32 KiB of properties fit into the header even if every character is
+     * escaped.
+     */
     public static final WireLimits DEFAULT = new WireLimits(5 * 1024 * 1024, 256 * 1024, 128);
 
     private static final int HEADER_BYTES_LARGEST = 0xFFFFFF;

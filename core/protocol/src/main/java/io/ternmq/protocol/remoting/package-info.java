@@ -1,13 +1,12 @@
 /**
- * RocketMQ's remoting frames: bytes of a connection to requests and responses, and back.
- *
+ * The codec for RocketMQ's remoting protocol.
  * <pre>
  *   ByteBuf ── RemotingFrameDecoder ──► RemotingFrame ── SendRequest, PullRequest, or get(name) ──► a command
- *   an answer ── RemotingFrameEncoder ──► ByteBuf
+ *   a response ── RemotingFrameEncoder ──► ByteBuf
  * </pre>
- *
- * The header of a frame is JSON or binary, as the client chooses; the answer is written in the request's way. Only this
- * package knows Netty's buffers. Start at {@link io.ternmq.protocol.remoting.RemotingFrameDecoder}: the picture of a frame.
+ * The client chooses a JSON or binary header, and the response uses the same format. This is the only package of the
+ * module that uses Netty's buffers. Start at {@link io.ternmq.protocol.remoting.RemotingFrameDecoder}, which shows the
+ * frame layout.
  */
 @NullMarked
 package io.ternmq.protocol.remoting;

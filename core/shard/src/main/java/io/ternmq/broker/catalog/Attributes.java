@@ -6,12 +6,12 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Which attributes topics and groups may declare. What would have no effect is refused by its name. */
+/** Validates topic and group attributes. Attributes that would have no effect are rejected by name. */
 public final class Attributes {
     private static final String QUEUE_TYPE = "queue.type";
     private static final Set<String> QUEUE_TYPES = Set.of("SimpleCQ", "BatchCQ");
     private static final String RESERVE_TIME = "reserve.time";
-    /** What RocketMQ's tools write where nobody chose a time of the topic's own. */
+    /** The value RocketMQ's tools write when no per-topic retention time is set. */
     private static final String RESERVE_TIME_DEFAULT = "-1";
 
     private static final List<String> OF_TOPICS =
@@ -22,28 +22,29 @@ public final class Attributes {
             GroupRates.CLIENT_MESSAGES,
             GroupRates.CLIENT_BYTES,
             Priority.FACTOR);
-    /** RocketMQ's words for all types together. */
+    /** RocketMQ's names for "any message type". */
     private static final Set<String> ANY_TYPE = Set.of("UNSPECIFIED", "MIXED");
 
     private Attributes() {}
 
     /**
-     * Says what is wrong with a topic's attributes. Those that it has already are not looked at: an older version may have taken them.
+     * Validates a topic's attributes. Unchanged attributes are skipped, because an older version may have accepted
+     * them.
      *
-     * @param known those of the topic as it is
-     * @return name, value and what was expected; null when nothing is wrong
+     * @param known the topic's current attributes
+     * @return an error message, or null if they are valid
      */
     public static @Nullable String problem(TopicConfig topic, Map<String, String> known) {
         String cleanup = CleanupPolicy.problem(topic);
         return cleanup != null ? cleanup : firstProblem(topic.attributes(), known, Attributes::topicProblem);
     }
 
-    /** Says what is wrong with a group's attributes; as for a topic's. */
+    /** Validates a group's attributes in the same way as a topic's. */
     public static @Nullable String problem(GroupConfig group, Map<String, String> known) {
         return firstProblem(group.attributes(), known, Attributes::groupProblem);
     }
 
-    /** What is wrong with one attribute, or null. */
+    /** Returns an error message for one attribute, or null if it is valid. */
     private interface Check {
         @Nullable
         String problem(String name, String value);
@@ -64,8 +65,8 @@ public final class Attributes {
 
     private static @Nullable String topicProblem(String name, String value) {
         return switch (name) {
-            case CleanupPolicy.ATTRIBUTE -> null; // looked at with the topic's name
-            case QUEUE_TYPE -> // all queues here can hold batches
+            case CleanupPolicy.ATTRIBUTE -> null; // validated separately, together with the topic name
+            case QUEUE_TYPE -> // every queue supports batches
                 QUEUE_TYPES.contains(value) ? null : name + ": " + value + " (expected: SimpleCQ or BatchCQ)";
             case MessageType.ATTRIBUTE -> typeProblem(value);
             case Deduplication.WINDOW -> Deduplication.problem(value);
@@ -73,12 +74,12 @@ public final class Attributes {
                 value.equals(RESERVE_TIME_DEFAULT)
                         ? null
                         : name + ": " + value + " (expected: " + RESERVE_TIME_DEFAULT
-                                + ", since messages of all topics are kept equally long)";
+                                + ", because all topics share one retention time)";
             default -> unknown(name, OF_TOPICS);
         };
     }
 
-    /** Rates were checked when the change was asked for. */
+    /** Rate limits were already validated when the change was requested. */
     private static @Nullable String groupProblem(String name, String value) {
         if (name.equals(Priority.FACTOR)) {
             return Priority.problem(value);

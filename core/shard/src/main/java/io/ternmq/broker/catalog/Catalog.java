@@ -11,8 +11,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The committed topics, groups and key-value settings of a shard. The shard thread alone publishes, after the commit;
- * any thread reads, without waiting.
+ * A shard's committed topics, groups and key-value settings. Only the shard thread publishes, after the commit; any
+ * thread may read without blocking.
  */
 public final class Catalog {
     private final ConcurrentHashMap<String, Topic> topics = new ConcurrentHashMap<>();
@@ -24,85 +24,86 @@ public final class Catalog {
     private final Deletions deletedGroups = new Deletions();
     private final List<Consumer<String>> topicListeners = new CopyOnWriteArrayList<>();
 
-    /** From now on this hears of each topic that is made, changed or deleted: by its name, on the shard thread, which it must not hold up. */
+    /**
+     * Registers a listener for the name of each created, changed or deleted topic. It runs on the shard thread and
+     * must not block.
+     */
     public void whenTopicChanges(Consumer<String> listener) {
         topicListeners.add(listener);
     }
 
-    /** @return the topic, or null where there is none */
     public @Nullable Topic topic(String name) {
         return topics.get(name);
     }
 
-    /** @return the group's settings, or null for a group that nobody configured or used */
+    /** Returns the group's configuration, or null if the group was never configured or used. */
     public @Nullable GroupConfig group(String name) {
         return groups.get(name);
     }
 
-    /** @return the value, or null where none was set */
     public @Nullable String setting(SettingKey key) {
         return settings.get(key);
     }
 
-    /** @return a live, read-only view of all topics, without order */
+    /** Returns a live, read-only, unordered view of all topics. */
     public Collection<Topic> topics() {
         return Collections.unmodifiableCollection(topics.values());
     }
 
-    /** @return a live, read-only view of all groups, without order */
+    /** Returns a live, read-only, unordered view of all groups. */
     public Collection<GroupConfig> groups() {
         return Collections.unmodifiableCollection(groups.values());
     }
 
-    /** @return a live, read-only view of all settings */
+    /** Returns a live, read-only view of all settings. */
     public Map<SettingKey, String> settings() {
         return Collections.unmodifiableMap(settings);
     }
 
-    /** @return the topics that were deleted last, also those that were made anew */
+    /** Returns the recently deleted topics, including those recreated since. */
     public Deletions deletedTopics() {
         return deletedTopics;
     }
 
-    /** @return the groups that were deleted last, also those that were made anew */
+    /** Returns the recently deleted groups, including those recreated since. */
     public Deletions deletedGroups() {
         return deletedGroups;
     }
 
-    /** @return another number whenever topics or groups have changed */
+    /** Returns a counter that changes whenever a topic or group changes. */
     public long version() {
         return version.get();
     }
 
-    /** @return another number whenever settings have changed */
+    /** Returns a counter that changes whenever a setting changes. */
     public long settingsVersion() {
         return settingsVersion.get();
     }
 
-    /** Shard thread only: what the topic is from now on; null takes it away. */
+    /** Publishes a topic; null removes it. Shard thread only. */
     public void publishTopic(String name, @Nullable Topic topic) {
         put(topics, name, topic);
         topicListeners.forEach(listener -> listener.accept(name));
         version.incrementAndGet();
     }
 
-    /** Shard thread only: the log has the topic's deletion there. Before {@link #publishTopic}. */
+    /** Records the log position of a topic's deletion. Call before {@link #publishTopic}. Shard thread only. */
     public void topicDeleted(String name, long position) {
         deletedTopics.add(name, position);
     }
 
-    /** Shard thread only: the log has the group's deletion there. Before {@link #publishGroup}. */
+    /** Records the log position of a group's deletion. Call before {@link #publishGroup}. Shard thread only. */
     public void groupDeleted(String name, long position) {
         deletedGroups.add(name, position);
     }
 
-    /** Shard thread only: what the group is from now on; null takes it away. */
+    /** Publishes a group; null removes it. Shard thread only. */
     public void publishGroup(String name, @Nullable GroupConfig group) {
         put(groups, name, group);
         version.incrementAndGet();
     }
 
-    /** Shard thread only: what the setting is from now on; null takes it away. */
+    /** Publishes a setting; null removes it. Shard thread only. */
     public void publishSetting(SettingKey key, @Nullable String value) {
         put(settings, key, value);
         settingsVersion.incrementAndGet();

@@ -4,17 +4,16 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** What retention does with a topic's messages; declared by the topic's attribute {@value #ATTRIBUTE}. */
 public enum CleanupPolicy {
-    /** Takes them when they are old, or the log is too large. */
+    /** Deletes messages when they are too old or the log is too large. */
     DELETE,
-    /** Of what it would take, keeps the newest message of each key in each queue. */
+    /** Like {@link #DELETE}, but keeps the latest message per key in each queue. */
     COMPACTION;
 
-    /** The attribute's name, as RocketMQ has it. */
+    /** The attribute name, as in RocketMQ. */
     public static final String ATTRIBUTE = "cleanup.policy";
 
-    /** @return the policy that the attributes declare; {@link #DELETE} when they say nothing that can be understood */
+    /** Returns the declared policy, or {@link #DELETE} if it is missing or invalid. */
     static CleanupPolicy of(Map<String, String> attributes) {
         CleanupPolicy declared = parse(attributes.get(ATTRIBUTE));
         return declared == null ? DELETE : declared;
@@ -28,11 +27,7 @@ public enum CleanupPolicy {
         };
     }
 
-    /**
-     * Says what is wrong with a topic's policy.
-     *
-     * @return name, value and what was expected; null when nothing is wrong
-     */
+    /** Validates a topic's policy. Returns an error message, or null if it is valid. */
     public static @Nullable String problem(TopicConfig config) {
         String value = config.attributes().get(ATTRIBUTE);
         if (parse(value) == null) {

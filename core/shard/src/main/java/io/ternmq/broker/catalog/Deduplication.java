@@ -5,32 +5,33 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** How long a topic remembers the ids of its messages, so that one that is sent again is not stored again. */
+/**
+ * A topic's deduplication window: how long message ids are remembered so that a resent message is stored only once.
+ */
 public final class Deduplication {
-    /** The topic attribute that says so: a whole number with ms, s, m, h or d behind it. */
+    /** The topic attribute: an integer followed by ms, s, m, h or d. */
     public static final String WINDOW = "deduplication.window";
 
-    /** The longest window. */
     public static final long WINDOW_MS_MAX = TimeUnit.DAYS.toMillis(7);
 
     private static final int DIGITS_MAX = 9;
 
     private Deduplication() {}
 
-    /** @return the window of a topic with these attributes, in milliseconds; 0 where it has none */
+    /** Returns the declared window in milliseconds, or 0 if there is none. */
     static long windowMs(Map<String, String> attributes) {
         String declared = attributes.get(WINDOW);
         return declared == null ? 0 : Math.max(0, parse(declared));
     }
 
-    /** @return name, value and what was expected; null when the attribute may have that value */
+    /** Returns an error message, or null if the value is valid. */
     static @Nullable String problem(String window) {
         return parse(window) < 0
                 ? WINDOW + ": " + window + " (expected: a time such as 30s, 10m or 2h, at most 7d)"
                 : null;
     }
 
-    /** @return a negative number when it is no window */
+    /** Returns the window in milliseconds, or a negative number if the text is invalid. */
     private static long parse(String text) {
         int digits = 0;
         while (digits < text.length() && text.charAt(digits) >= '0' && text.charAt(digits) <= '9') {

@@ -3,7 +3,7 @@ package io.ternmq.broker.catalog;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** The names that were deleted last, with where the log says so. Thread-safe. */
+/** The most recently deleted names, with the log positions of their deletions. Thread-safe. */
 public final class Deletions {
     private static final int COUNT_MAX = 10_000;
 
@@ -17,16 +17,11 @@ public final class Deletions {
     };
 
     synchronized void add(String name, long position) {
-        positions.remove(name); // so that it is the newest
+        positions.remove(name); // reinsert as the newest entry
         positions.put(name, position);
     }
 
-    /**
-     * Finds the newer ones.
-     *
-     * @param position where the log has a deletion
-     * @return names with the positions of their deletions, all behind that one
-     */
+    /** Returns the names deleted after the given log position, with the positions of their deletions. */
     public synchronized Map<String, Long> after(long position) {
         Map<String, Long> newer = new LinkedHashMap<>();
         positions.forEach((name, deletedAt) -> {

@@ -3,17 +3,15 @@ package io.ternmq.broker.catalog;
 import java.util.Map;
 
 /**
- * The settings of a consumer group.
+ * A consumer group's configuration.
  *
- * @param name the group's name
- * @param consumeEnabled whether its members get messages at all
- * @param broadcastEnabled whether its members may consume in broadcasting mode
- * @param ordered whether it was declared to consume in order
- * @param retryQueues queues of its retry topic; at least 1
- * @param retryMax how often a failed message is given again before it becomes a dead letter; 0 or more
- * @param notifyMembers whether members hear of a change of membership at once
- * @param attributes declared attributes by name
- * @param retryPolicy how long a failed message waits before it is given again
+ * @param consumeEnabled whether messages are delivered to the group
+ * @param broadcastEnabled whether members may consume in broadcast mode
+ * @param ordered whether the group is declared to consume in order
+ * @param retryQueues number of queues in the retry topic; at least 1
+ * @param retryMax maximum retries before a message is dead-lettered; 0 or more
+ * @param notifyMembers whether members are notified immediately of membership changes
+ * @param retryPolicy the delay before each retry
  */
 public record GroupConfig(
         String name,
@@ -25,10 +23,8 @@ public record GroupConfig(
         boolean notifyMembers,
         Map<String, String> attributes,
         RetryPolicy retryPolicy) {
-    /** RocketMQ's default. */
     public static final int RETRY_MAX_DEFAULT = 16;
 
-    /** Checks every part; the message names it, its value and what was expected. */
     public GroupConfig {
         Names.checkGroup(name);
         if (retryQueues < 1 || retryQueues > TopicConfig.QUEUES_MAX) {
@@ -41,7 +37,7 @@ public record GroupConfig(
         attributes = Map.copyOf(attributes);
     }
 
-    /** @return what a group gets that nobody configured */
+    /** Returns the default configuration for a group. */
     public static GroupConfig of(String name) {
         return new GroupConfig(name, true, true, false, 1, RETRY_MAX_DEFAULT, true, Map.of(), RetryPolicy.CLASSIC);
     }

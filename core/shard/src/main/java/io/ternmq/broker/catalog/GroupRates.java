@@ -3,28 +3,23 @@ package io.ternmq.broker.catalog;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How fast a group is given messages, as its attributes say.
+ * A group's delivery rate limits, read from its attributes.
  *
- * @param group all members together
- * @param client each connection of a member
+ * @param group the limit for all members together
+ * @param client the limit for each connection
  */
 public record GroupRates(Rate group, Rate client) {
-    /** Messages a second that the group is given. */
     public static final String MESSAGES = "limit.messages-per-second";
 
-    /** Bytes a second that the group is given. */
     public static final String BYTES = "limit.bytes-per-second";
 
-    /** Messages a second that each connection of the group is given. */
     public static final String CLIENT_MESSAGES = "limit.client-messages-per-second";
 
-    /** Bytes a second that each connection of the group is given. */
     public static final String CLIENT_BYTES = "limit.client-bytes-per-second";
 
-    /** No limit. */
     public static final GroupRates UNLIMITED = new GroupRates(Rate.UNLIMITED, Rate.UNLIMITED);
 
-    /** @throws IllegalArgumentException when an attribute is no rate; its message names it, its value and what was expected */
+    /** @throws IllegalArgumentException if a rate attribute is invalid */
     public static GroupRates of(GroupConfig group) {
         if (group.attributes().isEmpty()) {
             return UNLIMITED;
@@ -34,7 +29,6 @@ public record GroupRates(Rate group, Rate client) {
                 new Rate(value(group, CLIENT_MESSAGES), value(group, CLIENT_BYTES)));
     }
 
-    /** @return whether there is no limit at all */
     public boolean isUnlimited() {
         return group.isUnlimited() && client.isUnlimited();
     }
@@ -56,6 +50,6 @@ public record GroupRates(Rate group, Rate client) {
     }
 
     private static IllegalArgumentException refused(String name, String text, @Nullable Exception cause) {
-        return new IllegalArgumentException(name + ": '" + text + "' (expected: a whole number, 1 or more)", cause);
+        return new IllegalArgumentException(name + ": '" + text + "' (expected: an integer, 1 or more)", cause);
     }
 }

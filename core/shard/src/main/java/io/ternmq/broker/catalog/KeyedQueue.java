@@ -1,6 +1,6 @@
 package io.ternmq.broker.catalog;
 
-/** Which queue of a topic takes the messages of an ordering key, where the sender leaves that to the broker. */
+/** Maps an ordering key to a queue when the producer leaves the choice to the broker. */
 public final class KeyedQueue {
     private static final long MULTIPLIER = 2_862_933_555_777_941_757L;
     private static final int SHIFT = 33;
@@ -8,10 +8,10 @@ public final class KeyedQueue {
     private KeyedQueue() {}
 
     /**
-     * Jump consistent hashing: when a topic gets one more queue, only one key in so many as there are queues moves.
+     * Jump consistent hash: growing a topic by one queue to n queues moves only 1/n of the keys.
      *
-     * @param queues how many there are; 1 or more
-     * @return 0 to {@code queues} - 1, for one key always the same
+     * @param queues the queue count; 1 or more
+     * @return 0 to {@code queues} - 1, stable for a given key
      */
     public static int of(String key, int queues) {
         long state = key.hashCode();

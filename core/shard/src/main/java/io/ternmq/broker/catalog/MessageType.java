@@ -9,28 +9,28 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** What kinds of messages there are; a topic may declare by its attribute {@value #ATTRIBUTE} which one it takes. */
+/** The message types. A topic may restrict itself to one with the attribute {@value #ATTRIBUTE}. */
 public enum MessageType {
-    /** Consumed as soon as it is stored, in no promised order. */
+    /** Consumable as soon as it is stored, with no ordering guarantee. */
     NORMAL,
-    /** In order with the others of its key. */
+    /** Consumed in order with other messages of the same key. */
     FIFO,
-    /** Consumed at its time. */
+    /** Consumable from its delivery time. */
     DELAY,
-    /** Consumed once its producer commits it. */
+    /** Consumable once its producer commits it. */
     TRANSACTION,
-    /** Consumed before those of lower priority, where the topic declares this type: see {@link Priority}. */
+    /** Consumed before messages of lower priority, if the topic declares this type; see {@link Priority}. */
     PRIORITY;
 
-    /** The attribute's name, as RocketMQ has it. */
+    /** The attribute name, as in RocketMQ. */
     public static final String ATTRIBUTE = "message.type";
 
-    /** Older clients cannot read a topic's route that names more. */
+    /** Excludes PRIORITY, because older clients cannot parse a route that lists it. */
     private static final Set<MessageType> ALL = Collections.unmodifiableSet(EnumSet.complementOf(EnumSet.of(PRIORITY)));
 
     private static final Set<MessageType> PRIORITY_OR_NONE = Collections.unmodifiableSet(EnumSet.of(NORMAL, PRIORITY));
 
-    /** @return what the topic declares to take; all but priority messages where it declares none of them */
+    /** Returns the types that the topic accepts; all except priority messages if it declares none. */
     public static Set<MessageType> acceptedBy(TopicConfig topic) {
         String declared = topic.attributes().get(ATTRIBUTE);
         if (declared == null) {
@@ -38,12 +38,12 @@ public enum MessageType {
         }
         MessageType type = parse(declared);
         if (type == PRIORITY) {
-            return PRIORITY_OR_NONE; // one without a priority has the lowest
+            return PRIORITY_OR_NONE; // a message without a priority gets the lowest
         }
         return type == null ? ALL : Collections.unmodifiableSet(EnumSet.of(type));
     }
 
-    /** @return the type of that name, whatever its case; null where there is none */
+    /** Returns the type with that name, ignoring case, or null. */
     public static @Nullable MessageType parse(String name) {
         String upper = name.trim().toUpperCase(Locale.ROOT);
         return Arrays.stream(values())
@@ -52,7 +52,7 @@ public enum MessageType {
                 .orElse(null);
     }
 
-    /** @return what kind of message has these properties */
+    /** Returns the type of a message with the given properties. */
     public static MessageType of(Map<String, String> properties) {
         if ("true".equals(properties.get(PropertyNames.TRANSACTION_PREPARED))) {
             return TRANSACTION;

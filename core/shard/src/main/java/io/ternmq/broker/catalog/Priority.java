@@ -3,23 +3,26 @@ package io.ternmq.broker.catalog;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Topics of type {@link MessageType#PRIORITY} have a queue for each priority, as in RocketMQ 5.5: queue 0 for the lowest, the last one for all
- * that are higher. Consumers by lease take from the highest queue first.
+ * Maps priorities to queues. As in RocketMQ 5.5, a {@link MessageType#PRIORITY} topic has one queue per priority:
+ * queue 0 is the lowest, and the last queue also holds all higher priorities. Lease consumers receive from the highest
+ * queue first.
  */
 public final class Priority {
-    /** The group attribute that says how many requests of a hundred take the highest priority first; the others take the queues in turn. */
+    /**
+     * The group attribute for the percentage of requests served highest priority first; the rest are served
+     * round-robin.
+     */
     public static final String FACTOR = "priority.factor";
 
-    /** All requests take the highest priority first. */
     public static final int FACTOR_MAX = 100;
 
     private Priority() {}
 
     /**
-     * Says where a message of such a topic belongs.
+     * Returns the queue for a message of a priority topic.
      *
-     * @param priority as the message has it; empty or no number for the lowest
-     * @param queues how many queues the topic has for writing; 1 or more
+     * @param priority the message's property; empty or non-numeric means lowest
+     * @param queues the topic's write queue count; 1 or more
      */
     public static int queueId(String priority, int queues) {
         long value = 0;
@@ -33,19 +36,19 @@ public final class Priority {
         return (int) Math.min(value, queues - 1);
     }
 
-    /** @return how many requests of a hundred take the highest priority first; all where the group does not say */
+    /** Returns the percentage of requests served highest priority first; 100 by default. */
     public static int factor(GroupConfig group) {
         String text = group.attributes().get(FACTOR);
         int factor = text == null ? FACTOR_MAX : parseFactor(text);
         return factor < 0 ? FACTOR_MAX : factor;
     }
 
-    /** @return name, value and what was expected; null when the group attribute may have that value */
+    /** Returns an error message, or null if the value is valid. */
     static @Nullable String problem(String factor) {
         return parseFactor(factor) < 0 ? FACTOR + ": " + factor + " (expected: 0.." + FACTOR_MAX + ")" : null;
     }
 
-    /** @return a negative number when it is no factor */
+    /** Returns a negative number if the text is invalid. */
     private static int parseFactor(String text) {
         int value = 0;
         for (int i = 0; i < text.length(); i++) {

@@ -1,22 +1,19 @@
 package io.ternmq.broker.catalog;
 
 /**
- * How fast messages may go.
+ * A rate limit.
  *
- * @param messagesPerSecond 1 or more; 0 for any number
- * @param bytesPerSecond of their records, 1 or more; 0 for any number
+ * @param messagesPerSecond 0 for unlimited
+ * @param bytesPerSecond record bytes; 0 for unlimited
  */
 public record Rate(long messagesPerSecond, long bytesPerSecond) {
-    /** As fast as they like. */
     public static final Rate UNLIMITED = new Rate(0, 0);
 
-    /** Checks both; the message names what is wrong, its value and what was expected. */
     public Rate {
         check("messagesPerSecond", messagesPerSecond);
         check("bytesPerSecond", bytesPerSecond);
     }
 
-    /** @return whether there is no limit at all */
     public boolean isUnlimited() {
         return messagesPerSecond == 0 && bytesPerSecond == 0;
     }

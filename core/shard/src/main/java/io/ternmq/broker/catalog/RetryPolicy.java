@@ -4,23 +4,23 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 
-/** How long a message that a group could not handle waits before it is given again, where the consumer leaves that to the broker. */
+/** The delay before a failed message is redelivered, when the consumer does not specify one. */
 public sealed interface RetryPolicy {
-    /** No delay is longer: ten years, as of any timed message. */
+    /** Ten years, the same limit as for timed messages. */
     long DELAY_MS_MAX = 3_653L * 24 * 3_600 * 1_000;
 
-    /** The classic delay levels from the third on: 10 s, 30 s, 1 min, …, 2 h. */
+    /** RocketMQ's delay levels from the third on: 10 s, 30 s, 1 min, …, 2 h. */
     RetryPolicy CLASSIC = new Classic();
 
     /**
-     * Tells the delay before a retry.
+     * Returns the delay before a retry.
      *
-     * @param retries how often it was retried already; 0 or more
+     * @param retries the number of previous retries
      * @return milliseconds, 0 to {@link #DELAY_MS_MAX}
      */
     long delayMs(int retries);
 
-    /** What a group has that nobody configured. */
+    /** The default policy. */
     record Classic() implements RetryPolicy {
         private static final long[] MILLIS = {
             10_000, 30_000, 60_000, 120_000, 180_000, 240_000, 300_000, 360_000, 420_000, 480_000, 540_000, 600_000,
@@ -34,17 +34,16 @@ public sealed interface RetryPolicy {
     }
 
     /**
-     * Each delay is a multiple of the one before.
+     * Exponential backoff.
      *
-     * @param initialMs before the first retry
-     * @param maxMs no delay is longer
+     * @param initialMs the delay before the first retry
+     * @param maxMs the maximum delay
      * @param multiplier 1 or more
      */
     record Exponential(long initialMs, long maxMs, long multiplier) implements RetryPolicy {
         private static final long MULTIPLIER_MAX = 1_000;
         private static final int DOUBLINGS_MAX = 63;
 
-        /** Checks every part. */
         public Exponential {
             checkDelay("initial", initialMs);
             checkDelay("max", maxMs);
@@ -65,18 +64,16 @@ public sealed interface RetryPolicy {
     }
 
     /**
-     * Delays one by one. As RocketMQ counts, the first two are those of retries that its consumers never ask for: the first
-     * retry comes after the third, and the last delay is that of all later ones.
+     * An explicit list of delays. As in RocketMQ, the first two entries are unused: the first retry uses the third
+     * entry, and the last entry applies to all further retries.
      *
-     * @param delaysMs one at least
+     * @param delaysMs at least one entry
      */
     record Custom(List<Long> delaysMs) implements RetryPolicy {
-        /** So many delays at most. */
         public static final int COUNT_MAX = 256;
 
         private static final int FIRST = 2;
 
-        /** Checks every one and keeps a copy. */
         public Custom {
             if (delaysMs.isEmpty() || delaysMs.size() > COUNT_MAX) {
                 throw new IllegalArgumentException(
@@ -86,7 +83,7 @@ public sealed interface RetryPolicy {
             delaysMs = List.copyOf(delaysMs);
         }
 
-        /** @return the policy in which the first of these delays is that of the first retry */
+        /** Returns a policy whose first retry uses the first of the given delays. */
         public static Custom ofRetries(List<Long> delaysMs) {
             if (delaysMs.isEmpty()) {
                 return new Custom(delaysMs);

@@ -1,31 +1,33 @@
 package io.ternmq.broker.catalog;
 
-/** The name of a key-value setting that clients keep in the broker, such as the queue order of a topic. */
+/** The key of a key-value setting stored in the broker, such as a topic's queue order. */
 public record SettingKey(String namespace, String key) {
-    /** Schedules: clients change them by requests that check them. */
+    /** Schedules. Clients change them only through validating requests. */
     public static final String SCHEDULES = "TERN_SCHEDULE";
 
-    /** Alerts: the addresses of their channels are secret. */
+    /** Alerts. Their channel addresses are secret. */
     public static final String ALERTS = "TERN_ALERT";
 
-    /** Users: what proves who they are is secret. */
+    /** User accounts. Their credentials are secret. */
     public static final String ACCOUNTS = "TERN_ACCOUNT";
 
-    /** What stands for users. */
+    /** Access tokens. */
     public static final String ACCOUNT_TOKENS = ACCOUNTS + "_TOKEN";
 
-    /** What is true of all users together. */
+    /** State shared by all accounts. */
     public static final String ACCOUNT_STATE = ACCOUNTS + "_STATE";
 
-    /** What MQTT's clients have a right to find again: their sessions, and messages that were kept for those who come later. */
+    /** MQTT persistent sessions and retained messages. */
     public static final String MQTT = "TERN_MQTT";
 
-    /** @return whether values there are for nobody's eyes */
+    /** Returns whether the value must never be exposed. */
     public boolean isSecret() {
         return namespace.startsWith(ALERTS) || namespace.startsWith(ACCOUNTS);
     }
 
-    /** @return whether the broker keeps something of its own there, which clients neither see nor change as a setting */
+    /**
+     * Returns whether the namespace is internal to the broker, so clients can neither read nor change it as a setting.
+     */
     public static boolean isOwn(String namespace) {
         return namespace.startsWith(SCHEDULES)
                 || namespace.startsWith(ALERTS)

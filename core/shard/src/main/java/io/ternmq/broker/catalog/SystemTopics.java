@@ -3,7 +3,7 @@ package io.ternmq.broker.catalog;
 import java.util.List;
 import java.util.Map;
 
-/** The topics that every shard has from its first start. */
+/** The topics that every shard creates on its first start. */
 public final class SystemTopics {
     private static final int TEMPLATE_QUEUES = 8;
     private static final int DELAY_LEVELS = 18;
@@ -11,7 +11,6 @@ public final class SystemTopics {
 
     private SystemTopics() {}
 
-    /** @return their settings */
     public static List<TopicConfig> configs() {
         return List.of(
                 new TopicConfig(

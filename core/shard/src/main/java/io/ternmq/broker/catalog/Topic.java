@@ -1,6 +1,6 @@
 package io.ternmq.broker.catalog;
 
-/** A topic as it stands: its settings, and which queues of the shard are its own. Immutable. */
+/** A topic's configuration and the shard-wide numbers of its queues. Immutable. */
 public final class Topic {
     private final TopicConfig config;
     private final int[] queueNos;
@@ -8,7 +8,6 @@ public final class Topic {
     private final boolean prioritized;
     private final long deduplicationMs;
 
-    /** Takes ownership of the array, which has at least {@link TopicConfig#queueCount()} elements. */
     public Topic(TopicConfig config, int[] queueNos) {
         if (queueNos.length < config.queueCount()) {
             throw new IllegalArgumentException(
@@ -21,47 +20,44 @@ public final class Topic {
         this.deduplicationMs = Deduplication.windowMs(config.attributes());
     }
 
-    /** @return its name */
     public String name() {
         return config.name();
     }
 
-    /** @return its settings */
     public TopicConfig config() {
         return config;
     }
 
-    /** @return whether retention keeps the newest message of each of its keys; a message must have a key then */
+    /** Returns whether retention keeps the latest message per key. Every message must then have a key. */
     public boolean isCompacted() {
         return compacted;
     }
 
-    /** @return whether its queues stand for priorities: see {@link Priority} */
+    /** Returns whether the queues represent priorities; see {@link Priority}. */
     public boolean isPrioritized() {
         return prioritized;
     }
 
-    /** @return for how long a message that is sent again is not stored again; 0 where it is always stored */
+    /** Returns the deduplication window, or 0 if deduplication is off. */
     public long deduplicationMs() {
         return deduplicationMs;
     }
 
-    /** @return how many queues it has, those included that were taken out of use later; they keep their messages */
+    /** Returns the number of queues, including those no longer in use, which keep their messages. */
     public int queueCount() {
         return queueNos.length;
     }
 
-    /** @return the shard's number of that queue; the id must be in 0..{@link #queueCount()}-1 */
+    /** Returns the shard-wide number of a queue. The id must be in 0..{@link #queueCount()}-1. */
     public int queueNo(int queueId) {
         return queueNos[queueId];
     }
 
-    /** @return whether the topic has a queue of that id */
     public boolean hasQueue(int queueId) {
         return queueId >= 0 && queueId < queueNos.length;
     }
 
-    /** @return a copy of the queue numbers, by queue id */
+    /** Returns a copy of the queue numbers, indexed by queue id. */
     public int[] queueNos() {
         return queueNos.clone();
     }

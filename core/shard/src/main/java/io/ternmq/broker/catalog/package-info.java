@@ -1,6 +1,6 @@
 /**
- * What exists in a shard and has a name: topics, consumer groups, settings. Start at {@link
- * io.ternmq.broker.catalog.Catalog}; everything else here is an immutable value.
+ * A shard's metadata: topics, consumer groups and settings. Start at {@link io.ternmq.broker.catalog.Catalog}; most
+ * other types are immutable values.
  */
 @NullMarked
 package io.ternmq.broker.catalog;

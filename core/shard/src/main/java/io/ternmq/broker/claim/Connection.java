@@ -1,21 +1,20 @@
 package io.ternmq.broker.claim;
 
-/** The way to a client, as its protocol provides it. Compared by identity. All methods: any thread, none waits. */
+/** A protocol-independent client connection, compared by identity. All methods are thread-safe and non-blocking. */
 public interface Connection {
-    /** @return host and port of the other side, for people */
+    /** Returns the client's host and port, for display. */
     String remoteAddress();
 
-    /** @return the protocol that the client speaks, as a word for people */
+    /** Returns the protocol name, for display. */
     default String protocol() {
         return "remoting";
     }
 
-    /** @return whether the client is there and can be told something */
     boolean isOpen();
 
-    /** Tells the client that the members of a consumer group of its have changed; may be lost with the connection. */
+    /** Notifies the client that a consumer group's membership changed. Best effort. */
     void membersChanged(String group);
 
-    /** Ends the connection to a client that has not been heard of for too long. */
+    /** Closes the connection after a heartbeat timeout. */
     void close();
 }

@@ -2,21 +2,21 @@ package io.ternmq.broker.claim;
 
 import java.util.Arrays;
 
-/** What a group had done of a queue when those who took from it by lease left it. Immutable. */
+/** The offsets that a group had acknowledged when its lease consumers released a queue. Immutable. */
 public final class DoneOffsets {
     private final long end;
     private final long[] open;
 
     /**
-     * @param end everything before is done, but for what is open
-     * @param open offsets before {@code end}, ascending; not to be changed afterwards
+     * @param end all earlier offsets are acknowledged, except those in {@code open}
+     * @param open the unacknowledged offsets before {@code end}, ascending; must not be modified afterwards
      */
     public DoneOffsets(long end, long[] open) {
         this.end = end;
         this.open = open;
     }
 
-    /** @return the first offset from this one on that is not done */
+    /** Returns the first unacknowledged offset at or after the given one. */
     public long next(long offset) {
         if (offset >= end) {
             return offset;
@@ -26,17 +26,16 @@ public final class DoneOffsets {
         return index < open.length ? open[index] : end;
     }
 
-    /** @return whether the message at that offset is done */
     public boolean contains(long offset) {
         return next(offset) != offset;
     }
 
-    /** @return everything before this offset is done */
+    /** Returns the offset before which everything is acknowledged. */
     public long floor() {
         return open.length == 0 ? end : open[0];
     }
 
-    /** @return from this offset on nothing is done */
+    /** Returns the offset from which nothing is acknowledged. */
     public long end() {
         return end;
     }

@@ -5,17 +5,18 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * To whom one queue belongs for one group. A member that reads by offset has it until it was silent for the lock time: its pulls and
- * commits are signs of life, and while a pull waits the time has not begun. Thread-safe; what only the shard may do says so.
+ * The ownership of one queue within one group. A pull consumer keeps the queue until it has been inactive for the lock
+ * time. Pulls and commits renew the lock, and the lock time does not run during a long poll. Thread-safe, except for
+ * the methods in the shard thread section.
  */
 public final class QueueClaim {
-    /** The end of a lock is written down anew when it is off by more than this part of the lock time. */
+    /** The lock's expiry is updated only if it is off by more than the lock time divided by this value. */
     private static final int RENEWALS_PER_LOCK = 4;
 
     private static final Side FREE = new Side(false, null, 0);
     private static final Side LEASED = new Side(true, null, 0);
 
-    /** Of a queue that nobody has claimed; it is never given to anybody. */
+    /** Placeholder for an unclaimed queue; never assigned. */
     public static final QueueClaim NONE = new QueueClaim(1);
 
     private final long lockMs;
@@ -30,40 +31,41 @@ public final class QueueClaim {
         }
     }
 
-    /** @param lockMs how long a member may be silent */
     QueueClaim(long lockMs) {
         this.lockMs = lockMs;
     }
 
-    // ---------------------------------------------------------------- any thread
 
-    /** @return whether the member had the queue last */
+    /** Returns whether the member was the last owner. */
     public boolean isOf(Connection member) {
         return side().puller == member;
     }
 
-    /** @return the member that reads the queue by offset, or null */
+    /** Returns the pull consumer that owns the queue, or null. */
     public @Nullable Connection reader(long nowMs) {
         Side now = side();
         return now.isByOffset(nowMs) ? now.puller : null;
     }
 
-    /** The member gives a sign of life. @return whether the queue is its own; where not, the shard is to be asked */
+    /**
+     * Renews the member's lock. Returns false if the member is not the owner and must request the queue from the
+     * shard.
+     */
     public boolean isHeldBy(Connection member, long nowMs) {
         return hold(member, nowMs + lockMs);
     }
 
-    /** The member pulls from this offset on: it was given what is before. */
+    /** Records that the member pulls from this offset, so all earlier messages were delivered. */
     public void pulls(long offset) {
         pulledOffset = offset;
     }
 
-    /** @return everything before was given to the member that pulled last */
+    /** Returns the offset of the last pull; all earlier messages were delivered. */
     public long pulledOffset() {
         return pulledOffset;
     }
 
-    /** The member waits for messages of the queue, which it has. */
+    /** Extends the owner's lock to cover a long poll. */
     public void waits(Connection member, long deadlineMs) {
         boolean unused = hold(member, deadlineMs + lockMs);
     }
@@ -81,7 +83,7 @@ public final class QueueClaim {
         }
     }
 
-    /** The member has left its group: the queue is free if it had it. */
+    /** Frees the queue if the member that left the group owned it. */
     public void left(Connection member) {
         Side now = side();
         while (now.puller == member && !side.compareAndSet(now, FREE)) {
@@ -89,12 +91,14 @@ public final class QueueClaim {
         }
     }
 
-    /** @return whether the queue belongs to those who take from it by lease */
+    /** Returns whether the queue is owned by lease consumers. */
     public boolean isLeased() {
         return side().leased;
     }
 
-    /** @return what was done by lease before, which pulls pass over; null when there is nothing to pass over any more */
+    /**
+     * Returns the offsets acknowledged by earlier lease consumers, which pulls must skip, or null if there are none.
+     */
     public @Nullable DoneOffsets done() {
         return done;
     }
@@ -103,14 +107,13 @@ public final class QueueClaim {
         return Objects.requireNonNull(side.get());
     }
 
-    // ---------------------------------------------------------------- shard thread
 
-    /** The queue is the member's from now on. */
+    /** Assigns the queue to the member. */
     public void give(Connection member, long nowMs) {
         side.set(new Side(false, member, nowMs + lockMs));
     }
 
-    /** Somebody wants to take from the queue by lease. @return whether he may; else a member reads it by offset */
+    /** Claims the queue for lease consumers. Returns false if a pull consumer owns it. */
     public boolean lease(long nowMs) {
         while (true) {
             Side now = side();
@@ -126,7 +129,7 @@ public final class QueueClaim {
         }
     }
 
-    /** Nobody takes from the queue by lease any more; pulls begin behind what was done. Nothing if it is not leased. */
+    /** Ends lease ownership, if any. Later pulls skip the acknowledged offsets. */
     public void endLease(DoneOffsets doneByLease, long nowMs) {
         if (isLeased()) {
             done = doneByLease;
@@ -135,15 +138,15 @@ public final class QueueClaim {
         }
     }
 
-    /** Somebody decided where the group goes on. */
+    /** Clears the acknowledged offsets after an explicit offset reset. */
     public void forgetDone() {
         done = null;
     }
 
     /**
-     * A member says how far its group has come; from what is behind all that was done by lease on, pulls are free to go anywhere.
+     * Checks a member's offset commit. Once a commit passes all offsets acknowledged by lease, pulls may seek freely.
      *
-     * @return whether that counts: not while the queue is leased, nor when it goes back before what was done by lease
+     * @return false while the queue is leased, or if the offset is below what lease consumers had committed
      */
     public boolean admitsReport(long offset) {
         DoneOffsets before = done;
@@ -153,14 +156,14 @@ public final class QueueClaim {
         return !isLeased() && (before == null || offset >= before.floor());
     }
 
-    /** Ends what nobody renews. @return whether nobody has it and nothing would be lost if it were forgotten */
+    /** Expires a claim that was not renewed. Returns whether it is unowned and can be removed safely. */
     boolean retire(long nowMs, long doneKeptMs) {
         Side now = side();
         boolean isOver = done == null || nowMs - doneMs >= doneKeptMs;
         return isOver && !now.leased && !now.isByOffset(nowMs) && side.compareAndSet(now, FREE);
     }
 
-    /** It is taken from who has it: the next one asks anew. */
+    /** Revokes the claim; the next consumer must request the queue again. */
     public void revoke() {
         done = null;
         side.set(FREE);

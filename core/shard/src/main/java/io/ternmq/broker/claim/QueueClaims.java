@@ -7,14 +7,16 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The claims of all groups to the queues of a shard. Found by any thread; made and forgotten by the shard's. */
+/**
+ * All groups' claims on a shard's queues. Any thread may look them up; only the shard thread adds and removes them.
+ */
 public final class QueueClaims {
-    /** Clients that pull report how far they are every five seconds, however busy: that makes three. */
+    /** Three times the five-second interval at which pull clients commit offsets, even when busy. */
     public static final long LOCK_MS_DEFAULT = 15_000;
 
     /**
-     * So long is it known what was done by lease before a queue was left: a member that pulled it before that may still believe the
-     * group to be where it was.
+     * How long offsets acknowledged by lease are remembered, because an earlier pull consumer may still hold a stale
+     * offset.
      */
     static final long DONE_KEPT_MS = 600_000;
 
@@ -32,24 +34,24 @@ public final class QueueClaims {
         private volatile long leftMs;
     }
 
-    /** @param lockMs how long a member that reads a queue by offset may be silent, and those who take from it by lease */
+    /** @param lockMs the inactivity timeout for both pull and lease consumers */
     public QueueClaims(long lockMs) {
         this.lockMs = lockMs;
     }
 
-    /** @return how long either side may be silent before the other one gets the queue, in milliseconds */
+    /** Returns how long the owner may be inactive before consumers of the other mode can take the queue. */
     public long lockMs() {
         return lockMs;
     }
 
-    /** Any thread. @return the group's claim to the queue, or null */
+    /** Returns the group's claim on the queue, or null. Thread-safe. */
     public @Nullable QueueClaim find(String group, String topic, int queueId) {
         GroupClaims claims = groups.get(group);
         @Nullable QueueClaim[] queues = claims == null ? null : claims.topics.get(topic);
         return queues == null || queueId < 0 || queueId >= queues.length ? null : queues[queueId];
     }
 
-    /** Any thread: a member has left the group; what it had is free. */
+    /** Frees the queues of a member that left the group. Thread-safe. */
     public void left(String group, Connection member, long nowMs) {
         GroupClaims claims = groups.get(group);
         if (claims != null) {
@@ -58,13 +60,13 @@ public final class QueueClaims {
         }
     }
 
-    /** @return when a member left the group last, as far as anybody remembers; 0 for never */
+    /** Returns when a member last left the group, or 0 if unknown. */
     public long leftMs(String group) {
         GroupClaims claims = groups.get(group);
         return claims == null ? 0 : claims.leftMs;
     }
 
-    /** Shard thread. @return the group's claim to a queue that the topic has */
+    /** Returns the group's claim on an existing queue, creating it if needed. Shard thread only. */
     public QueueClaim getOrAdd(String group, String topic, int queueId) {
         QueueClaim known = find(group, topic, queueId);
         if (known != null) {
@@ -80,12 +82,12 @@ public final class QueueClaims {
         return claim;
     }
 
-    /** Shard thread. @return the heap estimate of all claims, in bytes */
+    /** Returns the estimated heap size of all claims. Shard thread only. */
     public long heapBytes() {
         return heapBytes;
     }
 
-    /** @return an upper bound of what a new claim to that queue adds to {@link #heapBytes} */
+    /** Returns an upper bound of what a new claim on the queue adds to {@link #heapBytes}. */
     public static long growthBytes(int queueId) {
         return CLAIM_BYTES + slotBytes(queueId + 1);
     }
@@ -99,7 +101,7 @@ public final class QueueClaims {
         forEach(queues, claim -> heapBytes -= CLAIM_BYTES);
     }
 
-    /** Shard thread: the group is gone. */
+    /** Removes the claims of a deleted group. Shard thread only. */
     public void forgetGroup(String group) {
         GroupClaims claims = groups.remove(group);
         if (claims != null) {
@@ -108,7 +110,7 @@ public final class QueueClaims {
         }
     }
 
-    /** Shard thread: the group has no progress on the topic any more. */
+    /** Removes the group's claims on a topic whose offsets were deleted. Shard thread only. */
     public void forgetTopic(String group, String topic) {
         GroupClaims claims = groups.get(group);
         @Nullable QueueClaim[] queues = claims == null ? null : claims.topics.remove(topic);
@@ -118,12 +120,12 @@ public final class QueueClaims {
         }
     }
 
-    /** Shard thread: the topic is gone. */
+    /** Removes all claims on a deleted topic. Shard thread only. */
     public void forgetTopic(String topic) {
         groups.keySet().forEach(group -> forgetTopic(group, topic));
     }
 
-    /** Shard thread: forgets what nobody claims. */
+    /** Removes unowned claims. Shard thread only. */
     public void sweep(long nowMs) {
         for (GroupClaims claims : groups.values()) {
             claims.topics.values().removeIf(queues -> {

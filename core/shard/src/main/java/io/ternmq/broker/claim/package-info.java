@@ -1,15 +1,15 @@
 /**
- * To whom a queue belongs for one group: to a member that reads it by offset, or to those who take from it by lease, never to both.
- *
+ * Queue ownership per consumer group. A queue is consumed either by offset (one pull consumer) or by lease, never
+ * both.
  * <pre>
- *             a member pulls                      somebody takes by lease
+ *             a member pulls                       a consumer leases
  *   BY OFFSET ◄──────────────────────  FREE  ──────────────────────► LEASED
- *       │     left, or silent for so long ▲ ▲  nobody takes any more    │
+ *       │        member left or timed out ▲ ▲  no more lease consumers  │
  *       └─────────────────────────────────┘ └───────────────────────────┘
  * </pre>
- *
- * Nothing of it is kept: after a restart whoever comes first has the queue. Pulls look at a claim where they are handled, without the
- * shard; only the shard makes claims and gives them to the other side. Start at {@link io.ternmq.broker.claim.QueueClaim}.
+ * Claims are not persisted: after a restart, the first consumer gets the queue. Pulls check a claim on their own
+ * thread; only the shard thread creates claims and switches their mode. Start at
+ * {@link io.ternmq.broker.claim.QueueClaim}.
  */
 @NullMarked
 package io.ternmq.broker.claim;

@@ -5,8 +5,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Appends messages to one queue, all or none. Once {@link #committed()} is called each message knows its offset and
- * position.
+ * Atomically appends messages to one queue. Each message's offset and position are set by the time
+ * {@link #committed()} is called.
  */
 public abstract class AppendCommand extends Command {
     private final int queueNo;
@@ -18,12 +18,11 @@ public abstract class AppendCommand extends Command {
     private final AppendRule rule;
     private long storeTimeMs;
 
-    /** Takes ownership of the array. */
     protected AppendCommand(int queueNo, EncodedMessage... messages) {
         this(AppendRule.NONE, queueNo, messages);
     }
 
-    /** Takes ownership of the array; the rule says what else comes with these messages. */
+    /** Takes ownership of the array. The rule adds type-specific checks and records. */
     protected AppendCommand(AppendRule rule, int queueNo, EncodedMessage... messages) {
         this.rule = rule;
         this.queueNo = queueNo;
@@ -45,11 +44,10 @@ public abstract class AppendCommand extends Command {
     }
 
     /**
-     * Says whether the log can hold these messages. Any thread: who submits the command asks before, and a command that was submitted
-     * all the same is refused.
+     * Checks the messages against the log's size limits. Thread-safe. Callers should check before submitting; the
+     * shard rejects an oversized command anyway.
      *
-     * @param limits the shard's
-     * @return why it cannot, as errors say it; null when it can
+     * @return an error message, or null if they fit
      */
     public final @Nullable String problem(CommandLimits limits) {
         return problem(limits, mostKeys, logBytes);
@@ -68,7 +66,7 @@ public abstract class AppendCommand extends Command {
         if (problem != null) {
             refuse(Refusal.TOO_LARGE, problem);
         } else if (!decision.state().topics().isLive(queueNo)) {
-            refuse(Refusal.UNKNOWN_TOPIC, "queue: " + queueNo + " (expected: one of a topic that exists)");
+            refuse(Refusal.UNKNOWN_TOPIC, "queue: " + queueNo + " (expected: a queue of an existing topic)");
         } else if (isCompacted && !Arrays.stream(messages).allMatch(message -> message.hasKeyIn(queueNo))) {
             refuse(Refusal.KEY_MISSING, "KEYS: none (expected: a key in each message, since the topic is compacted)");
         } else if (rule.admits(this, decision) && decision.admitsWrite(this, bytes)) {
@@ -90,17 +88,16 @@ public abstract class AppendCommand extends Command {
         return recordBytes;
     }
 
-    /** @return how many messages there are */
     public final int count() {
         return messages.length;
     }
 
-    /** @return the i-th message; it knows its offset and position once committed */
+    /** Returns the i-th message, whose offset and position are valid once committed. */
     public final EncodedMessage message(int i) {
         return messages[i];
     }
 
-    /** @return when they were stored, in milliseconds since 1970 */
+    /** Returns the store time, in epoch milliseconds. */
     public final long storeTimeMs() {
         return storeTimeMs;
     }

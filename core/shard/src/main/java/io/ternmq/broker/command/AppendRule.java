@@ -1,8 +1,7 @@
 package io.ternmq.broker.command;
 
-/** What comes with messages of a kind beside their being appended. On the shard thread. */
+/** Adds type-specific checks and records to an append. Called on the shard thread. */
 public interface AppendRule {
-    /** Nothing. */
     AppendRule NONE = new AppendRule() {
         @Override
         public boolean admits(Command command, Decision decision) {
@@ -13,15 +12,15 @@ public interface AppendRule {
         public void appended(EncodedMessage message, Decision decision) {}
     };
 
-    /** @return whether the command may append its messages now; where not, the rule has refused it with the reason */
+    /** Returns whether the command may append its messages; if not, the rule has rejected the command. */
     boolean admits(Command command, Decision decision);
 
-    /** Appends a message that is for that queue: there, unless the rule knows where it waits until then. */
+    /** Appends a message to the given queue. A rule may redirect it to a holding queue instead. */
     default void append(EncodedMessage message, int queueNo, Decision decision) {
         decision.append(message, queueNo);
         appended(message, decision);
     }
 
-    /** A message was appended and knows its offset and position; what is decided here is stored with it, or neither is. */
+    /** Called once a message has its offset and position. Records appended here are stored atomically with it. */
     void appended(EncodedMessage message, Decision decision);
 }

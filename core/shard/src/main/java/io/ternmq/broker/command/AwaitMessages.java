@@ -3,8 +3,8 @@ package io.ternmq.broker.command;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Waits until a queue has a message at or behind an offset. {@link #committed()} says that it is worth reading again, or
- * that the deadline has come; it costs an object until then, not a thread.
+ * A long poll that waits, without a thread, until a queue has a message at or after an offset. {@link #committed()}
+ * signals that the caller should read again or that the deadline has passed.
  */
 public abstract class AwaitMessages extends Command {
     private final int queueNo;
@@ -13,9 +13,9 @@ public abstract class AwaitMessages extends Command {
     private final long deadlineMs;
 
     /**
-     * @param offset the first offset that has not been read
-     * @param tagHashes only messages with one of these are worth waking for; null for any
-     * @param deadlineMs when to stop waiting, in milliseconds since 1970
+     * @param offset the first unread offset
+     * @param tagHashes the tag hashes to wake up for; null for any
+     * @param deadlineMs in epoch milliseconds
      */
     protected AwaitMessages(int queueNo, long offset, int @Nullable [] tagHashes, long deadlineMs) {
         this.queueNo = queueNo;
@@ -29,25 +29,21 @@ public abstract class AwaitMessages extends Command {
         decision.await(this);
     }
 
-    /** @return whether nobody is there any more to be told; such a waiter is dropped when it is met */
+    /** Returns whether the client has gone. Abandoned waiters are removed lazily. */
     public abstract boolean isAbandoned();
 
-    /** @return the queue */
     public final int queueNo() {
         return queueNo;
     }
 
-    /** @return the first offset that has not been read */
     public final long offset() {
         return offset;
     }
 
-    /** @return when to stop waiting, in milliseconds since 1970 */
     public final long deadlineMs() {
         return deadlineMs;
     }
 
-    /** @return whether a message with that tag hash is worth waking for */
     public final boolean wants(int tagHash) {
         if (tagHashes == null) {
             return true;

@@ -2,7 +2,7 @@ package io.ternmq.broker.command;
 
 import org.jspecify.annotations.Nullable;
 
-/** One request to a shard. Any thread makes it and submits it once; from then on it belongs to the shard thread. */
+/** A request to a shard. Any thread may create it and submit it once; it then belongs to the shard thread. */
 public abstract class Command {
     private static final int WAITING_REQUEST_BYTES = 1_024;
 
@@ -11,33 +11,34 @@ public abstract class Command {
     private boolean outOfSight;
 
     /**
-     * Reads state and hands its changes to the decision; shard thread. Whatever it throws, the command is refused alone and what it
-     * has appended is dropped: by {@link RefusedException} with its reason, else as {@link Refusal#FAILED}.
+     * Reads state and appends the resulting changes to the decision, on the shard thread. If this throws, only this
+     * command is rejected and its appends are discarded. The error code is that of a {@link RefusedException},
+     * otherwise {@link Refusal#FAILED}.
      */
     public abstract void decide(Decision decision);
 
-    /** @return whether it may change something: who may only look is refused it */
+    /** Returns whether the command may change state, in which case it is rejected for read-only callers. */
     public boolean isChange() {
         return true;
     }
 
-    /** @return how many bytes outside the heap it holds until it is answered; counted against the mailbox's limit */
+    /** Returns the off-heap bytes held until completion, which count against the mailbox limit. */
     public int heldBytes() {
         return 0;
     }
 
-    /** @return an estimate of the heap that its whole request takes while it waits for messages, in bytes */
+    /** Returns the estimated heap size of the whole request during a long poll. */
     public int heapBytes() {
         return WAITING_REQUEST_BYTES;
     }
 
-    /** Refuses the command; {@code detail} names the thing, its value and what was expected. */
+    /** Rejects the command. {@code detail} has the form {@code name: value (expected: ...)}. */
     public final void refuse(Refusal reason, String detail) {
         this.refusal = reason;
         this.refusalDetail = detail;
     }
 
-    /** Nobody knows whether what it decided was stored, unless it was refused before; {@code detail} says why. */
+    /** Marks the outcome as unknown, unless the command was already rejected. */
     public final void loseSight(String detail) {
         if (refusal == null) {
             outOfSight = true;
@@ -45,12 +46,11 @@ public abstract class Command {
         }
     }
 
-    /** @return whether it was refused */
     public final boolean isRefused() {
         return refusal != null;
     }
 
-    /** Answers it; the shard calls this once, after the commit. */
+    /** Invokes the completion callback. The shard calls this once, after the commit. */
     public final void complete() {
         if (outOfSight) {
             unknown(refusalDetail);
@@ -61,15 +61,18 @@ public abstract class Command {
         }
     }
 
-    /** What was decided is committed. On the shard thread; must return quickly and must not throw. */
+    /** Called when the changes are committed. Runs on the shard thread; must return quickly and must not throw. */
     protected abstract void committed();
 
-    /** Nothing was changed. On the shard thread; must return quickly and must not throw. */
+    /**
+     * Called when the command was rejected and changed nothing. Runs on the shard thread; must return quickly and must
+     * not throw.
+     */
     protected abstract void refused(Refusal reason, String detail);
 
     /**
-     * What was decided may have been stored or not. On the shard thread; must return quickly and must not throw. Passed on as {@link
-     * Refusal#OUTCOME_UNKNOWN} by commands that have no other word for it.
+     * Called when the changes may or may not have been stored; by default reports {@link Refusal#OUTCOME_UNKNOWN}.
+     * Runs on the shard thread; must return quickly and must not throw.
      */
     protected void unknown(String detail) {
         refused(Refusal.OUTCOME_UNKNOWN, detail);

@@ -7,24 +7,27 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * By what a compacted topic tells its messages apart: all of the property KEYS, as it stands, within one queue. So that the
- * versions of a key are found without reading the queue, each message gets one more entry in the key index.
+ * The key of a message in a compacted topic: the whole KEYS property, scoped to one queue. Each message gets an extra
+ * key index entry, so that the versions of a key can be found without scanning the queue.
  */
 public final class CompactionKey {
     private CompactionKey() {}
 
-    /** @return the record's key, or null when it has none but blanks */
+    /** Returns the record's key, or null if it is missing or blank. */
     public static @Nullable String of(MessageRecord record) {
         String keys = record.property(PropertyNames.KEYS);
         return keys == null || keys.isBlank() ? null : keys;
     }
 
-    /** @return the hash under which the key index finds the versions of a key in a queue. No topic's name holds a colon */
+    /**
+     * Returns the key index hash of a key in a queue. The colon avoids clashes with topic names, which cannot contain
+     * one.
+     */
     public static long hash(int queueNo, String key) {
         return KeyHash.of(":" + queueNo, key);
     }
 
-    /** @return the hashes and one more */
+    /** Returns a copy of the hashes with one appended. */
     public static long[] with(long[] keyHashes, long added) {
         long[] all = Arrays.copyOf(keyHashes, keyHashes.length + 1);
         all[keyHashes.length] = added;

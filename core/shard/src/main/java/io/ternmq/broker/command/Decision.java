@@ -7,68 +7,67 @@ import io.ternmq.broker.state.PendingProgress;
 import io.ternmq.broker.state.ShardState;
 import io.ternmq.log.CommandLimits;
 
-/** What a command sees while it decides, and where it puts the records it decided on. Shard thread only. */
+/** The execution context of a command: the state it reads and the sink for its records. Shard thread only. */
 public interface Decision {
-    /** What a few control records take at most, by any likelihood. */
+    /** A generous size estimate for a few control records. */
     int RECORDS_BYTES = 64 * 1024;
 
-    /** How soon the shard tries again what it does on its own account and could not do: the disk is full, or it failed. */
+    /** The retry delay for internal work that failed or found the disk full. */
     long RETRY_MS = 1_000;
 
     /**
-     * @return the state as the commands before have left it; only records change it. Of what this command appends only topics are in it
-     *     at once, the rest when the command has come to its end
+     * Returns the state left by earlier commands; only records change it. This command's topic changes are visible
+     * immediately, its other changes only after it finishes.
      */
     ShardState state();
 
-    /** @return the groups' progress with what was committed a moment ago and is not in a record yet */
+    /** Returns the consumer offsets, including recent commits not yet written to the log. */
     PendingProgress progress();
 
-    /** @return the time of this batch in milliseconds since 1970; never goes back */
+    /** Returns the batch's time in epoch milliseconds. Never decreases. */
     long nowMs();
 
-    /** @return what one command may bring */
+    /** Returns the size limits of one command. */
     CommandLimits limits();
 
-    /** @return the offset that the next message of the queue will get */
     long nextOffset(int queueNo);
 
-    /** @return whether a client may write that many bytes now; where not, the command was refused with the reason */
+    /** Returns whether a client may write that many bytes; if not, the command has been rejected. */
     boolean admitsWrite(Command command, long bytes);
 
-    /** @return whether state may change now; where not, the command was refused with the reason. Says nothing about room */
+    /** Returns whether state may change; if not, the command has been rejected. Does not check free space. */
     boolean admitsChange(Command command);
 
     /**
-     * Says whether state may change by records now, which may use the disk's reserve.
+     * Returns whether control records may be written, using the disk reserve if needed; if not, the command has been
+     * rejected.
      *
-     * @param bytes what these take at most, by any likelihood
-     * @return where not, the command was refused with the reason
+     * @param bytes a generous size estimate
      */
     boolean admitsRecords(Command command, long bytes);
 
     /**
-     * Says whether there is room for what the shard writes on its own account, and so may use the disk's reserve.
+     * Returns whether there is space for an internal write, which may use the disk reserve. If not, retry after
+     * {@link #RETRY_MS}.
      *
-     * @param bytes what it takes at most, by any likelihood
-     * @return false when it has to wait; {@link #RETRY_MS} later it may be asked again
+     * @param bytes a generous size estimate
      */
     boolean hasRoom(long bytes);
 
-    /** @return what is full when there is no {@link #hasRoom room}, as errors name it */
+    /** Returns the name of the storage, for disk-full errors. */
     String space();
 
-    /** @throws RefusedException when there is no {@link #hasRoom room} for what a command is about to write */
+    /** @throws RefusedException if there is no {@link #hasRoom space} for that many bytes */
     default void requireRoom(long bytes) {
         if (!hasRoom(bytes)) {
-            throw new RefusedException(Refusal.DISK_FULL, space() + ": full (expected: room for " + bytes + " bytes)");
+            throw new RefusedException(Refusal.DISK_FULL, space() + ": full (expected: free space for " + bytes + " bytes)");
         }
     }
 
-    /** @return the shard's memory account; what a command adds to the state is charged when the command ends */
+    /** Returns the shard's memory account. State added by a command is charged when the command ends. */
     MemoryAccount memory();
 
-    /** @throws RefusedException when that many more bytes do not fit into the memory budget */
+    /** @throws RefusedException if that many more bytes would exceed the memory budget */
     default void requireMemory(MemoryUse use, long bytes) {
         if (!memory().hasRoom(use, bytes)) {
             throw RefusedException.overBudget(memory(), use);
@@ -76,9 +75,9 @@ public interface Decision {
     }
 
     /**
-     * The same for work that keeps existing clients going, and so may use the budget's headroom.
+     * Like {@link #requireMemory}, but may use the budget's headroom. For work that serves existing clients.
      *
-     * @throws RefusedException when even that is used up
+     * @throws RefusedException if the headroom is exhausted too
      */
     default void requireHeadroom(MemoryUse use, long bytes) {
         if (!memory().hasHeadroom(use, bytes)) {
@@ -86,25 +85,25 @@ public interface Decision {
         }
     }
 
-    /** Appends a change of state to the log and applies it. */
+    /** Appends a state change to the log and applies it. */
     void append(ControlRecord record);
 
-    /** Appends a message to a queue; where it came to lie is noted in the message. */
+    /** Appends a message to a queue and stores the offset and position in the message. */
     void append(EncodedMessage message, int queueNo);
 
     /**
-     * Appends a message that is in the log once more, to outlive its place: same queue, same offset, new position.
+     * Re-appends a stored message so that it survives retention: same queue, same offset, new position.
      *
-     * @param message the whole record as it is in the log
+     * @param message the whole record as stored in the log
      */
     void move(EncodedMessage message, int queueNo);
 
-    /** Answers the command once the queue has a message at or behind its offset, or at its deadline. */
+    /** Completes the command once the queue has a message at or after its offset, or at its deadline. */
     void await(AwaitMessages waiter);
 
-    /** The command is not answered now and decides once more in the next round: it has much to look at. */
+    /** Yields: the command does not complete now and runs again in the next iteration. */
     void again(Command command);
 
-    /** The command is not answered now; whoever keeps it brings it again. */
+    /** Defers completion. The caller keeps the command and must resubmit it. */
     void postpone(Command command);
 }

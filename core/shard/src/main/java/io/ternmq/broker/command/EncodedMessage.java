@@ -5,8 +5,8 @@ import io.ternmq.protocol.message.MessageRecord;
 import org.agrona.DirectBuffer;
 
 /**
- * A message record with holes for what only the shard knows, on its way into the log. Whoever made it keeps the bytes
- * as they are until its command is answered.
+ * An encoded message to be appended; the shard fills in fields such as the offset and position. The bytes must not
+ * change until the command completes.
  */
 public final class EncodedMessage {
     private static final long[] NO_KEYS = new long[0];
@@ -23,10 +23,9 @@ public final class EncodedMessage {
     private long position = -1;
 
     /**
-     * @param buffer holds the record from {@code index} on
-     * @param length the record's bytes
-     * @param tagHash hash of the message's tag; 0 without one
-     * @param keyHashes hashes of topic and key, for each key by which it can be found
+     * @param buffer holds the record at {@code index}
+     * @param tagHash 0 if the message has no tag
+     * @param keyHashes one hash of topic and key per indexed key
      */
     public EncodedMessage(DirectBuffer buffer, int index, int length, int tagHash, long[] keyHashes) {
         this.buffer = buffer;
@@ -36,44 +35,41 @@ public final class EncodedMessage {
         this.keyHashes = keyHashes;
     }
 
-    /** A message that no key finds. */
+    /** Creates a message without indexed keys. */
     public EncodedMessage(DirectBuffer buffer, int index, int length, int tagHash) {
         this(buffer, index, length, tagHash, NO_KEYS);
     }
 
-    /** @return where the record's bytes are */
     public DirectBuffer buffer() {
         return buffer;
     }
 
-    /** @return where in the buffer the record begins */
     public int index() {
         return index;
     }
 
-    /** @return the record's bytes */
     public int length() {
         return length;
     }
 
-    /** @return hash of the message's tag; 0 without one */
+    /** Returns the tag hash, or 0 if there is no tag. */
     public int tagHash() {
         return tagHash;
     }
 
-    /** @return hashes of topic and key; not to be changed */
+    /** Returns the hashes of topic and key. Do not modify the array. */
     public long[] keyHashes() {
         return keyHashes;
     }
 
-    /** @return what it takes in the log: its record and its row in the entry's table */
+    /** Returns the size in the log: the record plus its row in the entry's table. */
     public long logBytes() {
         return CommandLimits.messageBytes(length, keyHashes.length);
     }
 
     /**
-     * Looks for the key by which a compacted topic tells the message apart. Whoever encodes a message for such a topic asks for
-     * that, so that the shard's thread finds it done; it is done once for a queue.
+     * Extracts and caches the compaction key for a queue. Call this when encoding for a compacted topic, to keep the
+     * work off the shard thread.
      */
     public void findKeyIn(int queueNo) {
         if (keyedQueueNo != queueNo) {
@@ -83,33 +79,33 @@ public final class EncodedMessage {
         }
     }
 
-    /** @return whether it has a key, as messages of compacted topics must */
+    /** Returns whether the message has a key, which compacted topics require. */
     public boolean hasKeyIn(int queueNo) {
         return keyHashesIn(queueNo).length > keyHashes.length;
     }
 
-    /** @return the key hashes with that of its key in a queue of a compacted topic, when it has one; not to be changed */
+    /** Returns the key hashes plus the compaction key's hash, if there is one. Do not modify the array. */
     public long[] keyHashesIn(int queueNo) {
         findKeyIn(queueNo);
         return keyedHashes;
     }
 
-    /** @return what it takes in the log, in a queue of a compacted topic */
+    /** Returns the size in the log when appended to a compacted queue. */
     public long logBytesIn(int queueNo) {
         return CommandLimits.messageBytes(length, keyHashesIn(queueNo).length);
     }
 
-    /** @return its number in its queue, once appended */
+    /** Returns the queue offset, or -1 before the append. */
     public long queueOffset() {
         return queueOffset;
     }
 
-    /** @return where in the log it lies, once appended */
+    /** Returns the log position, or -1 before the append. */
     public long position() {
         return position;
     }
 
-    /** The shard's note of where the message came to lie. */
+    /** Called by the shard to record where the message was stored. */
     public void appended(long offset, long logPosition) {
         this.queueOffset = offset;
         this.position = logPosition;

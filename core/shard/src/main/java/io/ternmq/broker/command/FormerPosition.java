@@ -11,39 +11,39 @@ import java.io.UncheckedIOException;
 import org.agrona.collections.LongArrayList;
 
 /**
- * The ids that clients hold name a position of the log. For a message that was moved, the key index leads on from where it was
- * stored first and from where it was moved last.
+ * Resolves the old log positions in clients' message ids. For a moved message, the key index maps both its original
+ * and its previous position to the current one.
  */
 public final class FormerPosition {
-    /** In the place of a topic; none is called so. */
+    /** Used in place of a topic name; not a valid one. */
     private static final String POSITIONS = ":";
-    /** A moved message has so many more entries in the key index. */
+    /** The maximum number of extra key index entries of a moved message. */
     public static final int KEYS_MAX = 2;
 
     private FormerPosition() {}
 
-    /** @return the hashes, and those of where the record was, which is about to be moved */
+    /** Returns the hashes plus those of the former positions of a record that is about to be moved. */
     public static long[] with(long[] keyHashes, MessageRecord record) {
         long[] all = CompactionKey.with(keyHashes, hash(record.position()));
         long first = record.preparedTransactionOffset();
         return first == 0 ? all : CompactionKey.with(all, hash(first));
     }
 
-    /** @return where the message was moved to that was at a position; -1 when none is known */
+    /** Returns the new position of a moved message, or -1 if unknown. */
     public static long follow(KeyIndex keys, long position) {
         LongArrayList found = new LongArrayList();
         try {
             return keys.find(hash(position), 0, Long.MAX_VALUE, 1, found) == 0 ? -1 : found.getLong(0);
         } catch (IOException e) {
-            throw new UncheckedIOException("key index: a query failed", e);
+            throw new UncheckedIOException("key index: query failed", e);
         }
     }
 
     /**
-     * Reads the message that was stored at a position, also where it was moved since.
+     * Reads the message stored at a position, following any move.
      *
-     * @param keys of the same log
-     * @return false when there is none any more
+     * @param keys the key index of the same log
+     * @return false if the message no longer exists
      */
     public static boolean read(LogReader reader, KeyIndex keys, long position, RecordSink sink, ReadScratch scratch) {
         if (reader.readAt(position, sink, scratch)) {

@@ -2,11 +2,11 @@ package io.ternmq.broker.command;
 
 import java.util.function.Consumer;
 
-/** Something the shard does on its own account; nobody waits for an answer. */
+/** A command that the shard issues itself and that needs no response. */
 public final class InternalCommand extends Command {
     private final Consumer<Decision> rule;
 
-    /** @param rule decides; it must not refuse */
+    /** @param rule the command's logic; must not reject */
     public InternalCommand(Consumer<Decision> rule) {
         this.rule = rule;
     }

@@ -10,13 +10,13 @@ import java.util.Map;
 import org.agrona.DirectBuffer;
 
 /**
- * Gathers the hashes by which the key index finds a message: those of its unique key and of each word of its property {@code KEYS}, in its
- * topic. To be reused; not thread-safe.
+ * Collects a message's key index hashes: one for its unique key and one per word of its {@code KEYS} property, scoped
+ * to its topic. Reusable; not thread-safe.
  */
 public final class KeyHashes {
     /**
-     * By so many keys a message is found; one with more keeps them all, and is found by the first ones. That is what the log holds for a
-     * record, but for what a compacted topic and a move add.
+     * The maximum number of indexed keys; further keys are stored but not indexed. This is the log's per-record limit
+     * minus the entries that compaction and moves add.
      */
     public static final int COUNT_MAX = KeyIndex.RECORD_KEY_COUNT_MAX - 1 - FormerPosition.KEYS_MAX;
 
@@ -29,21 +29,21 @@ public final class KeyHashes {
     private int count;
     private long topicSeed;
 
-    /** Begins with the keys of the next message, which is one of that topic. */
+    /** Starts a new message of the given topic. */
     public KeyHashes begin(String topic) {
         count = 0;
         topicSeed = topicSeed(topic);
         return this;
     }
 
-    /** Adds one key; an empty one is none. */
+    /** Adds one key, unless it is empty. */
     public void addKey(DirectBuffer buffer, int index, int length) {
         if (length > 0 && count < COUNT_MAX) {
             hashes[count++] = KeyHash.of(topicSeed, buffer, index, length);
         }
     }
 
-    /** Adds each word of the property {@code KEYS}. @return whether there was one */
+    /** Adds each word of the {@code KEYS} property, and returns whether there was any. */
     public boolean addKeys(DirectBuffer buffer, int index, int length) {
         int end = index + length;
         int from = index;
@@ -60,12 +60,12 @@ public final class KeyHashes {
         return found;
     }
 
-    /** @return what was added; the caller's own */
+    /** Returns a copy of the collected hashes. */
     public long[] toArray() {
         return count == 0 ? NONE : Arrays.copyOf(hashes, count);
     }
 
-    /** @return the hashes of a message whose properties lie in the buffer; the caller's own */
+    /** Returns a new array with the hashes of the message whose properties are in the buffer. */
     public long[] of(String topic, DirectBuffer buffer, int index, int length) {
         begin(topic);
         scanner.wrap(buffer, index, length);

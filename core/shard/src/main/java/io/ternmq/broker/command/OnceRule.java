@@ -15,8 +15,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stores a message only once within its topic's deduplication window. One that is sent again is not appended, and is told where the first one
- * was. For one command.
+ * Deduplicates messages within their topic's deduplication window. A duplicate is not appended and gets the offset and
+ * position of the original. One instance per command.
  */
 public final class OnceRule implements StoredBefore {
     private static final int IDS_MAX = FirstSends.countMax(Runtime.getRuntime().maxMemory());
@@ -27,7 +27,7 @@ public final class OnceRule implements StoredBefore {
     private final long dueMs;
     private final @Nullable MessageId[] ids;
     private final @Nullable FirstSend[] repeated;
-    /** The state learns of the command's messages only at its end. */
+    /** This command's messages, which reach the state only when the command ends. */
     private final Map<MessageId, FirstSend> own = new HashMap<>();
 
     private int next;
@@ -35,10 +35,9 @@ public final class OnceRule implements StoredBefore {
     /**
      * Takes ownership of the array.
      *
-     * @param rule what comes with messages that are stored
-     * @param queueId the queue that they are sent to
-     * @param dueMs when they are delivered; 0 where they have no time of their own
-     * @param ids of the messages, in their order; null for one that has none
+     * @param rule applied to messages that are stored
+     * @param dueMs the delivery time, or 0 if there is none
+     * @param ids the message ids in order; null for a message without one
      */
     public OnceRule(AppendRule rule, Topic topic, int queueId, long dueMs, @Nullable MessageId... ids) {
         this.rule = rule;
@@ -49,7 +48,7 @@ public final class OnceRule implements StoredBefore {
         this.repeated = new @Nullable FirstSend[ids.length];
     }
 
-    /** @return what a message comes with that the broker stores on its own account */
+    /** Returns the rule for a message that the broker itself produces. */
     public static AppendRule of(Topic topic, int queueId, EncodedMessage message) {
         String key = topic.deduplicationMs() == 0
                 ? null
@@ -77,8 +76,8 @@ public final class OnceRule implements StoredBefore {
         if (known.count() + ids.length > IDS_MAX) {
             command.refuse(
                     Refusal.BUSY,
-                    Deduplication.WINDOW + ": " + known.count() + " ids are remembered (expected: at most " + IDS_MAX
-                            + "; a shorter window or a larger heap helps)");
+                    Deduplication.WINDOW + ": " + known.count() + " ids are tracked (expected: at most " + IDS_MAX
+                            + "; shorten the window or increase the heap)");
             return false;
         }
         return rule.admits(command, decision);

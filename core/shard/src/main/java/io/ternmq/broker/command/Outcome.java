@@ -1,17 +1,19 @@
 package io.ternmq.broker.command;
 
 /**
- * Hears what became of a command; exactly one of its methods is called, once, on the shard thread. It must return
- * quickly and must not throw.
+ * The callback of a command. Exactly one method is called, once, on the shard thread. It must return quickly and must
+ * not throw.
  */
 public interface Outcome<T> {
-    /** What was decided is committed. */
+    /** The changes are committed. */
     void committed(T result);
 
-    /** Nothing was changed; {@code detail} names the thing, its value and what was expected. */
+    /**
+     * The command was rejected and changed nothing. {@code detail} has the form {@code name: value (expected: ...)}.
+     */
     void refused(Refusal refusal, String detail);
 
-    /** It may have been done or not, and nobody can say which; passed on as a reason of its own by who has no other word for it. */
+    /** The command may or may not have taken effect. By default reported as {@link Refusal#OUTCOME_UNKNOWN}. */
     default void unknown(String detail) {
         refused(Refusal.OUTCOME_UNKNOWN, detail);
     }

@@ -1,49 +1,47 @@
 package io.ternmq.broker.command;
 
 /**
- * Why something was refused. Each protocol maps the whole list in one table: a new reason compiles once every protocol has its answer, and
- * one that has no word for a reason answers by its {@link Kind}.
+ * Why a request was rejected. Each protocol maps every code in one exhaustive table, so a new code does not compile
+ * until all protocols handle it. A protocol without a matching code maps by {@link Kind}.
  */
 public enum Refusal {
-    /** There is no such topic, or it was deleted meanwhile. */
+    /** The topic does not exist. */
     UNKNOWN_TOPIC(Kind.NOT_FOUND),
-    /** There is no such group. */
+    /** The group does not exist. */
     UNKNOWN_GROUP(Kind.NOT_FOUND),
-    /** There is no message of that id any more. */
+    /** No message with that id exists. */
     UNKNOWN_MESSAGE(Kind.NOT_FOUND),
-    /** There is no undecided transaction of that id and group: it was decided before, or there never was one. */
+    /** No pending transaction has that id and group: it already ended or never existed. */
     UNKNOWN_TRANSACTION(Kind.NOT_FOUND),
-    /** It names something else that does not exist, such as a schedule. */
+    /** Another named resource, such as a schedule, does not exist. */
     UNKNOWN_NAME(Kind.NOT_FOUND),
-    /** The transaction was decided before, and otherwise; the detail says how. */
+    /** The transaction already ended with a different outcome, given in the detail. */
     DECIDED_OTHERWISE(Kind.INVALID),
-    /** The caller asked for something that no caller may have. */
+    /** The request is invalid for any caller. */
     ILLEGAL(Kind.INVALID),
-    /** A message is none that can be stored: what it says of itself is broken or contradicts itself. */
+    /** The message is malformed or inconsistent. */
     BAD_MESSAGE(Kind.INVALID),
-    /** The topic takes other kinds of messages, or one of that kind cannot be sent in that way. */
+    /** The topic does not accept this message type, or the type cannot be sent this way. */
     WRONG_KIND(Kind.INVALID),
-    /** A timed message cannot be taken back: it was delivered already, or the handle is none of this broker's. */
+    /** A timed message cannot be recalled: it was already delivered, or the handle is not from this broker. */
     NOT_RECALLABLE(Kind.INVALID),
-    /** The topic is compacted, and a message has no key. */
     KEY_MISSING(Kind.INVALID),
-    /** It is larger than the log can hold, as {@link io.ternmq.log.CommandLimits} says, or than its answer can be. */
+    /** The request exceeds the log's {@link io.ternmq.log.CommandLimits}, or its response would be too large. */
     TOO_LARGE(Kind.INVALID),
-    /** The caller may not do that, or nobody may at the moment: a topic or group is closed for it. */
+    /** The caller lacks permission, or the operation is disabled on the topic or group. */
     NOT_PERMITTED(Kind.FORBIDDEN),
-    /** Who asks has to say who he is, and did not, or could not prove it. */
+    /** The caller's credentials are missing or invalid. */
     UNAUTHENTICATED(Kind.FORBIDDEN),
-    /** A named limit was reached; the same request may pass a moment later. */
+    /** A limit was reached; the request may succeed if retried shortly. */
     BUSY(Kind.BUSY),
-    /** There is no room on the disk; reads go on, and writes as soon as there is room. */
+    /** The disk is full. Reads still work, and writes resume once space is available. */
     DISK_FULL(Kind.READ_ONLY),
-    /** The log found damage at start that may hide changes of state; an operator has to accept it. */
+    /** Corruption found at startup may hide state changes; an operator must accept it. */
     READ_ONLY(Kind.READ_ONLY),
-    /** No refusal: it may have been done or not, since the log failed in between. */
+    /** Not a rejection: the log failed during the request, which may or may not have taken effect. */
     OUTCOME_UNKNOWN(Kind.UNAVAILABLE),
-    /** The shard failed at this request, which is a fault of its own that operators are told of. */
+    /** An internal error, which is logged for operators. */
     FAILED(Kind.UNAVAILABLE),
-    /** The shard was closed, or stopped because it could not write. */
     STOPPED(Kind.UNAVAILABLE);
 
     private final Kind kind;
@@ -52,24 +50,23 @@ public enum Refusal {
         this.kind = kind;
     }
 
-    /** @return what the caller can do about it */
     public Kind kind() {
         return kind;
     }
 
-    /** What a caller can do about a refusal. */
+    /** The category of an error, which tells the caller what to do. */
     public enum Kind {
-        /** The request is wrong: it would be refused again. */
+        /** The request is invalid; retrying will not help. */
         INVALID,
-        /** Somebody with more rights may do it, or change the settings. */
+        /** More privileges or a configuration change are required. */
         FORBIDDEN,
-        /** What it names does not exist. */
+        /** The resource does not exist. */
         NOT_FOUND,
-        /** Try again in a moment. */
+        /** Retry shortly. */
         BUSY,
-        /** Reads go on; an operator has to see to the writes. */
+        /** Reads work; writes need operator intervention. */
         READ_ONLY,
-        /** Nothing goes here; another server, or this one later, may do it. */
+        /** Retry later or on another server. */
         UNAVAILABLE
     }
 }

@@ -4,8 +4,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Changes or reads state and answers with a value. The shapes are in {@link StateCommands}; each is a function from
- * the decision to the answer.
+ * A command that reads or changes state through a function and completes with its result. See {@link StateCommands}.
  */
 public final class StateCommand<T> extends Command {
     private final Function<Decision, T> rule;
@@ -13,7 +12,7 @@ public final class StateCommand<T> extends Command {
     private final Outcome<T> outcome;
     private @Nullable T result;
 
-    /** A rule throws {@link RefusedException} to refuse; what it has appended by then is dropped. */
+    /** The rule rejects by throwing {@link RefusedException}, which discards its appends. */
     public StateCommand(boolean writes, Function<Decision, T> rule, Outcome<T> outcome) {
         this.writes = writes;
         this.rule = rule;

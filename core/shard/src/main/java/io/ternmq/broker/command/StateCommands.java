@@ -23,22 +23,22 @@ import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The commands that change or read topics, groups, progress and settings. Any thread makes them. */
+/** Factories for commands that read or change topics, groups, offsets and settings. Thread-safe. */
 public final class StateCommands {
-    /** What an offset takes in a record at most, and what is forgotten with it. */
+    /** The maximum record size of one offset, including the deletion of its leases. */
     private static final int OFFSET_BYTES = 1_024;
 
-    /** Of the settings by which the server keeps alerts and redrives going. */
+    /** Prefix of internal settings, such as those for alerts and redrives. */
     private static final String OWN_NAMESPACE_PREFIX = "TERN_";
 
     private StateCommands() {}
 
-    /** Makes the topic or changes its settings; answers with the topic as it then is. */
+    /** Creates or updates a topic. The result is the current topic. */
     public static Command putTopic(TopicConfig config, Outcome<Topic> outcome) {
         return new StateCommand<>(true, d -> putTopic(d, config), outcome);
     }
 
-    /** Makes the topic where there is none of that name; answers with the topic as it then is. */
+    /** Creates a topic unless it exists. The result is the current topic. */
     public static Command putTopicIfAbsent(TopicConfig config, Outcome<Topic> outcome) {
         return new StateCommand<>(
                 true,
@@ -49,7 +49,7 @@ public final class StateCommands {
                 outcome);
     }
 
-    /** As {@link #putTopicIfAbsent}, for one of the server's few own topics, which the memory budget never rejects. */
+    /** Like {@link #putTopicIfAbsent}, for the few internal topics, which the memory budget never rejects. */
     public static Command putOwnTopicIfAbsent(TopicConfig config, Outcome<Topic> outcome) {
         return new StateCommand<>(
                 true,
@@ -62,14 +62,14 @@ public final class StateCommands {
                 outcome);
     }
 
-    /** Deletes the topic, its messages and the groups' progress on it; answers whether there was one. */
+    /** Deletes a topic with its messages and consumer offsets. The result is whether it existed. */
     public static Command deleteTopic(String topic, Outcome<Boolean> outcome) {
         return new StateCommand<>(
                 true,
                 d -> {
                     if (Names.isSystemTopic(topic)) {
                         throw new RefusedException(
-                                Refusal.ILLEGAL, "topic: " + topic + " (expected: one that is not the broker's own)");
+                                Refusal.ILLEGAL, "topic: " + topic + " (expected: a non-system topic)");
                     }
                     var deleted = d.state().topics().decideDelete(topic);
                     deleted.ifPresent(record -> append(d, record));
@@ -80,16 +80,16 @@ public final class StateCommands {
     }
 
     /**
-     * Makes the group or changes its settings; answers with the settings as they then are.
+     * Creates or updates a group. The result is the current configuration.
      *
-     * @throws IllegalArgumentException when an attribute of the group that the broker understands is wrong
+     * @throws IllegalArgumentException if a rate attribute is invalid
      */
     public static Command putGroup(GroupConfig config, Outcome<GroupConfig> outcome) {
         GroupRates unused = GroupRates.of(config);
         return new StateCommand<>(true, d -> putGroup(d, config), outcome);
     }
 
-    /** Makes the group where there is none of that name; answers with the settings as they then are. */
+    /** Creates a group unless it exists. The result is the current configuration. */
     public static Command putGroupIfAbsent(GroupConfig config, Outcome<GroupConfig> outcome) {
         return new StateCommand<>(
                 true,
@@ -100,7 +100,7 @@ public final class StateCommands {
                 outcome);
     }
 
-    /** Deletes the group's settings, and its progress too if asked to; answers whether there was such a group. */
+    /** Deletes a group's configuration and optionally its offsets. The result is whether the group existed. */
     public static Command deleteGroup(String group, boolean withProgress, Outcome<Boolean> outcome) {
         return new StateCommand<>(
                 true,
@@ -116,9 +116,9 @@ public final class StateCommands {
     }
 
     /**
-     * Somebody who is no member says where a group goes on. It is visible at once and becomes a record within a second together
-     * with others: a crash may bring at most that second's messages again. While the group takes from the queue by lease it is an
-     * operator's decision, as with {@link #resetOffsets}: all leases of the queue end.
+     * Commits an offset on behalf of a non-member. It is visible immediately and written in a batch within a second,
+     * so a crash redelivers at most that second's messages. If the queue is leased, this acts like
+     * {@link #resetOffsets} and ends all its leases.
      */
     public static Command commitOffset(CommittedOffset offset, Outcome<CommittedOffset> outcome) {
         return new StateCommand<>(
@@ -136,8 +136,8 @@ public final class StateCommands {
     }
 
     /**
-     * A member that shares the group's queues reports how far it has come: as {@link #commitOffset}, but what the group has done
-     * by lease meanwhile is not taken back by a member that does not know of it.
+     * Commits a group member's offset. Like {@link #commitOffset}, but a stale member cannot undo what the group has
+     * since acknowledged by lease.
      */
     public static Command reportOffset(CommittedOffset offset, Outcome<CommittedOffset> outcome) {
         return new StateCommand<>(
@@ -150,7 +150,7 @@ public final class StateCommands {
                 outcome);
     }
 
-    /** An operator's decision where groups go on; durable when answered. */
+    /** Resets consumer offsets on an operator's request. Durable on completion. */
     public static Command resetOffsets(List<CommittedOffset> offsets, Outcome<List<CommittedOffset>> outcome) {
         return new StateCommand<>(
                 true,
@@ -169,14 +169,14 @@ public final class StateCommands {
         OffsetsCommitted.inParts(offsets).forEach(decision::append);
     }
 
-    /** Reads progress; the function runs on the shard thread and must be quick. */
+    /** Reads consumer offsets. The function runs on the shard thread and must be fast. */
     public static <T> Command readProgress(Function<PendingProgress, T> reading, Outcome<T> outcome) {
         return new StateCommand<>(false, d -> reading.apply(d.progress()), outcome);
     }
 
     /**
-     * Answers where the undecided half message lies that was stored at a position first; the position itself when there
-     * is none.
+     * Finds the current position of the pending half message originally stored at {@code id}. The result is {@code id}
+     * itself if there is none.
      */
     public static Command locateHalfMessage(long id, Outcome<Long> outcome) {
         return new StateCommand<>(
@@ -188,12 +188,12 @@ public final class StateCommands {
                 outcome);
     }
 
-    /** Counts the timers that wait; answers with their numbers by topic. */
+    /** Counts pending timers by topic. */
     public static Command countTimers(Outcome<Map<String, Long>> outcome) {
         return new StateCommand<>(false, d -> d.state().timers().pendingCounts(), outcome);
     }
 
-    /** Sets a key-value setting; answers with the value. */
+    /** Sets a key-value setting. The result is the value. */
     public static Command putSetting(SettingKey key, String value, Outcome<String> outcome) {
         return new StateCommand<>(
                 true,
@@ -214,7 +214,7 @@ public final class StateCommands {
                 outcome);
     }
 
-    /** Takes a key-value setting away; answers whether it was set. */
+    /** Deletes a key-value setting. The result is whether it existed. */
     public static Command deleteSetting(SettingKey key, Outcome<Boolean> outcome) {
         return new StateCommand<>(
                 true,
@@ -236,9 +236,10 @@ public final class StateCommands {
     }
 
     /**
-     * Admits the creation or change of a topic. Retry and dead-letter topics of existing groups may use the headroom.
+     * Checks that a topic's creation or change fits the memory budget. Retry and dead-letter topics of existing groups
+     * may use the headroom.
      *
-     * @throws RefusedException when it does not fit into the memory budget
+     * @throws RefusedException if it does not fit
      */
     public static void requireMemory(Decision decision, TopicConfig config) {
         String name = config.name();
@@ -263,7 +264,7 @@ public final class StateCommands {
         }
     }
 
-    /** @param earlierBytes what the offsets before it in the same command need; @return the same including this one */
+    /** Returns {@code earlierBytes}, the memory needed by the command's earlier offsets, plus this offset's. */
     private static long admitOffset(Decision decision, CommittedOffset offset, long earlierBytes) {
         long bytes = decision.state().progress().growthBytes(offset.group(), offset.topic(), offset.queueId());
         if (bytes > 0) {
@@ -272,7 +273,6 @@ public final class StateCommands {
         return earlierBytes + bytes;
     }
 
-    /** A group's offsets in one topic are one array, so only the highest partition of each counts. */
     private static void admitOffsets(Decision decision, List<CommittedOffset> offsets) {
         Map<List<String>, CommittedOffset> highest = new HashMap<>();
         for (CommittedOffset offset : offsets) {
@@ -315,7 +315,7 @@ public final class StateCommands {
         }
     }
 
-    /** What was gathered cannot become a record on a full disk: there is a limit to that. */
+    /** Pending offsets cannot be written while the disk is full, so their number is bounded. */
     private static void checkGathered(Decision decision, CommittedOffset offset) {
         checkOffset(decision, offset);
         long unused = admitOffset(decision, offset, 0);

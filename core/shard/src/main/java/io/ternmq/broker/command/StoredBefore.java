@@ -3,9 +3,9 @@ package io.ternmq.broker.command;
 import io.ternmq.broker.record.FirstSend;
 import org.jspecify.annotations.Nullable;
 
-/** A rule that may find messages of its command stored already, and then does not store them again. */
+/** A rule that may detect duplicates of already stored messages and skip them. */
 public interface StoredBefore extends AppendRule {
-    /** @return where the first message is, when the i-th one was not stored; null when it was */
+    /** Returns the original if the i-th message was a duplicate, or null if it was stored. */
     @Nullable
     FirstSend firstOf(int i);
 }

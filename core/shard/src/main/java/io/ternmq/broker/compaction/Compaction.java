@@ -20,22 +20,22 @@ import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the newest message of each key when retention takes a part of the log: has that part surveyed, and moves what must
- * stay. Shard thread only, but for {@link #survey}.
+ * Preserves the latest message per key when retention deletes part of the log: scans that part and moves the retained
+ * messages. Shard thread only, except {@link #survey}.
  */
 public final class Compaction implements Carrier {
-    /** Of what would be freed, at most this part may have to be moved; else it would only be copied to and fro. */
+    /** Compaction is skipped if more than this fraction of the range would have to be moved. */
     private static final double MOVED_SHARE_MAX = 0.75;
-    /** The list of messages to be moved, at a time; one or two bytes each. */
+    /** The maximum size of the list of messages to move, at one or two bytes each. */
     static final int SURVIVOR_BYTES_MAX = 4 * 1024 * 1024;
     /**
-     * What one command moves at most, since each is read from the oldest part of the log; by bytes, but for the last one's
-     * overhang.
+     * Limits per command, because each move reads from the oldest part of the log. The last message may exceed the
+     * byte limit.
      */
     private static final int COUNT_MAX = 64;
 
     private static final long BYTES_MAX = 256 * 1024;
-    /** What the disk does not give is tried again as often, and as long; then it is damage like any other, and goes. */
+    /** Retry interval and timeout for read errors; after the timeout the message counts as corrupt and is dropped. */
     private static final long TRY_AGAIN_MS = 1_000;
 
     private static final long TRIED_MS_MAX = 60_000;
@@ -51,14 +51,13 @@ public final class Compaction implements Carrier {
     private final ReadScratch versionScratch = new ReadScratch();
     private volatile @Nullable Survey survey;
     private boolean carrying;
-    /** Whether the list of survivors stands at one that is still to be moved. */
+    /** Whether the cursor is on a retained message that still has to be moved. */
     private boolean atSurvivor;
-    /** When to try again what could not be read, and until when; 0 while everything could. */
+    /** The next retry time and the retry deadline after a read error; 0 if there was none. */
     private long tryAgainMs;
 
     private long triedUntilMs;
 
-    /** Compacts the topics of that state. */
     public Compaction(CommitLog log, ShardState state) {
         this(log, state, SURVIVOR_BYTES_MAX);
     }
@@ -69,7 +68,7 @@ public final class Compaction implements Carrier {
         this.survivorBytesMax = survivorBytesMax;
     }
 
-    /** Does a little of the survey that is wanted. The log's background thread. @return whether there may be more to do */
+    /** Runs one step of the pending scan on the log's background thread, and returns whether more work may remain. */
     public boolean survey() {
         Survey wanted = survey;
         if (wanted == null || wanted.isDone()) {
@@ -80,12 +79,12 @@ public final class Compaction implements Carrier {
     }
 
     /**
-     * Says how far retention may go. The answer to a new position comes later, when it was surveyed; it is asked for again.
+     * Returns how far retention may trim. A new position starts an asynchronous scan, so the caller must poll.
      *
-     * @param startPosition where the log begins
-     * @param position where retention wants it to begin
-     * @return a position that was surveyed, {@code position} or one before; {@code startPosition} when it is not known yet,
-     *     or when next to all that would be freed had to be moved
+     * @param startPosition the current start of the log
+     * @param position the start that retention wants
+     * @return a scanned position at or before {@code position}; {@code startPosition} if the scan is unfinished or
+     *     almost everything would have to be moved
      */
     public long surveyed(long startPosition, long position) {
         int[] queueNos = state.topics().compactedQueues();
@@ -135,7 +134,7 @@ public final class Compaction implements Carrier {
             Command moves = new InternalCommand(decision -> move(decision, known));
             executor.accept(moves);
             if (moves.isRefused()) {
-                begin(known.queueNos(), before); // nothing of it was written, and the list has gone on
+                begin(known.queueNos(), before); // nothing was written, but the cursor has advanced
             }
             return false;
         }
@@ -166,7 +165,10 @@ public final class Compaction implements Carrier {
         }
     }
 
-    /** @return bytes moved; 0 when it need not or cannot be moved; -1 when it is to be tried again: no room for it, or unreadable */
+    /**
+     * Returns the bytes moved; 0 if the message need not or cannot be moved; -1 to retry later (disk full or read
+     * error).
+     */
     private long move(Decision decision, int queueNo, long offset, long before) {
         boolean isThere = decision.state().topics().isCompacted(queueNo)
                 && log.queues().copy(queueNo, offset, 1, entry) == 1

@@ -16,23 +16,23 @@ import org.agrona.collections.LongArrayList;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out which messages of compacted queues must not go with the part of the log before a position: those of which no newer
- * version is in the log. It reads each message that lies there once, and asks the key index for the versions of its key; so
- * its work grows with what retention would take, not with what is kept. A newer version counts only when it was read and has
- * the same key: equal hashes lose nothing. Where it cannot be sure it keeps the message.
+ * Finds the messages of compacted queues before a position that must be retained: those with no newer version in the
+ * log. It reads each message in that range once and looks up its key in the key index, so the work is proportional to
+ * the range being deleted. A newer version counts only after it was read and its key compared, so hash collisions lose
+ * nothing. In doubt, a message is retained.
  *
- * <p>A message that the disk does not give is kept, and so is every deletion behind it in its queue, which may be of its key. One
- * that does not pass its checks goes. Both are counted and reported as damage.
+ * <p>A message with a read error is retained, as is every later tombstone in its queue, which may have the same key. A
+ * message that fails validation is dropped. Both are counted and reported as corruption.
  *
- * <p>A message without a body says that its key is deleted. It is not kept, unless an older version lies behind it, where it was
- * moved to: that one would come back to life.
+ * <p>A message without a body is a tombstone. It is dropped unless an older version was moved past it in the log and
+ * would otherwise reappear.
  *
- * <p>{@link #work} belongs to the log's background; the results may be read by the shard thread once {@link #isDone}.
+ * <p>{@link #work} runs on the log's background thread; the shard thread may read the results once {@link #isDone}.
  */
 final class Survey {
-    /** What is looked at in one step. */
+    /** Messages examined per step. */
     private static final int STEP_COUNT = 256;
-    /** How many versions of a key are looked at, newest first; a second one is rare. */
+    /** Versions examined per key, newest first; more than one is rare. */
     private static final int VERSIONS_MAX = 64;
 
     private static final long NO_VERSION = -1;
@@ -49,7 +49,7 @@ final class Survey {
     private final LongArrayList versions = new LongArrayList();
     private final MessageRecord record = new MessageRecord();
     private int nextQueue;
-    /** The last queue with a message that could not be read. */
+    /** The last queue with an unreadable message. */
     private int unreadQueueNo = -1;
 
     private long nextOffset;
@@ -59,9 +59,9 @@ final class Survey {
     private volatile boolean done;
 
     /**
-     * A message that lies before the position.
+     * A message in the scanned range.
      *
-     * @param key null when it could not be read
+     * @param key null if the message is unreadable
      */
     private record Candidate(
             int queueNo,
@@ -76,12 +76,10 @@ final class Survey {
     }
 
     /**
-     * A survey that has not begun.
-     *
      * @param queueNos the compacted queues
-     * @param before where the log is to begin
-     * @param survivorBytesMax how many bytes the list of survivors takes at most; when there are more of them, another
-     *     survey finds the rest once these have been moved
+     * @param before the future start of the log
+     * @param survivorBytesMax the size limit of the result list; on overflow, another scan finds the rest after these
+     *     messages were moved
      */
     Survey(CommitLog log, int[] queueNos, long before, int survivorBytesMax) {
         this.log = log;
@@ -100,7 +98,7 @@ final class Survey {
         return queueNos;
     }
 
-    /** @return whether it says what becomes of some of what lies between two positions, when those queues are compacted */
+    /** Returns whether this scan is for the same queues and ends within the given range. */
     boolean answers(int[] askedQueueNos, long from, long to) {
         return before > from && before <= to && Arrays.equals(queueNos, askedQueueNos);
     }
@@ -113,12 +111,12 @@ final class Survey {
         return done;
     }
 
-    /** @return bytes of all survivors, listed or not */
+    /** Returns the size of all retained messages, including those that did not fit the list. */
     long liveBytes() {
         return liveBytes;
     }
 
-    /** @return whether all survivors are listed */
+    /** Returns whether all retained messages fit the list. */
     boolean isComplete() {
         return complete;
     }
@@ -127,7 +125,7 @@ final class Survey {
         return survivors;
     }
 
-    /** Does a little. The scratches are the caller's, for all surveys. */
+    /** Runs one step. The caller owns the scratch buffers and reuses them across scans. */
     void work(ReadScratch scratch, ReadScratch versionScratch) {
         if (nextQueue == queueNos.length) {
             survivors.rewind();
@@ -180,11 +178,11 @@ final class Survey {
         }
     }
 
-    /** As a rule the newest version of the key says it all. */
+    /** The newest version of the key is usually enough to decide. */
     private boolean isKept(Candidate candidate, ReadScratch scratch) {
         long position = newest.newest(candidate.hash());
         if (position < candidate.position()) {
-            return true; // from before the topic was compacted: once moved, it is known by its key
+            return true; // written before the topic was compacted; the move will index its key
         }
         if (position == candidate.position()) {
             return !candidate.isTombstone() || mayHideUnread(candidate);
@@ -196,7 +194,7 @@ final class Survey {
         return candidate.isTombstone() ? hidesAnother(candidate, scratch) : isNewest(candidate, scratch);
     }
 
-    /** @return null when it has no key, or is damaged */
+    /** Returns null if the message has no key or is corrupt. */
     private @Nullable Candidate read(int queueNo, int i, ReadScratch scratch) {
         long position = entries.position(i);
         Found<Candidate> found = new Found<>();
@@ -223,7 +221,7 @@ final class Survey {
         return tombstone.queueNo() == unreadQueueNo;
     }
 
-    /** Versions at lower positions are older, but for one that came in the moment in which this one was moved. */
+    /** Versions at lower positions are older, except one that arrived while this message was being moved. */
     private boolean isNewest(Candidate candidate, ReadScratch scratch) {
         findVersions(candidate);
         for (int i = 0; i < versions.size() && versions.getLong(i) > candidate.position(); i++) {
@@ -234,7 +232,7 @@ final class Survey {
         return true;
     }
 
-    /** @return whether an older version may outlive it and no newer one speaks for the key */
+    /** Returns whether an older version could outlive the tombstone, with no newer version superseding both. */
     private boolean hidesAnother(Candidate tombstone, ReadScratch scratch) {
         boolean hides = !findVersions(tombstone) || mayHideUnread(tombstone);
         for (int i = 0; i < versions.size() && versions.getLong(i) > tombstone.position(); i++) {
@@ -247,7 +245,7 @@ final class Survey {
         return hides;
     }
 
-    /** @return false when there may be more of them than are looked at, or it is not known */
+    /** Returns false if the lookup failed or the result may be truncated. */
     private boolean findVersions(Candidate candidate) {
         try {
             return log.keys().find(candidate.hash(), 0, Long.MAX_VALUE, VERSIONS_MAX, versions) < VERSIONS_MAX;
@@ -258,8 +256,8 @@ final class Survey {
     }
 
     /**
-     * @return the offset of the record at a position; {@link #NO_VERSION} when that is not where the queue has a message of that
-     *     key; {@link #UNREAD} when the disk does not say
+     * Returns the offset of the record at a position; {@link #NO_VERSION} if it is not a current message of this key
+     * and queue; {@link #UNREAD} on a read error.
      */
     private long offsetOfVersion(Candidate candidate, long position, ReadScratch scratch) {
         Found<Long> found = new Found<>();

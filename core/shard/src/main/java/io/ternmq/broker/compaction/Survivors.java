@@ -3,11 +3,10 @@ package io.ternmq.broker.compaction;
 import java.util.Arrays;
 
 /**
- * Which messages are to be moved: a list of (queue, offset) in a few bytes each, up to a bound. Written by one thread, then read
- * by one.
+ * A compact, bounded list of the (queue, offset) pairs to move. Written by one thread, then read by one.
  *
- * <p>Offsets of a queue rise; each is the distance to the one before, from 1 on, seven bits a byte. A 0 is followed by the number
- * of another queue, whose offsets are counted from -1.
+ * <p>Offsets ascend within a queue and are stored as varint deltas of at least 1. A 0 is followed by the next queue
+ * number, whose deltas start from -1.
  */
 final class Survivors {
     private static final int INITIAL_BYTES = 256;
@@ -22,12 +21,11 @@ final class Survivors {
     private int queueNo = -1;
     private long offset = -1;
 
-    /** @param bytesMax how many bytes it takes at most */
     Survivors(int bytesMax) {
         this.bytesMax = bytesMax;
     }
 
-    /** @return false when there is no room for it any more */
+    /** Returns false if the list is full. */
     boolean add(int itsQueueNo, long itsOffset) {
         if (length > bytesMax - 3 * NUMBER_BYTES_MAX) {
             return false;
@@ -55,14 +53,14 @@ final class Survivors {
         bytes[length++] = (byte) left;
     }
 
-    /** Nothing more is added; the first call of {@link #advance} leads to the first one. */
+    /** Ends writing; the next {@link #advance} moves to the first entry. */
     void rewind() {
         next = 0;
         queueNo = -1;
         offset = -1;
     }
 
-    /** Goes to the next one. @return false behind the last */
+    /** Moves to the next entry, or returns false at the end. */
     boolean advance() {
         if (next == length) {
             return false;
@@ -89,12 +87,10 @@ final class Survivors {
         return number | ((long) part << shift);
     }
 
-    /** @return the queue of the one that {@link #advance} led to */
     int queueNo() {
         return queueNo;
     }
 
-    /** @return the offset of the one that {@link #advance} led to */
     long offset() {
         return offset;
     }

@@ -1,15 +1,14 @@
 /**
- * Compacted topics: of what retention would take, the newest message of each key stays.
- *
+ * Log compaction: before retention deletes part of the log, the latest message per key of each compacted topic is
+ * copied forward.
  * <pre>
- *   retention wants the log to begin at T
- *     Survey (background)   looks at each message of a compacted queue that lies before T: is there a newer one of its key?
- *     Compaction (shard)    moves those without: same queue, same offset, new position at the log's head
- *   the log is trimmed to T; what was not moved is a hole that readers pass over
+ *   retention wants to trim the log to T
+ *     CompactionScan (background)  checks each compacted message before T for a newer version of its key
+ *     Compaction (shard thread)    moves those without one: same queue, same offset, new position at the log's end
+ *   the log is trimmed to T; messages that were not moved become holes, which readers skip
  * </pre>
- *
- * Nothing of it is state: a move is a record of the log, and whoever replays the log comes to the same queues. A survey that
- * is lost in a crash is made again. Start at {@link io.ternmq.broker.compaction.Compaction}.
+ * Compaction has no state of its own: moves are log records, so replay rebuilds the same queues. A scan lost in a
+ * crash is repeated. Start at {@link io.ternmq.broker.compaction.Compaction}.
  */
 @NullMarked
 package io.ternmq.broker.compaction;

@@ -3,15 +3,15 @@ package io.ternmq.broker.copy;
 import io.ternmq.broker.command.Command;
 import java.util.function.Consumer;
 
-/** Carries along what outlives its place in the log: copies it to the log's head before retention takes the place. */
+/** Copies live data forward to the end of the log before retention deletes its current position. */
 @FunctionalInterface
 public interface Carrier {
     /**
-     * Carries a little. Shard thread only; to be called again, a moment later, until nothing is left.
+     * Copies some data. Call repeatedly, with pauses, until it returns true. Shard thread only.
      *
-     * @param before where the log will begin
-     * @param executor takes the command that carries
-     * @return whether nothing was left to carry, and no command was handed over
+     * @param before the future start of the log
+     * @param executor runs the copy command
+     * @return true if nothing was left to copy and no command was submitted
      */
     boolean carry(long before, Consumer<Command> executor);
 }

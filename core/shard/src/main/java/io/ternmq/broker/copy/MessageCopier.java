@@ -14,9 +14,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** Makes a new record of a stored one, for another queue. One a thread. */
+/** Copies a stored message into a new record for another queue. Not thread-safe. */
 public final class MessageCopier {
-    /** A message is found by so many of its keys at most. */
+    /** The maximum number of indexed keys per message. */
     public static final int KEYS_MAX = KeyHashes.COUNT_MAX;
 
     private final MessageRecordEncoder encoder = new MessageRecordEncoder();
@@ -24,39 +24,36 @@ public final class MessageCopier {
     private final KeyHashes keyHashes = new KeyHashes();
 
     /**
-     * What is different in the copy.
+     * The fields that differ in the copy.
      *
-     * @param topic the topic it goes to
-     * @param queueId the queue of that topic
-     * @param reconsumeTimes how often it was given to its group before
-     * @param properties all of its properties
+     * @param reconsumeTimes the number of earlier deliveries to the group
+     * @param properties the complete new properties
      */
     public record Changes(String topic, int queueId, int reconsumeTimes, Map<String, String> properties) {}
 
-    /** @return all properties of a record, in their order; a copy that may be changed */
+    /** Returns a mutable, ordered copy of a record's properties. */
     public static Map<String, String> properties(MessageRecord record) {
         return MessageProperties.parse(record.buffer(), record.propertiesIndex(), record.propertiesLength());
     }
 
     /**
-     * Copies into a buffer of its own.
+     * Copies the message into a new buffer.
      *
-     * @throws io.ternmq.protocol.message.MalformedMessageException when the properties are more than a record holds
+     * @throws io.ternmq.protocol.message.MalformedMessageException if the properties are too large for a record
      */
     public EncodedMessage copy(MessageRecord source, Changes changes) {
         return copy(source, changes, source.sysFlag(), 0, MessageProperties.format(changes.properties()));
     }
 
-    /** @return the copy that consumers see of a half message that was stored at that position */
+    /** Returns the committed, consumer-visible copy of the half message stored at the given position. */
     public EncodedMessage commit(MessageRecord half, Changes changes, long halfPosition) {
         int sysFlag = (half.sysFlag() & ~SysFlag.TRANSACTION_MASK) | SysFlag.TRANSACTION_COMMIT;
         return copy(half, changes, sysFlag, halfPosition, fitting(half, changes));
     }
 
     /**
-     * As {@link #copy}, for the shard, which must come to an end with every message.
-     *
-     * @return the copy; where the changed properties are more than a record holds, with those of the source as they are
+     * Like {@link #copy}, but keeps the original properties if the new ones are too large, because the shard must be
+     * able to process every message.
      */
     public EncodedMessage copyInAnyCase(MessageRecord source, Changes changes) {
         return copy(source, changes, source.sysFlag(), 0, fitting(source, changes));
@@ -92,7 +89,6 @@ public final class MessageCopier {
         return new EncodedMessage(buffer, 0, buffer.capacity(), tagHash, keys);
     }
 
-    /** @return the hashes of the keys by which a stored message is found */
     public long[] keyHashes(MessageRecord record) {
         return keyHashes.of(record.topic(), record.buffer(), record.propertiesIndex(), record.propertiesLength());
     }

@@ -14,11 +14,11 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * Keeps messages whose time has come and that cannot be delivered where an operator finds them, so that they hold up no others. A
- * command that fails at a message writes nothing; when it is run again, that message is kept instead. Shard thread only.
+ * Moves due messages that cannot be delivered to a topic for operators, so that they do not block others. A command
+ * that fails on a message writes nothing; its next run sets that message aside. Shard thread only.
  */
 public final class UndeliveredMessages {
-    /** So many places are remembered; more than commands that fail now can have come to. */
+    /** Exceeds the number of messages that currently failing commands can have reached. */
     private static final int PLACES_MAX = 4_096;
 
     private static final TopicConfig TOPIC =
@@ -36,31 +36,28 @@ public final class UndeliveredMessages {
     };
     private boolean failed;
 
-    /** Where a message waits. */
     private record Place(int queueNo, long offset) {}
 
-    /** Hears of a message that could not be delivered. */
     @FunctionalInterface
     public interface Listener {
         /**
          * Called on the shard thread; must return quickly.
          *
-         * @param topic where it belongs
-         * @param isKept false when it could not even be copied: it lies where it waited until retention deletes it
+         * @param topic the destination topic
+         * @param isKept false if copying failed too; the message then stays in place until retention deletes it
          */
         void undelivered(String topic, boolean isKept);
     }
 
-    /** @param listener hears of each */
     public UndeliveredMessages(Listener listener) {
         this.listener = listener;
     }
 
     /**
-     * Delivers a message, or keeps it when that has failed before.
+     * Delivers a message, or sets it aside if delivery failed before.
      *
-     * @param record the message, which waits at that offset of that queue
-     * @param delivery appends it where it belongs; what it throws goes on to the caller
+     * @param record the message at the given queue and offset
+     * @param delivery appends the message to its destination; exceptions propagate to the caller
      */
     public void deliver(MessageRecord record, int queueNo, long offset, Decision decision, Runnable delivery) {
         int failedBefore = failures.isEmpty() ? 0 : failures.getOrDefault(new Place(queueNo, offset), 0);
@@ -71,7 +68,7 @@ public final class UndeliveredMessages {
                 default -> listener.undelivered(topicOf(record), false);
             }
         } catch (LogFailedException | UncheckedIOException e) {
-            throw e; // not the message's fault
+            throw e; // not caused by the message
         } catch (RuntimeException e) {
             failures.put(new Place(queueNo, offset), failedBefore + 1);
             failed = true;
@@ -79,7 +76,7 @@ public final class UndeliveredMessages {
         }
     }
 
-    /** @return whether a delivery has failed since this was asked last: run again, the command gets further */
+    /** Returns and clears the flag that a delivery failed, in which case rerunning the command will make progress. */
     public boolean takeFailed() {
         boolean hasFailed = failed;
         failed = false;

@@ -1,4 +1,4 @@
-/** Copies of stored messages on their way to another queue: a delayed message that is due, a retry, a dead letter. */
+/** Copies stored messages to other queues, for due delayed messages, retries and dead letters. */
 @NullMarked
 package io.ternmq.broker.copy;
 

@@ -5,9 +5,9 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 
-/** How long each delay level waits: RocketMQ's classic table, on which its clients' retries rely. */
+/** RocketMQ's classic delay levels, on which its clients' retries rely. */
 public final class DelayLevels {
-    /** Levels are 1 to this; a larger one is taken as this. */
+    /** The highest level; levels start at 1 and larger values are clamped. */
     public static final int LEVEL_MAX = DelayCursors.LEVEL_MAX;
 
     private static final long[] MILLIS = {
@@ -17,32 +17,31 @@ public final class DelayLevels {
 
     private DelayLevels() {}
 
-    /** @param level 1 to {@link #LEVEL_MAX}; @return how long it waits, in milliseconds */
+    /** Returns the delay of a level from 1 to {@link #LEVEL_MAX}. */
     public static long delayMs(int level) {
         return MILLIS[level];
     }
 
-    /** @param level 1 to {@link #LEVEL_MAX}; @return how long it waits */
+    /** Returns the delay of a level from 1 to {@link #LEVEL_MAX}. */
     public static Duration delay(int level) {
         return Duration.ofMillis(MILLIS[level]);
     }
 
-    /** @return how long each level waits, from the first on, in milliseconds */
+    /** Returns all delays, starting with level 1. */
     public static List<Long> allMs() {
         return Arrays.stream(MILLIS).skip(1).boxed().toList();
     }
 
-    /** @return the level that waits exactly so long; 0 when there is none */
+    /** Returns the level with exactly this delay, or 0. */
     public static int levelOf(long delayMs) {
         return Math.max(0, Arrays.binarySearch(MILLIS, delayMs));
     }
 
-    /** @param level what a client asked for, 1 or more; @return the level it gets */
     public static int clamp(int level) {
         return Math.min(level, LEVEL_MAX);
     }
 
-    /** @return the queue of {@link io.ternmq.broker.catalog.Names#SCHEDULE_TOPIC} that holds a level's messages */
+    /** Returns the queue of {@link io.ternmq.broker.catalog.Names#SCHEDULE_TOPIC} that holds a level's messages. */
     public static int queueId(int level) {
         return level - 1;
     }

@@ -13,11 +13,11 @@ import java.util.Objects;
 import java.util.function.Consumer;
 
 /**
- * Watches the delay levels and delivers what is due. A level's messages all wait equally long, so its queue is in the
- * order in which they come due, and one moment a level is all there is to watch. Shard thread only.
+ * Delivers due messages from the delay levels. All messages of a level have the same delay, so each queue is in due
+ * order and one timestamp per level suffices. Shard thread only.
  */
 public final class DelayedDelivery {
-    /** No message waits in the level. */
+    /** The level is empty. */
     static final long NONE = Long.MAX_VALUE;
 
     private final CommitLog log;
@@ -29,8 +29,8 @@ public final class DelayedDelivery {
     private int[] queueNos = new int[0];
 
     /**
-     * @param dropped hears of messages whose topic or queue is no more
-     * @param undelivered keeps those at which delivery fails
+     * @param dropped notified of messages whose topic or queue no longer exists
+     * @param undelivered keeps messages whose delivery fails
      */
     public DelayedDelivery(CommitLog log, ShardState state, DroppedMessage dropped, UndeliveredMessages undelivered) {
         this.log = log;
@@ -40,18 +40,18 @@ public final class DelayedDelivery {
         Arrays.fill(dueMs, NONE);
     }
 
-    /** Looks at what waits already; to be called once the schedule topic exists. */
+    /** Picks up the messages that are already pending. Call once the schedule topic exists. */
     public void begin() {
         Topic topic = Objects.requireNonNull(state.topics().get(Names.SCHEDULE_TOPIC));
         queueNos = topic.queueNos();
         for (int level = 1; level <= DelayLevels.LEVEL_MAX; level++) {
             boolean empty = log.queues().nextOffset(queueNo(level))
                     <= state.delayCursors().next(level);
-            dueMs[level] = empty ? NONE : 0; // 0: have a look
+            dueMs[level] = empty ? NONE : 0; // 0: check immediately
         }
     }
 
-    /** A message was appended; if it is a delayed one, its level may have one to watch now. */
+    /** Updates a level's due time if the message was appended to its queue. */
     public void messageAppended(int queueNo, long nowMs) {
         for (int queueId = 0; queueId < queueNos.length; queueId++) {
             if (queueNos[queueId] == queueNo) {
@@ -62,7 +62,7 @@ public final class DelayedDelivery {
         }
     }
 
-    /** @return when the next message is due, in milliseconds since 1970; {@link Long#MAX_VALUE} while none waits */
+    /** Returns when the next message is due, in epoch milliseconds, or {@link Long#MAX_VALUE} if none is pending. */
     public long nextDueMs() {
         long next = NONE;
         for (int level = 1; level <= DelayLevels.LEVEL_MAX; level++) {
@@ -71,7 +71,7 @@ public final class DelayedDelivery {
         return next;
     }
 
-    /** @return where in the log the first message lies that waits; {@link Long#MAX_VALUE} while none does */
+    /** Returns the log position of the oldest pending message, or {@link Long#MAX_VALUE} if there is none. */
     public long firstWaitingPosition() {
         long first = Long.MAX_VALUE;
         for (int level = 1; level <= queueNos.length; level++) {
@@ -83,7 +83,7 @@ public final class DelayedDelivery {
         return first;
     }
 
-    /** Hands over a command for each level that has something due. @return how many */
+    /** Submits a command for each level with due messages, and returns their count. */
     public int deliver(long nowMs, Consumer<Command> executor) {
         int count = 0;
         for (int level = 1; level <= DelayLevels.LEVEL_MAX; level++) {
@@ -99,7 +99,7 @@ public final class DelayedDelivery {
         return count;
     }
 
-    /** What a command's records take at most. */
+    /** Returns the maximum size of one command's records. */
     long roomBytes() {
         return (long) DueMessages.BYTES_MAX + log.recordBytesMax() + Decision.RECORDS_BYTES;
     }

@@ -5,9 +5,9 @@ import io.ternmq.broker.command.Decision;
 import io.ternmq.broker.command.Refusal;
 import io.ternmq.broker.record.DelayCursorMoved;
 
-/** Delivers what is due in one level, and moves its cursor by the same command: both survive a crash, or neither. */
+/** Delivers one level's due messages and advances its cursor atomically. */
 final class DeliverLevel extends Command {
-    /** How soon to look again at messages that were appended but not committed yet. */
+    /** The recheck delay for messages that are appended but not yet committed. */
     private static final long SOON_MS = 10;
 
     private final DelayedDelivery delivery;
@@ -43,7 +43,7 @@ final class DeliverLevel extends Command {
     @Override
     protected void committed() {}
 
-    /** Only when the shard stops: the next start has the message and its cursor as they were. */
+    /** Nothing to undo: the messages and the cursor are unchanged. */
     @Override
     protected void refused(Refusal reason, String detail) {}
 }

@@ -1,8 +1,7 @@
 package io.ternmq.broker.delay;
 
-/** Hears of a delayed message that cannot be delivered: its topic or queue is no more. */
+/** Notified when a delayed message is dropped because its topic or queue no longer exists. */
 @FunctionalInterface
 public interface DroppedMessage {
-    /** Called on the shard thread; must return quickly. */
     void dropped(String topic, int queueId);
 }

@@ -15,12 +15,12 @@ import java.util.Map;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the messages of a level that are due and appends their copies where they belong. Shard thread only. */
+/** Reads a level's due messages and copies them to their destination queues. Shard thread only. */
 final class DueMessages {
-    /** What one command delivers at most, but for its last message. */
+    /** The byte limit per command; the last message may exceed it. */
     static final int BYTES_MAX = 256 * 1024;
 
-    /** What one command delivers at most, so that clients' requests get their turn. */
+    /** Limits per command, so that client requests are not starved. */
     private static final ReadLimits LIMITS = new ReadLimits(64, DueMessages.BYTES_MAX, 64);
 
     private final CommitLog log;
@@ -40,7 +40,7 @@ final class DueMessages {
         this.undelivered = undelivered;
     }
 
-    /** @return the offset of the first message that was not delivered */
+    /** Returns the offset of the first undelivered message. */
     long deliver(Decision into, int levelQueueNo, long fromOffset, long levelDelayMs) {
         decision = into;
         queueNo = levelQueueNo;
@@ -53,7 +53,7 @@ final class DueMessages {
         return result.nextOffset();
     }
 
-    /** @return when the message behind the last one delivered is due; 0 when none was met */
+    /** Returns when the first undelivered message is due, or 0 if none was read. */
     long nextDueMs() {
         return nextDueMs;
     }

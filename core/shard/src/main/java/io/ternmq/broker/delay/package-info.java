@@ -1,6 +1,6 @@
 /**
- * Delayed messages. Each delay level is a queue of one topic; what is due is copied to its own topic in the same
- * command that moves the level's cursor, so a crash delivers nothing twice.
+ * Delayed messages. Each delay level is one queue of the schedule topic. A due message is copied to its destination in
+ * the same command that advances the level's cursor, so a crash causes no duplicates.
  */
 @NullMarked
 package io.ternmq.broker.delay;

@@ -9,35 +9,34 @@ import org.agrona.collections.Int2ObjectHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is to happen when: deadlines of leases and of those who wait. What a request takes has one deadline, and most of it is done long
- * before; so a tick keeps what is due in it in a map, from which it can be taken without looking at the rest. Memory goes by what is
- * scheduled: a tick with nothing left takes none. Shard thread only.
+ * Tracks the deadlines of leases and long polls. The messages of one request share a deadline and are mostly
+ * acknowledged long before it, so each tick keeps its timers in a map for constant-time cancellation. Empty ticks use
+ * no memory. Shard thread only.
  */
 public final class Deadlines {
-    /** Nothing is scheduled. */
+    /** The id of no timer. */
     public static final long NONE = -1;
 
-    /** What is due is told within so many milliseconds, if {@link #poll} is called as often. */
+    /** The timer resolution, provided that {@link #poll} is called at least this often. */
     public static final long TICK_MS = 64;
 
     private static final int PER_POLL_MAX = 1_000;
-    /** An id is the number of a tick and, in so many bits, that of a timer in it. */
+    /** An id is the tick number followed by this many bits of timer number. */
     private static final int NUMBER_BITS = 24;
 
     private static final int NUMBER_MAX = (1 << NUMBER_BITS) - 1;
     private static final long TICK_MAX = Long.MAX_VALUE >> NUMBER_BITS;
 
     private final TreeMap<Long, Tick> ticks = new TreeMap<>();
-    /** Was asked for last, and most probably is asked for next. */
+    /** Caches the most recently used tick. */
     private @Nullable Tick last;
 
-    /** Something with a deadline. */
     @FunctionalInterface
     public interface Timed {
         /**
-         * Its deadline has come; at most a tick ago, unless the shard was busy.
+         * Called at most one tick after the deadline, unless the shard was busy.
          *
-         * @param nowMs the shard's time
+         * @param nowMs the shard time
          */
         void due(long nowMs);
     }
@@ -47,7 +46,7 @@ public final class Deadlines {
                 Comparator.comparingLong(Timer::deadlineMs).thenComparingInt(Timer::number);
     }
 
-    /** What is due within {@link #TICK_MS}. */
+    /** The timers due within one {@link #TICK_MS} interval. */
     private static final class Tick {
         private final long number;
         private final Int2ObjectHashMap<Timer> timers = new Int2ObjectHashMap<>();
@@ -62,7 +61,7 @@ public final class Deadlines {
             return nextNumber > NUMBER_MAX;
         }
 
-        /** @return an id */
+        /** Returns the timer id. */
         long add(Timed timed, long deadlineMs) {
             int timer = nextNumber++;
             timers.put(timer, new Timer(timed, deadlineMs, timer));
@@ -70,7 +69,7 @@ public final class Deadlines {
             return number << NUMBER_BITS | timer;
         }
 
-        /** @return those that are due, in their order */
+        /** Returns the due timers in deadline order. */
         List<Timer> due(long nowMs) {
             List<Timer> due = new ArrayList<>();
             earliestMs = Long.MAX_VALUE;
@@ -85,13 +84,13 @@ public final class Deadlines {
             return due;
         }
 
-        /** Looks again at the next poll. */
+        /** Makes the next poll examine this tick again. */
         void isNotThrough() {
             earliestMs = Long.MIN_VALUE;
         }
     }
 
-    /** @return an id to cancel it by */
+    /** Schedules a timer and returns its id for {@link #cancel}. */
     public long schedule(Timed timed, long deadlineMs) {
         long number = Math.min(TICK_MAX, Math.max(0, deadlineMs) / TICK_MS);
         Tick tick = find(number);
@@ -106,7 +105,7 @@ public final class Deadlines {
         return tick.add(timed, deadlineMs);
     }
 
-    /** Forgets it; {@link #NONE} is nothing. */
+    /** Cancels a timer; does nothing for {@link #NONE}. */
     public void cancel(long id) {
         Tick tick = id == NONE ? null : find(id >> NUMBER_BITS);
         if (tick != null) {
@@ -121,7 +120,6 @@ public final class Deadlines {
         return last;
     }
 
-    /** @return whether it was there */
     private boolean remove(Tick tick, int timer) {
         boolean isThere = tick.timers.remove(timer) != null;
         if (tick.timers.isEmpty()) {
@@ -131,12 +129,11 @@ public final class Deadlines {
         return isThere;
     }
 
-    /** @return whether nothing is scheduled */
     public boolean isEmpty() {
         return ticks.isEmpty();
     }
 
-    /** Lets happen what has come due. @return how much it was; call again when it is as much as one call does */
+    /** Fires due timers, up to a limit per call, and returns their count. Call again if the limit was reached. */
     public int poll(long nowMs) {
         int count = 0;
         Map.Entry<Long, Tick> first = ticks.firstEntry();
@@ -154,7 +151,7 @@ public final class Deadlines {
                 tick.isNotThrough();
                 return count;
             }
-            if (remove(tick, timer.number)) { // what was due before may have cancelled it
+            if (remove(tick, timer.number)) { // an earlier timer may have cancelled this one
                 count++;
                 timer.timed.due(nowMs);
             }

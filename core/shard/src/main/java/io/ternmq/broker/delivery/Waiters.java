@@ -9,11 +9,11 @@ import java.util.function.Consumer;
 import org.agrona.collections.Int2ObjectHashMap;
 
 /**
- * The waiting consumers of a shard, by queue and by deadline. A message that is appended marks those who want it; they
- * are answered once it is committed. Nothing is scanned. Shard thread only.
+ * A shard's long-polling consumers, indexed by queue and by deadline. An append marks the matching waiters ready, and
+ * they complete after the commit. No periodic scan is needed. Shard thread only.
  */
 public final class Waiters {
-    /** So many consumers wait at most; one more is told that the shard is busy. */
+    /** Further waiters are rejected as busy. */
     public static final int COUNT_MAX = 200_000;
 
     private final Int2ObjectHashMap<List<Waiting>> byQueue = new Int2ObjectHashMap<>();
@@ -42,7 +42,7 @@ public final class Waiters {
         }
     }
 
-    /** Takes a waiter in, or refuses it; then it is ready at once. */
+    /** Adds a waiter. A rejected waiter becomes ready immediately. */
     public void add(AwaitMessages command) {
         if (count >= COUNT_MAX) {
             command.refuse(Refusal.BUSY, "waiting consumers: " + COUNT_MAX + " (expected: fewer)");
@@ -55,14 +55,14 @@ public final class Waiters {
         waiting.add(new Waiting(command, waiting.size()));
     }
 
-    /** A message was appended to the queue: whoever wants it becomes ready. */
+    /** Wakes the waiters that match an appended message. */
     public void messageAppended(int queueNo, int tagHash) {
         if (count == 0) {
             return;
         }
         List<Waiting> waiting = byQueue.get(queueNo);
         if (waiting != null) {
-            for (int i = waiting.size() - 1; i >= 0; i--) { // what takes the place of one that goes was looked at
+            for (int i = waiting.size() - 1; i >= 0; i--) { // backwards, so the element swapped in by a removal was already visited
                 Waiting one = waiting.get(i);
                 if (one.command.wants(tagHash) || one.command.isAbandoned()) {
                     remove(waiting, one);
@@ -73,7 +73,7 @@ public final class Waiters {
         }
     }
 
-    /** Whoever waits for a queue of a topic that goes becomes ready, to learn that it went. */
+    /** Wakes the waiters of a deleted queue, so that they notice the deletion. */
     public void queueDropped(int queueNo) {
         List<Waiting> waiting = byQueue.remove(queueNo);
         if (waiting != null) {
@@ -81,17 +81,19 @@ public final class Waiters {
         }
     }
 
-    /** Those whose deadline has come become ready. @return how many */
+    /** Wakes the waiters whose deadline has passed, and returns their count. */
     public int expire(long nowMs) {
         return deadlines.poll(nowMs);
     }
 
-    /** @return whether nobody waits; else {@link #expire} must be called within {@link Deadlines#TICK_MS} */
+    /**
+     * Returns whether there are no waiters; otherwise {@link #expire} must be called within {@link Deadlines#TICK_MS}.
+     */
     public boolean isEmpty() {
         return count == 0;
     }
 
-    /** Makes those ready whose clients have gone. @return how many */
+    /** Wakes the waiters whose clients have gone, and returns their count. */
     public int wakeAbandoned() {
         List<Waiting> abandoned = byQueue.values().stream()
                 .flatMap(List::stream)
@@ -106,17 +108,16 @@ public final class Waiters {
         return abandoned.size();
     }
 
-    /** @return the heap estimate of all waiting requests, in bytes */
+    /** Returns the estimated heap size of all waiting requests. */
     public long heapBytes() {
         return heapBytes;
     }
 
-    /** @return how many wait */
     public int count() {
         return count;
     }
 
-    /** Hands over who is ready and forgets them; to be called after a commit. @return how many */
+    /** Removes the ready waiters, passes them to the consumer and returns their count. Call after a commit. */
     public int drainReady(Consumer<Command> consumer) {
         int readyCount = ready.size();
         if (readyCount > 0) {
@@ -126,13 +127,13 @@ public final class Waiters {
         return readyCount;
     }
 
-    /** Everybody becomes ready: the shard closes. */
+    /** Wakes all waiters when the shard closes. */
     public void wakeAll() {
         byQueue.values().forEach(waiting -> waiting.forEach(this::wake));
         byQueue.clear();
     }
 
-    /** The last one takes its place, so that many who wait for one queue cost no more to remove than few. */
+    /** Removes in constant time by swapping in the last element. */
     private static void remove(List<Waiting> waiting, Waiting one) {
         Waiting last = waiting.remove(waiting.size() - 1);
         if (last != one) {

@@ -1,4 +1,4 @@
-/** Who waits for messages: a waiting consumer is an object here, woken by the commit that brings its message. */
+/** Long polling: a waiting consumer is an object, woken by the commit of a matching message. */
 @NullMarked
 package io.ternmq.broker.delivery;
 

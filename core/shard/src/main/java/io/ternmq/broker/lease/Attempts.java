@@ -7,26 +7,26 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What was handed out to requests that gave themselves a name, for a while: who never got the answer asks under the same name
- * again, and gets the same messages instead of others while these wait for their deadline. Shard thread only.
+ * Briefly caches the messages delivered per receive attempt id. A client that lost the response retries with the same
+ * id and gets the same messages, which would otherwise stay invisible until their deadline. Shard thread only.
  */
 final class Attempts {
-    /** So many leases are known at most, of all requests together; beyond it the oldest requests are forgotten. */
+    /** The maximum number of cached leases across all attempts; the oldest attempts are evicted first. */
     static final int LEASES_MAX = 16_384;
-    /** So long each is known: clients give an answer up before. */
+    /** Longer than clients wait for a response. */
     static final long KNOWN_MS = 60_000;
 
-    /** The oldest first. */
+    /** Oldest first. */
     private final Map<Attempt, HandedOut> byAttempt = new LinkedHashMap<>();
 
     private int leaseCount;
 
-    /** A request by its own name, which means something only among those of a group that take from a topic. */
+    /** Identifies a receive attempt. The id is unique only within a group and topic. */
     record Attempt(String group, String topic, String id) {}
 
     private record HandedOut(List<Lease> leases, long popTimeMs, long atMs) {}
 
-    /** @param leases what the request got, all with that pop time */
+    /** @param leases the delivered messages, all with the given pop time */
     void remember(Attempt attempt, List<Lease> leases, long popTimeMs, long nowMs) {
         HandedOut unused = forget(attempt);
         byAttempt.put(attempt, new HandedOut(List.copyOf(leases), popTimeMs, nowMs));
@@ -34,7 +34,7 @@ final class Attempts {
         forgetOldest(nowMs);
     }
 
-    /** What the request got the last time comes back, as far as nothing was said about it since: that was no attempt. */
+    /** Releases the attempt's leases that are unchanged since delivery, without counting that delivery. */
     void takeBack(Attempt attempt, long nowMs) {
         HandedOut handedOut = forget(attempt);
         if (handedOut == null || isOld(handedOut, nowMs)) {
@@ -47,7 +47,7 @@ final class Attempts {
         }
     }
 
-    /** Forgets what is known for long enough, and what is too much. */
+    /** Evicts expired and excess entries. */
     void forgetOldest(long nowMs) {
         Iterator<HandedOut> oldestFirst = byAttempt.values().iterator();
         while (oldestFirst.hasNext()) {
@@ -60,7 +60,6 @@ final class Attempts {
         }
     }
 
-    /** @return how many leases are known */
     int leaseCount() {
         return leaseCount;
     }

@@ -3,17 +3,17 @@ package io.ternmq.broker.lease;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which consumers of a group a message is for.
+ * The consumers of a group that may receive a message.
  *
- * @param topic those who take from this topic; null for all
- * @param lane those of this lane, or the base while the lane has no consumers; empty for the base; null as long as nobody has read the
- *     message
+ * @param topic only consumers of this topic; null for all
+ * @param lane only consumers of this lane, or base consumers while the lane has none; empty for the base; null until
+ *     the message has been read
  */
 record Audience(@Nullable String topic, @Nullable String lane) {
-    /** Nothing is known about the message yet. */
+    /** The message has not been read yet. */
     static final Audience UNREAD = new Audience(null, null);
 
-    /** In no lane. */
+    /** No lane. */
     static final Audience BASE = new Audience(null, "");
 
     boolean isRead() {

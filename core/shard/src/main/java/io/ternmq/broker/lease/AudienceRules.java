@@ -5,17 +5,17 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which consumers of a group the open messages of a queue are for, and bounds how many may wait for consumers that are not sure to
- * come. In a group without lanes no message is read for it. Shard thread only.
+ * Assigns a queue's in-flight messages to audiences, and bounds how many may wait for consumers that might never come.
+ * Reads no messages in a group without lanes. Shard thread only.
  */
 final class AudienceRules {
-    /** So many open messages of a queue may be reserved for the consumers of other topics. */
+    /** The maximum in-flight messages per queue reserved for consumers of other topics. */
     static final int RESERVED_MAX = QueueLeases.OPEN_MAX / 2;
-    /** So many open messages of a queue may be in lanes; further ones of lanes are given to the base. */
+    /** The maximum in-flight messages per queue assigned to lanes; the excess goes to the base. */
     static final int LANED_MAX = QueueLeases.OPEN_MAX / 2;
-    /** Lanes without consumers share the base's list once there are so many lists. */
+    /** Beyond this number of lists, lanes without consumers share the base's list. */
     private static final int LISTS_MAX = 64;
-    /** So many unread messages are read for one request. */
+    /** The maximum messages read per request. */
     private static final int READ_MAX = 256;
 
     private final TopicLeases topic;
@@ -30,7 +30,7 @@ final class AudienceRules {
         this.ready = ready;
     }
 
-    /** @return whether who asks gets what is for them */
+    /** Returns whether the requester belongs to the audience. */
     boolean isFor(Audience audience, Search search) {
         String reservingTopic = audience.topic();
         if (reservingTopic != null
@@ -53,10 +53,10 @@ final class AudienceRules {
     }
 
     /**
-     * Says whom a message is for by what is in it. Where too many of the queue wait for lanes, or too much of the group's retry topic for
-     * the consumers of other topics, it is the base's.
+     * Determines a message's audience from its properties. Falls back to the base if too many messages of the queue
+     * wait for lanes, or too many in the retry topic are reserved for other topics.
      *
-     * @param home the topic that it came back from, or null
+     * @param home the original topic of a retried message, or null
      */
     Audience audience(String lane, @Nullable String home) {
         boolean isRetry = home != null && Names.isRetryTopic(topic.name());
@@ -67,7 +67,6 @@ final class AudienceRules {
         return hasConsumers(audience) || ready.audienceCount() < LISTS_MAX ? audience : Audience.BASE;
     }
 
-    /** The message is for them from now on. */
     void assign(Lease lease, Audience audience) {
         count(lease.audience(), -1);
         count(audience, 1);
@@ -79,12 +78,11 @@ final class AudienceRules {
         lanedCount += audience.hasLane() ? by : 0;
     }
 
-    /** @return whether no more messages may be reserved for the consumers of other topics */
     boolean isReservedFull() {
         return reservedCount >= RESERVED_MAX;
     }
 
-    /** Reads ready messages that nobody has read. @return false when there are more of them */
+    /** Reads ready messages whose audience is unknown. Returns false if more remain. */
     boolean readAll(Routing routing) {
         for (int count = 0; count < READ_MAX; count++) {
             Lease lease = ready.poll(audience -> !audience.isRead());
@@ -97,7 +95,7 @@ final class AudienceRules {
         return false;
     }
 
-    /** @return whom it is for; where lanes matter the message is read for that */
+    /** Returns the message's audience, reading the message if lanes are in use. */
     Audience read(Lease lease, Routing routing) {
         Audience audience = lease.audience();
         if (!audience.isRead() && topic.usesLanes()) {

@@ -2,9 +2,9 @@ package io.ternmq.broker.lease;
 
 import io.ternmq.broker.command.Decision;
 
-/** Waits until a group could take something of a topic; takes nothing. */
+/** Waits until a topic has a message that the group could receive, without receiving it. */
 public abstract class AwaitLeasable extends LeaseWait {
-    /** @param leases of the shard that gets the command */
+    /** @param leases the leases of the target shard */
     protected AwaitLeasable(Leases leases, Request request) {
         super(leases, request);
     }

@@ -1,9 +1,9 @@
 package io.ternmq.broker.lease;
 
 /**
- * What came of changing a lease.
+ * The result of changing a lease.
  *
- * @param answer {@link LeaseAnswer#DONE} when it has a new deadline
- * @param popTimeMs its new pop time; 0 when it was not changed
+ * @param answer {@link LeaseAnswer#DONE} if the deadline was changed
+ * @param popTimeMs the new pop time, or 0 if unchanged
  */
 public record ChangedLease(LeaseAnswer answer, long popTimeMs) {}

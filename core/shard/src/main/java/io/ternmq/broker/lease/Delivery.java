@@ -6,15 +6,15 @@ import org.agrona.collections.IntArrayList;
 import org.agrona.collections.LongArrayList;
 
 /**
- * What becomes of messages of one queue that were handed out. The lists hold offsets.
+ * Classifies the offsets leased from one queue after they were read.
  *
- * @param taken what was handed out
- * @param sent goes to the client, in this order
- * @param attempts how often each of those was handed out, with this time
- * @param done nobody shall get it: it is gone, damaged, or the request's filter refuses it
- * @param foreign is for those who take from another topic
- * @param exhausted was tried too often already
- * @param left had no room
+ * @param taken the leased messages
+ * @param sent sent to the client, in this order
+ * @param attempts the delivery count of each sent message, including this delivery
+ * @param done to be skipped: deleted, corrupt or filtered out
+ * @param foreign meant for consumers of another topic
+ * @param exhausted out of retries
+ * @param left did not fit into the response
  */
 public record Delivery(
         TakenMessages taken,
@@ -24,10 +24,9 @@ public record Delivery(
         List<Foreign> foreign,
         LongArrayList exhausted,
         LongArrayList left) {
-    /** A message of another topic than the one that was asked for. */
+    /** A message that belongs to a topic other than the requested one. */
     public record Foreign(long offset, String topic) {}
 
-    /** @return nothing said yet */
     public static Delivery of(TakenMessages taken) {
         return new Delivery(
                 taken,

@@ -17,26 +17,26 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Moves messages out of their queue that a group could not handle: to its dead letters after the last attempt, and to its retry topic when the
- * next attempt is far away, so that a message that waits for long takes disk and no heap. Shard thread only.
+ * Moves failed messages out of their queue: to the dead-letter topic after the last attempt, or to the retry topic if
+ * the retry delay is long, so that they wait on disk instead of on the heap. Shard thread only.
  */
 final class FailedMessages {
-    /** A message whose retry is at least so far away waits on the disk. */
+    /** Messages with at least this retry delay wait on disk. */
     static final long FAR_MS = 60_000;
 
-    /** One command copies so many at most; and no further one once it has that many bytes. */
+    /** Limits per command; the last message may exceed the byte limit. */
     private static final int COUNT_MAX = 128;
 
     private static final long BYTES_MAX = 256 * 1024;
-    /** What is noted of the queues has such a part of what a command may bring, so that it always fits beside the copies. */
+    /** Lease records may use the command size limit divided by this value, so they always fit next to the copies. */
     private static final int NOTES_PART = 4;
-    /** Where the disk has no room for a dead letter, or it cannot be copied. */
+    /** The retry delay when dead-lettering fails or the disk is full. */
     private static final long TRY_AGAIN_MS = 10_000;
 
     private final ShardState state;
     private final RetryCopier copier;
     private final ArrayDeque<Lease> failed = new ArrayDeque<>();
-    /** What the present command has taken of them, the last one last. */
+    /** The leases polled by the current command, in order. */
     private final ArrayDeque<Lease> taken = new ArrayDeque<>();
 
     private boolean closing;
@@ -46,7 +46,9 @@ final class FailedMessages {
         this.copier = new RetryCopier(log);
     }
 
-    /** @param lease exhausted; or delayed for long, and then it may still be acknowledged before it is moved */
+    /**
+     * @param lease an exhausted lease, or one with a long delay, which may still be acknowledged before it is moved
+     */
     void add(Lease lease) {
         failed.add(lease);
     }
@@ -55,7 +57,7 @@ final class FailedMessages {
         return failed.isEmpty();
     }
 
-    /** Hands over a command that moves some. @return how many commands */
+    /** Submits a command that moves some messages, and returns the number of commands. */
     int decide(long nowMs, Consumer<Command> executor) {
         if (failed.isEmpty()) {
             return 0;
@@ -69,10 +71,10 @@ final class FailedMessages {
         return 1;
     }
 
-    /** No copy was written: the message that could not be copied is tried again later, the others at once. */
+    /** Rolls back a failed command: the offending message is retried later, the others immediately. */
     private void takeBack(long nowMs) {
-        if (closing) { // they count as done, and going on would make that last
-            throw new IllegalStateException("messages that were moved could not be noted as done");
+        if (closing) { // the leases are already closed in memory, and continuing would persist that without the copies
+            throw new IllegalStateException("failed to record moved messages as acknowledged");
         }
         Lease culprit = taken.pollLast();
         if (culprit != null) {
@@ -84,8 +86,8 @@ final class FailedMessages {
     }
 
     /**
-     * What is copied is noted to be done in the same command: a crash leaves both or neither. It is closed only when all copies are made,
-     * since a command that fails writes none.
+     * Copies messages and records them as acknowledged atomically. Leases are closed only after all copies were made,
+     * because a failing command writes nothing.
      */
     private void moveSome(Decision decision) {
         closing = false;
@@ -123,11 +125,11 @@ final class FailedMessages {
         return switch (lease.state()) {
             case EXHAUSTED -> true;
             case DELAYED -> lease.deadlineMs() - nowMs >= FAR_MS / 2;
-            default -> false; // its consumer has decided otherwise meanwhile
+            default -> false; // the consumer changed the lease in the meantime
         };
     }
 
-    /** @return whether the message is done here */
+    /** Returns whether the message's lease in this queue can be closed. */
     private boolean move(Lease lease, Decision decision) {
         GroupConfig group = state.groups().get(lease.queue().topic().group());
         RetryCopier.Result result = group == null ? RetryCopier.Result.GONE : copy(lease, group, decision);
@@ -148,7 +150,7 @@ final class FailedMessages {
                 : copier.retry(message, group, lease.retryMax(), lease.deadlineMs() - decision.nowMs(), decision);
     }
 
-    /** Another attempt to make it a dead letter; what is delayed stays where it is until it is retried. */
+    /** Schedules another dead-lettering attempt. A delayed message just stays in its queue until its retry. */
     private static void tryAgain(Lease lease, long nowMs) {
         if (lease.state() == Lease.State.EXHAUSTED) {
             Deadlines deadlines = lease.queue().topic().deadlines();
@@ -156,7 +158,7 @@ final class FailedMessages {
         }
     }
 
-    /** With the offset, since a queue of which nothing is open may be forgotten from now on. */
+    /** Also records the committed offset, because a queue without in-flight messages may be evicted from now on. */
     private static void note(QueueLeases queue, Decision decision) {
         TopicLeases topic = queue.topic();
         CommittedOffset floor = new CommittedOffset(topic.group(), topic.name(), queue.queueId(), queue.floorOffset());

@@ -3,7 +3,7 @@ package io.ternmq.broker.lease;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The messages that one request gets, as they are chosen. Shard thread only. */
+/** Accumulates the messages selected for one request. Shard thread only. */
 final class HandOut {
     private final int countMax;
     private final int bytesMax;
@@ -12,7 +12,7 @@ final class HandOut {
     private long popTimeMs;
     private boolean hasMore;
 
-    /** @param popTimeMinMs the first time that may name these leases */
+    /** @param popTimeMinMs the earliest pop time that these leases may have */
     HandOut(TakeMessages.Terms terms, long popTimeMinMs) {
         this.countMax = terms.countMax();
         this.bytesMax = terms.bytesMax();
@@ -27,7 +27,7 @@ final class HandOut {
         return leases.isEmpty();
     }
 
-    /** @return whether a message of that size may come with the others; the first one always may */
+    /** Returns whether a message of that size fits; the first message always does. */
     boolean fits(int sizeBytes) {
         return leases.isEmpty() || bytes + sizeBytes <= bytesMax;
     }
@@ -38,7 +38,7 @@ final class HandOut {
         popTimeMs = Math.max(popTimeMs, lease.popTimeMs() + 1);
     }
 
-    /** The search stopped before everything was looked at. */
+    /** Records that the search stopped early. */
     void leaveRest() {
         hasMore = true;
     }
@@ -51,7 +51,7 @@ final class HandOut {
         return leases;
     }
 
-    /** One time for all of them, later than any that a former holder of one of them knows it by. */
+    /** Returns the common pop time, which is later than any earlier pop time of these messages. */
     long popTimeMs() {
         return popTimeMs;
     }

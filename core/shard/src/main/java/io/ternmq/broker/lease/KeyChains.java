@@ -6,15 +6,15 @@ import org.agrona.collections.Long2ObjectHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The open messages of a queue by ordering key, each key's in their order. Only the first of a key may be handed out, and
- * with it those right behind it: a message that fails holds up its own key and no other. Shard thread only.
+ * A queue's in-flight messages by ordering key, in offset order. Only the first message of a key and its direct
+ * successors may be delivered, so a failing message blocks only its own key. Shard thread only.
  */
 final class KeyChains {
     private static final Deque<Lease> NONE = new ArrayDeque<>(0);
 
     private final Long2ObjectHashMap<Deque<Lease>> byKey = new Long2ObjectHashMap<>();
 
-    /** Adds a message that comes behind all others of its key. */
+    /** Appends a message to its key's chain. */
     void add(Lease lease, long key) {
         lease.join(key);
         byKey.computeIfAbsent(key, k -> new ArrayDeque<>(2)).addLast(lease);
@@ -24,12 +24,12 @@ final class KeyChains {
         return of(lease).peekFirst() == lease;
     }
 
-    /** @return the lease's own chain; not to be changed */
+    /** Returns the lease's chain. Do not modify it. */
     Deque<Lease> of(Lease lease) {
         return byKey.getOrDefault(lease.orderingKey(), NONE);
     }
 
-    /** @return who is first of the key now because this one was; or null */
+    /** Removes a lease. Returns the chain's new head if the lease was the head, otherwise null. */
     @Nullable
     Lease remove(Lease lease) {
         Deque<Lease> chain = of(lease);

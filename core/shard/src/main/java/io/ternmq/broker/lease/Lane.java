@@ -5,14 +5,13 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** A lane of a group that has consumers of a topic: it lives as long as one of them has a seat. Shard thread only. */
+/** An active lane of a group and topic. It exists as long as it has a member. Shard thread only. */
 final class Lane implements Deadlines.Timed {
     private final Lanes lanes;
     private final LaneKey key;
     private final Map<String, LaneSeat> seats = new HashMap<>();
     private long timerId = Deadlines.NONE;
 
-    /** Names a lane. */
     record LaneKey(String group, String topic, String lane) {}
 
     Lane(Lanes lanes, LaneKey key) {
@@ -24,7 +23,7 @@ final class Lane implements Deadlines.Timed {
         return key;
     }
 
-    /** @return the member's seat, or null where there are too many */
+    /** Adds or refreshes a member. Returns null if the lane is full. */
     @Nullable
     LaneSeat seat(String member, long nowMs, Deadlines deadlines) {
         LaneSeat seat = seats.get(member);
@@ -40,7 +39,7 @@ final class Lane implements Deadlines.Timed {
         return seat;
     }
 
-    /** @return whether nobody is left */
+    /** Removes a member, and returns whether it was the last. */
     boolean leave(String member) {
         LaneSeat seat = seats.remove(member);
         if (seat == null) {

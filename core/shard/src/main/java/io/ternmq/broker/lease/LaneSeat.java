@@ -1,6 +1,9 @@
 package io.ternmq.broker.lease;
 
-/** A member's seat in a lane: it keeps the lane alive while the member waits, or gave a sign of life lately. Shard thread only. */
+/**
+ * A consumer's membership in a lane. It keeps the lane alive while the consumer is in a long poll or was recently
+ * active. Shard thread only.
+ */
 final class LaneSeat {
     private int waitingCount;
     private long untilMs;
@@ -10,7 +13,7 @@ final class LaneSeat {
         sign(nowMs);
     }
 
-    /** The member is there: it asked, acknowledged or renewed. */
+    /** Records activity: a receive, acknowledgement or renewal. */
     void sign(long nowMs) {
         untilMs = Math.max(untilMs, nowMs + Lanes.ALIVE_MS);
     }
@@ -23,7 +26,6 @@ final class LaneSeat {
         waitingCount--;
     }
 
-    /** The member wants nothing more. */
     void leave() {
         left = true;
     }
@@ -32,7 +34,7 @@ final class LaneSeat {
         return left;
     }
 
-    /** @return until when the member counts as there, as far as is known now; in milliseconds since 1970 */
+    /** Returns when the membership expires without further activity, in epoch milliseconds. */
     long untilMs(long nowMs) {
         return waitingCount > 0 ? nowMs + Lanes.ALIVE_MS : untilMs;
     }

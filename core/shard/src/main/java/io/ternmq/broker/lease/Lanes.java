@@ -12,19 +12,19 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which lanes of which groups have consumers, by topic. A lane opens with the first request of a member for a topic. It ends when
- * its last member leaves, or when none of them waits for messages and {@link #ALIVE_MS} have passed since the last one asked,
- * acknowledged or renewed. By the shard's time alone, so that it is the same each time the same happens.
+ * Tracks the active lanes per group and topic. A lane opens with a member's first request. It ends when its last
+ * member leaves, or when no member is in a long poll and none has received, acknowledged or renewed for
+ * {@link #ALIVE_MS}. Only shard time is used, so the behaviour is deterministic.
  *
- * <p>Which lanes are open is noted in the log; who is in them is not. After a restart each of them is taken to be open for {@link
- * #ALIVE_MS}: its consumers have that long to come back before its messages are given to the base. Shard thread only.
+ * <p>Active lanes are persisted, but their members are not. After a restart each lane stays active for
+ * {@link #ALIVE_MS}, so its consumers can reconnect before its messages go to the base. Shard thread only.
  */
 final class Lanes {
-    /** So long after a member's last sign of life its lane ends, unless it waits for messages. */
+    /** The inactivity timeout of a member that is not in a long poll. */
     static final long ALIVE_MS = 30_000;
-    /** So many lanes of a group may have consumers of one topic; one more member is told that too many wait. */
+    /** The maximum active lanes per group and topic; further members get {@code TOO_MANY_WAIT}. */
     static final int LANES_MAX = 64;
-    /** So many members may consume a topic in one lane; one more is told that too many wait. */
+    /** The maximum members per lane and topic; further members get {@code TOO_MANY_WAIT}. */
     static final int MEMBERS_MAX = 10_000;
 
     private final Deadlines deadlines;
@@ -32,7 +32,7 @@ final class Lanes {
     private final NotedLanes noted = new NotedLanes();
     private final Map<String, Map<String, Map<String, Lane>>> groups = new HashMap<>();
 
-    /** @param ended is told of each lane that has nobody any more */
+    /** @param ended notified when a lane loses its last member */
     Lanes(Deadlines deadlines, Consumer<LaneKey> ended) {
         this.deadlines = deadlines;
         this.ended = ended;
@@ -42,7 +42,7 @@ final class Lanes {
         return deadlines;
     }
 
-    /** @return whether lanes matter to who takes from the topic; of a retry topic, those of any topic of the group do */
+    /** Returns whether the group has active lanes on the topic; for a retry topic, on any topic. */
     boolean isUsed(String group, String topic) {
         if (groups.isEmpty()) {
             return false;
@@ -51,13 +51,13 @@ final class Lanes {
         return topics != null && (topics.containsKey(topic) || Names.isRetryTopic(topic));
     }
 
-    /** @return whether messages of the lane and topic have consumers of their own in the group */
+    /** Returns whether the lane has consumers of the topic in the group. */
     boolean isAlive(String group, String topic, String lane) {
         Map<String, Map<String, Lane>> topics = groups.get(group);
         return topics != null && topics.getOrDefault(topic, Map.of()).containsKey(lane);
     }
 
-    /** A member asks for messages. @return its seat, or null where there are too many */
+    /** Registers a member that requests messages. Returns its membership, or null if a limit is reached. */
     @Nullable
     LaneSeat join(String group, String topic, LaneMember member, long nowMs) {
         Map<String, Lane> ofTopic =
@@ -74,7 +74,7 @@ final class Lanes {
         return lane.seat(member.name(), nowMs, deadlines);
     }
 
-    /** A member will ask for nothing more. What it holds stays with it until its leases end. */
+    /** Removes a member from all lanes. Its leases remain valid until they end. */
     void leave(String group, String member) {
         List<Lane> left = groups.getOrDefault(group, Map.of()).values().stream()
                 .flatMap(lanes -> lanes.values().stream())
@@ -83,7 +83,7 @@ final class Lanes {
         left.forEach(this::ended);
     }
 
-    /** A member will ask for nothing more of one topic in one lane. */
+    /** Removes a member from one lane of one topic. */
     void leave(String group, String topic, LaneMember member) {
         Lane lane = groups.getOrDefault(group, Map.of())
                 .getOrDefault(topic, Map.of())
@@ -107,19 +107,18 @@ final class Lanes {
         ended.accept(key);
     }
 
-    /** Gives lanes that were open before a restart as long to come back as a member may be silent. */
+    /** Reopens the persisted lanes after a restart, for one inactivity timeout. */
     void restore(Settings settings, long nowMs) {
         NotedLanes.forEach(settings, key -> {
             LaneSeat unused = join(key.group(), key.topic(), new LaneMember(key.lane(), ""), nowMs);
         });
     }
 
-    /** @return whether something is to be noted in the log */
+    /** Returns whether there are changes to persist. */
     boolean isChanged() {
         return !noted.isEmpty();
     }
 
-    /** What has changed becomes records. */
     void note(Decision decision) {
         noted.note(this, decision);
     }

@@ -5,29 +5,31 @@ import io.ternmq.broker.record.OpenMessage;
 import io.ternmq.protocol.message.HostAddress;
 import org.jspecify.annotations.Nullable;
 
-/** A message that was handed out to a group and is not done. Shard thread only. */
+/** The state of an in-flight message: delivered to a group and not yet acknowledged. Shard thread only. */
 final class Lease implements Deadlines.Timed {
-    /** The pop time of a lease that was taken before a restart: any is accepted. */
+    /** The pop time of a lease restored after a restart; matches any handle. */
     static final long ANY_POP_TIME = 0;
 
-    /** A renewed lease is noted within that time. */
+    /** An automatic renewal is persisted within this time. */
     private static final long RENEWAL_NOTED_MS = 2_000;
 
-    /** What may happen next to an open message. */
     enum State {
-        /** A consumer works on it, until its deadline. */
+        /** A consumer is processing the message, until the deadline. */
         HELD,
-        /** Its consumer has chosen another deadline: to go on working, or to have it retried then. */
+        /** The consumer set a new deadline, to keep processing or to schedule a retry. */
         DELAYED,
-        /** It can be handed out again. */
+        /** Available for delivery. */
         READY,
-        /** It waits for an earlier message of its ordering key. */
+        /** Waiting for an earlier message with the same ordering key. */
         BLOCKED,
-        /** It was acknowledged before an earlier message of its ordering key: it is done together with that one, or handed out again with it. */
+        /**
+         * Acknowledged before an earlier message with the same ordering key; closed or redelivered together with that
+         * message.
+         */
         ACKNOWLEDGED,
-        /** All its attempts have failed: it becomes a dead letter. */
+        /** Out of retries; to be dead-lettered. */
         EXHAUSTED,
-        /** It is done. */
+        /** No longer in flight. */
         CLOSED
     }
 
@@ -66,22 +68,21 @@ final class Lease implements Deadlines.Timed {
         return offset;
     }
 
-    /** Says why its holder gives it up. */
     void failedBy(String reason) {
         failure = reason;
     }
 
-    /** Why its holder gave it up; empty where it did not say. */
+    /** Returns the consumer's reason for dead-lettering; empty if none was given. */
     String failure() {
         return failure;
     }
 
-    /** How often it was handed out. */
+    /** Returns the delivery count. */
     int attempts() {
         return attempts;
     }
 
-    /** How many retries its consumers have asked for, where that is more than their group's setting. */
+    /** Returns the retry limit requested by consumers, which applies if it exceeds the group's. */
     int retryMax() {
         return retryMax;
     }
@@ -90,7 +91,7 @@ final class Lease implements Deadlines.Timed {
         return popTimeMs;
     }
 
-    /** When it can be handed out again, while it is held or delayed. */
+    /** Returns when a held or delayed message becomes visible again. */
     long deadlineMs() {
         return deadlineMs;
     }
@@ -99,15 +100,15 @@ final class Lease implements Deadlines.Timed {
         return state;
     }
 
-    /** @return whether an acknowledgement that names this time is of the present holder */
+    /** Returns whether a handle with this pop time belongs to the current holder. */
     boolean isOf(long heldSinceMs) {
         return popTimeMs == ANY_POP_TIME || popTimeMs == heldSinceMs;
     }
 
     /**
-     * A consumer gets it.
+     * Leases the message to a consumer.
      *
-     * @param to who asked
+     * @param to the receive request
      */
     void handOut(long newPopTimeMs, long newDeadlineMs, TakeMessages to, Deadlines deadlines) {
         attempts++;
@@ -119,7 +120,7 @@ final class Lease implements Deadlines.Timed {
         enter(State.HELD, newDeadlineMs, deadlines);
     }
 
-    /** @return how it stands, for operators */
+    /** Returns a snapshot for operators. */
     OpenLease view() {
         OpenLease.Standing standing = switch (state) {
             case HELD -> OpenLease.Standing.HELD;
@@ -138,27 +139,27 @@ final class Lease implements Deadlines.Timed {
                 holderAddress);
     }
 
-    /** Its consumer wants another deadline. Handles from before are worth nothing from now on. */
+    /** Sets a new deadline and invalidates earlier handles. */
     void renew(long nowMs, long newDeadlineMs, Deadlines deadlines) {
         popTimeMs = Math.max(nowMs, popTimeMs + 1);
         enter(State.DELAYED, newDeadlineMs, deadlines);
     }
 
-    /** Its consumer wants so many retries, even if its group's setting is lower. */
+    /** Raises the retry limit for this message, possibly above the group's. */
     void allow(int newRetryMax) {
         retryMax = Math.max(retryMax, newRetryMax);
     }
 
-    /** Whether it was tried as often as its group says, and as its consumers said if that is more. */
+    /** Returns whether both the group's and the consumers' retry limits are exhausted. */
     boolean isExhausted(int groupRetryMax) {
         return attempts > Math.max(groupRetryMax, retryMax);
     }
 
     /**
-     * As the log says it was before a restart. What was delayed is tried at least once more, since the log does not keep what its consumer
-     * allowed.
+     * Restores the lease after a restart. A delayed message gets at least one more attempt, because the consumer's
+     * retry limit is not persisted.
      *
-     * @param isNoted whether the log names this message, or only a range of offsets
+     * @param isNoted whether the log lists this message individually, rather than as part of an offset range
      */
     void restore(OpenMessage message, boolean isNoted, long newDeadlineMs, Deadlines deadlines) {
         attempts = message.attempts();
@@ -171,43 +172,40 @@ final class Lease implements Deadlines.Timed {
         changedSinceNote = !isNoted;
     }
 
-    /** It goes on without a deadline. */
+    /** Changes the state and cancels the deadline. */
     void moveTo(State newState, Deadlines deadlines) {
         deadlines.cancel(timerId);
         timerId = Deadlines.NONE;
         state = newState;
     }
 
-    /** It was handed out, but did not arrive: that was no attempt, and nobody has it. */
+    /** Reverts a delivery that never reached the consumer, so that it does not count as an attempt. */
     void takeBack(long visibleMs, Deadlines deadlines) {
-        attempts = Math.max(0, attempts - 1); // it may be said twice, about a lease of before a restart
+        attempts = Math.max(0, attempts - 1); // may be called twice for a restored lease
         renew(popTimeMs, visibleMs, deadlines);
     }
 
-    /** Its last hand-out does not count as an attempt. */
+    /** Excludes the last delivery from the attempt count. */
     void uncount() {
         attempts--;
         changedSinceNote = true;
     }
 
-    /** Its consumer has done something with it, so it is there. */
+    /** Refreshes the holder's lane membership. */
     void sign(long nowMs) {
         if (holder != null) {
             holder.sign(nowMs);
         }
     }
 
-    /** Whom it is for from now on. */
     void isFor(Audience newAudience) {
         audience = newAudience;
     }
 
-    /** Whom it is for, as far as anybody has said or looked. */
     Audience audience() {
         return audience;
     }
 
-    /** It is ordered by this key. */
     void join(long key) {
         orderingKey = key;
     }
@@ -216,33 +214,38 @@ final class Lease implements Deadlines.Timed {
         return orderingKey;
     }
 
-    /** Whether it could be handed out, were it the first of its ordering key. */
+    /** Returns whether the message could be delivered if it were the first of its ordering key. */
     boolean isVisible() {
         return state == State.READY || state == State.BLOCKED;
     }
 
-    /** Whether a consumer works on it, as far as can be told. */
+    /** Returns whether a consumer appears to be processing the message. */
     boolean isInHands(long nowMs) {
         boolean isRecent = popTimeMs == ANY_POP_TIME || nowMs - popTimeMs < ReaderAdmission.HELD_MS_MAX;
         return state == State.HELD && (isRecent || (renewal != null && renewal.isWanted()));
     }
 
-    /** Whether it was handed out before a restart: then nobody knows whether in order. */
+    /** Returns whether the last delivery preceded a restart, so it is unknown whether it was ordered. */
     boolean isRestored() {
         return restored;
     }
 
-    /** Whether a consumer was working on it when the shard was closed, or its process lost. */
+    /** Returns whether a consumer held the message when the shard shut down or crashed. */
     boolean isHeldSinceBefore() {
         return state == State.HELD && popTimeMs == ANY_POP_TIME;
     }
 
-    /** Whether a crash would bring it too early, or with a wrong count of attempts, unless the log is told that a consumer has it now. */
+    /**
+     * Returns whether this delivery must be persisted now, because a crash would otherwise redeliver too early or with
+     * a wrong attempt count.
+     */
     boolean isToNoteAtOnce() {
         return state == State.HELD && (noted || attempts > 1);
     }
 
-    /** Whether the list of ready messages has it, be it in another state by now: it is there once at most. */
+    /**
+     * Returns whether the lease is in the ready list, even if its state has since changed. It is listed at most once.
+     */
     boolean isInReadyList() {
         return inReadyList;
     }
@@ -251,17 +254,17 @@ final class Lease implements Deadlines.Timed {
         inReadyList = isThere;
     }
 
-    /** Whether the log names it as an open message. */
+    /** Returns whether the log lists the message as in flight. */
     boolean isNoted() {
         return noted;
     }
 
-    /** Whether the log does not say what it should. */
+    /** Returns whether the lease has unpersisted changes. */
     boolean isToNote() {
         return changedSinceNote;
     }
 
-    /** @return what the log says about it from now on */
+    /** Marks the lease as persisted and returns the entry to write. */
     OpenMessage note() {
         noted = true;
         notedDeadline = true;
@@ -272,24 +275,27 @@ final class Lease implements Deadlines.Timed {
         return OpenMessage.held(offset, attempts, renewal == null ? deadlineMs : deadlineMs + RENEWAL_NOTED_MS);
     }
 
-    /** @return a record that it is held, to be followed by a {@link #note} */
+    /** Returns a provisional entry without a deadline; a {@link #note} must follow. */
     OpenMessage noteWithoutDeadline() {
         noted = true;
         notedDeadline = false;
         return OpenMessage.held(offset, attempts, 0);
     }
 
-    /** Whether the log says until when it is hidden. */
+    /** Returns whether the log contains the deadline. */
     boolean hasNotedDeadline() {
         return notedDeadline;
     }
 
-    /** Whether its consumer needs to ask for no time to go on: if it chooses a deadline, it wants a retry then. */
+    /** Returns whether the lease renews automatically. An explicit deadline change then means a retry. */
     boolean isKeptAlive() {
         return renewal != null;
     }
 
-    /** From now on it does not expire while its consumer is there, until it is handed out again or gets another deadline. */
+    /**
+     * Renews the lease automatically while its consumer is connected, until it is redelivered or its deadline is
+     * changed.
+     */
     void keepAlive(Renewal newRenewal, long nowMs) {
         renewal = newRenewal;
         renewedMs = deadlineMs - nowMs;

@@ -1,11 +1,11 @@
 package io.ternmq.broker.lease;
 
-/** What was said to somebody who names a lease. */
+/** The result of an operation on a lease handle. */
 public enum LeaseAnswer {
-    /** Done, now or before. */
+    /** The operation succeeded, or the message was already acknowledged. */
     DONE,
-    /** The message was given to somebody else since, or its lease has a newer handle. */
+    /** The handle is stale: the message was redelivered or the lease was changed. */
     TOO_LATE,
-    /** The group never got that message by lease. */
+    /** The message was never leased to the group. */
     UNKNOWN
 }

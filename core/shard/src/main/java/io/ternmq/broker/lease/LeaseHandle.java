@@ -1,11 +1,10 @@
 package io.ternmq.broker.lease;
 
 /**
- * Names leases that one request took of one queue.
+ * Identifies the leases that one request acquired in one queue.
  *
- * @param queue where the messages are
- * @param offsets of the messages; not to be changed
- * @param popTimeMs when they were handed out or last renewed, as the shard has said
+ * @param offsets must not be modified
+ * @param popTimeMs the time of delivery or last renewal, as returned by the shard
  */
-@SuppressWarnings("ArrayRecordComponent") // made for one command, never compared
+@SuppressWarnings("ArrayRecordComponent") // created for one command, never compared
 public record LeaseHandle(QueueRef queue, long[] offsets, long popTimeMs) {}

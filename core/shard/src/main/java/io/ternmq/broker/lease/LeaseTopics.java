@@ -33,12 +33,12 @@ import java.util.stream.Stream;
 import org.agrona.collections.Int2ObjectHashMap;
 import org.jspecify.annotations.Nullable;
 
-/** What each group takes by lease, found by group, by topic and by queue. Shard thread only. */
+/** Indexes the lease state by group, topic and queue. Shard thread only. */
 final class LeaseTopics {
-    /** The heap estimate of one group's lease state in one queue, without its open messages. */
+    /** The estimated heap size of one group's lease state in one queue, excluding in-flight messages. */
     private static final int QUEUE_BYTES = 900;
 
-    /** Left free by new queues, so that groups that are consuming already can still open messages. */
+    /** Memory that new queues must leave free, so that active groups can still receive messages. */
     private static final int OPEN_MESSAGES_ROOM_BYTES = 256 * OpenMessageLimit.MESSAGE_BYTES;
 
     private final Leases leases;
@@ -75,9 +75,10 @@ final class LeaseTopics {
     }
 
     /**
-     * Admits the state that a request needs in queues its group does not lease yet, and limits what it may take.
+     * Checks the memory needed for queues that the group does not lease yet, and limits how much the request may
+     * receive.
      *
-     * @throws io.ternmq.broker.command.RefusedException when that does not fit into the memory budget
+     * @throws io.ternmq.broker.command.RefusedException if the memory budget is exceeded
      */
     void admit(LeaseWait.Request request, Decision decision) {
         TopicLeases known = get(request.group(), request.topic());
@@ -99,7 +100,7 @@ final class LeaseTopics {
         openMessages.limitBy(decision.memory().availableWithHeadroom(MemoryUse.LEASES));
     }
 
-    /** @return those that take from the queue */
+    /** Returns the lease state of each group that consumes the queue. */
     List<TopicLeases> ofQueue(int queueNo) {
         return byQueueNo.getOrDefault(queueNo, List.of());
     }
@@ -108,7 +109,6 @@ final class LeaseTopics {
         groups.values().forEach(topics -> topics.values().forEach(action));
     }
 
-    /** @return what the group takes from by lease */
     Stream<TopicLeases> ofGroup(String group) {
         return groups.getOrDefault(group, Map.of()).values().stream();
     }
@@ -123,8 +123,8 @@ final class LeaseTopics {
     }
 
     /**
-     * @return how the group stands in the queue, which is leased from now on; where it has no offset yet, it begins now. Null when a
-     *     member reads the queue by offset
+     * Claims the queue for leasing and returns the group's state in it, initializing the offset if there is none.
+     * Returns null if a pull consumer owns the queue.
      */
     @Nullable
     QueueLeases queue(TopicLeases topicLeases, Topic topic, int queueId, boolean fromLatest, Decision decision) {
@@ -147,7 +147,7 @@ final class LeaseTopics {
         return add(topicLeases, queueId, queueNo, committed);
     }
 
-    /** As on RocketMQ a late group begins with the last message that is there, not behind it. */
+    /** As in RocketMQ, a group starting from the latest offset begins with the last stored message, not after it. */
     private long firstOffset(int queueNo, boolean fromLatest) {
         long first = log.queues().minOffset(queueNo);
         boolean isLate = first > 0 || !isFirstRecent(queueNo);
@@ -159,12 +159,12 @@ final class LeaseTopics {
         return log.queues().copy(queueNo, 0, 1, entry) == 0 || recent.test(entry.position(0));
     }
 
-    /** Says whether a message at a position of the log is recent; all are until somebody knows better. */
+    /** Sets the test of whether a log position is recent. By default, all are. */
     void recentBy(LongPredicate newRecent) {
         recent = newRecent;
     }
 
-    /** Goes on with what the log remembers of a queue. */
+    /** Restores a queue's persisted lease state. */
     void restore(QueueStanding noted, ShardState state, long nowMs) {
         Topic topic = state.topics().get(noted.topic());
         if (topic != null && topic.hasQueue(noted.queueId())) {
@@ -187,7 +187,7 @@ final class LeaseTopics {
         return queue;
     }
 
-    /** Ends what nobody would and forgets every queue of which nothing needs to be known. */
+    /** Ends orphaned leases and evicts idle queues. */
     void sweep(ShardState state, long nowMs) {
         List<QueueLeases> all = groups.values().stream()
                 .flatMap(topics -> topics.values().stream())
@@ -200,7 +200,7 @@ final class LeaseTopics {
         claims.sweep(nowMs);
     }
 
-    /** Forgets a queue that stands as its committed offset says, unless somebody waits for it. */
+    /** Evicts a queue whose state equals its committed offset, unless a request waits on it. */
     void dropIfIdle(QueueLeases queue, long nowMs) {
         QueueClaim claim = claim(queue);
         if (queue.isIdle() && (!claim.isLeased() || !isWaitedFor(queue.topic()))) {
@@ -214,14 +214,14 @@ final class LeaseTopics {
         return claims.getOrAdd(queue.topic().group(), queue.topic().name(), queue.queueId());
     }
 
-    /** What comes back to a group's retry topic is for everybody who waits in the group. */
+    /** Every waiting request of a group also waits on the group's retry topic. */
     private boolean isWaitedFor(TopicLeases topic) {
         return !topic.waiting().isEmpty()
                 || (Names.isRetryTopic(topic.name())
                         && waitedFor(topic.group()).findAny().isPresent());
     }
 
-    /** @return the topics of the group for which somebody waits */
+    /** Returns the group's topics that have waiting requests. */
     Stream<TopicLeases> waitedFor(String group) {
         return groups.getOrDefault(group, Map.of()).values().stream()
                 .filter(topic -> !topic.waiting().isEmpty());
@@ -252,7 +252,7 @@ final class LeaseTopics {
         }
     }
 
-    /** @return who waits for something that is gone */
+    /** Applies a control record, and returns the waiting requests whose topic or group state it deleted. */
     List<LeaseWait> applied(ControlRecord record) {
         if (record instanceof LeasesForgotten forgotten) {
             TopicLeases topic = get(forgotten.group(), forgotten.topic());
@@ -287,7 +287,7 @@ final class LeaseTopics {
         }
     }
 
-    /** There may be a topic now, or more queues of it, that those who wait have not seen. */
+    /** Wakes waiting requests, because the topic was created or may have new queues. */
     private void hasMoreQueues(String name) {
         for (Map<String, TopicLeases> topics : groups.values()) {
             TopicLeases topic = topics.get(name);
@@ -315,7 +315,10 @@ final class LeaseTopics {
         return waiting;
     }
 
-    /** @return {@link LeaseAnswer#DONE} when every one was held under this handle, or done before; else why one was not */
+    /**
+     * Applies the action to each lease of the handle. Returns {@link LeaseAnswer#DONE} if all matched or were already
+     * acknowledged, otherwise a failure status.
+     */
     LeaseAnswer forEachLease(LeaseHandle handle, BiConsumer<QueueLeases, Lease> action) {
         TopicLeases topic = get(handle.queue().group(), handle.queue().topic());
         QueueLeases queue = topic == null ? null : topic.queue(handle.queue().queueId());

@@ -9,36 +9,34 @@ import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Somebody of a group who wants messages of a topic and may wait for them; it costs an object until then, not a thread.
- * {@link #committed()} says that {@link #result()} is known.
+ * A lease request that may long-poll for messages, without occupying a thread. {@link #result()} is available once
+ * {@link #committed()} is called.
  */
 public abstract class LeaseWait extends Command implements Deadlines.Timed {
-    /** Any queue of the topic. */
     public static final int ANY_QUEUE = -1;
 
-    /** What became of it. */
     public enum Result {
-        /** There is something. */
+        /** Messages were found. */
         FOUND,
-        /** There was nothing until the deadline. */
+        /** No message arrived before the deadline. */
         NOTHING,
-        /** Too many wait already. */
+        /** Too many requests are already waiting. */
         TOO_MANY_WAIT
     }
 
     /**
-     * What is wanted.
+     * The request parameters.
      *
      * @param group an existing group
-     * @param topic a topic that exists
-     * @param queueId one of its queues, or {@link #ANY_QUEUE}
-     * @param fromLatest where a group begins of which nothing is known and whose queue has lost its first message, or has one that is
-     *     not recent: at the queue's last message, or else at its first
-     * @param tagFilter passes hashes of tags; what it refuses is done for the group
-     * @param ordered whether messages of one ordering key are handed out one group after the other, in their order
-     * @param withRetries whether what came back to the group's retry topic is taken besides, of whichever topic it was
-     * @param deadlineMs until when to wait, in milliseconds since 1970; 0 not to wait
-     * @param member of which lane who asks is, or {@link LaneMember#BASE}
+     * @param topic an existing topic
+     * @param queueId a queue of the topic, or {@link #ANY_QUEUE}
+     * @param fromLatest whether a group without an offset starts at the last message instead of the first; applies
+     *     only if the queue's first message was deleted or is not recent
+     * @param tagFilter tests tag hashes; filtered-out messages count as acknowledged for the group
+     * @param ordered whether messages with the same ordering key are delivered in order, one batch at a time
+     * @param withRetries whether to also receive from the group's retry topic, regardless of the original topic
+     * @param deadlineMs the long-poll deadline in epoch milliseconds; 0 not to wait
+     * @param member the consumer's lane, or {@link LaneMember#BASE}
      */
     public record Request(
             String group,
@@ -50,7 +48,7 @@ public abstract class LeaseWait extends Command implements Deadlines.Timed {
             boolean withRetries,
             long deadlineMs,
             LaneMember member) {
-        /** What somebody of the base wants; parameters as above. */
+        /** Creates a request for a consumer without a lane. */
         public Request(
                 String group,
                 String topic,
@@ -85,20 +83,19 @@ public abstract class LeaseWait extends Command implements Deadlines.Timed {
         }
     }
 
-    /** @return what is wanted */
     public final Request request() {
         return request;
     }
 
-    /** @return what became of it, once it is answered */
+    /** Returns the result, valid after completion. */
     public final Result result() {
         return result;
     }
 
-    /** @return whether nobody is there any more to be told; such a one is dropped when it is met */
+    /** Returns whether the client has gone. Abandoned requests are removed lazily. */
     public abstract boolean isAbandoned();
 
-    /** @return whether there was something, which it now has */
+    /** Tries to satisfy the request, and returns whether messages were found. */
     abstract boolean take(TopicLeases topic, MessageSelector selector, Decision decision);
 
     @Override
@@ -118,7 +115,7 @@ public abstract class LeaseWait extends Command implements Deadlines.Timed {
         return timerId != Deadlines.NONE;
     }
 
-    /** Takes a seat in its lane, once. @return false when there are too many */
+    /** Joins the request's lane, once. Returns false if a lane limit is reached. */
     final boolean join(Lanes lanes, long nowMs) {
         if (seat == null && !request.member.isBase()) {
             seat = lanes.join(request.group, request.topic, request.member, nowMs);
@@ -127,17 +124,17 @@ public abstract class LeaseWait extends Command implements Deadlines.Timed {
         return true;
     }
 
-    /** Whether somebody of the base wants messages of the queue. */
+    /** Returns whether this is a base consumer's request that covers the queue. */
     final boolean asksFor(int queueId) {
         return request.member.isBase() && (request.queueId == ANY_QUEUE || request.queueId == queueId);
     }
 
-    /** Whether the member has said since that it wants nothing more. */
+    /** Returns whether the member has since left its lane. */
     final boolean hasLeft() {
         return seat != null && seat.isLeft();
     }
 
-    /** The search has stopped before everything was looked at, or has not. */
+    /** Records whether the last search examined everything. */
     final void searched(boolean all) {
         toSearchOn = !all;
     }
@@ -146,7 +143,7 @@ public abstract class LeaseWait extends Command implements Deadlines.Timed {
         return toSearchOn;
     }
 
-    /** Its seat in its lane; null in the base. */
+    /** Returns the lane membership; null in the base. */
     final @Nullable LaneSeat seat() {
         return seat;
     }
@@ -163,7 +160,7 @@ public abstract class LeaseWait extends Command implements Deadlines.Timed {
         }
     }
 
-    /** @param nowMs the shard's time, or a little before */
+    /** @param nowMs the shard time, or slightly earlier */
     final void endWaiting(long nowMs, Deadlines deadlines) {
         deadlines.cancel(timerId);
         timerId = Deadlines.NONE;
@@ -175,13 +172,13 @@ public abstract class LeaseWait extends Command implements Deadlines.Timed {
         }
     }
 
-    /** It is asked once more, and does not wait then. */
+    /** Ends the wait; the request runs once more without waiting. */
     final void isOver() {
         over = true;
         timerId = Deadlines.NONE;
     }
 
-    /** Refuses where the group or the topic is gone. @return whether one is */
+    /** Rejects the request if its group or topic does not exist, and returns whether it did. */
     final boolean refuseGone(ShardState state) {
         if (state.groups().get(request.group) == null) {
             refuse(Refusal.UNKNOWN_GROUP, "group: " + request.group + " (expected: one that exists)");

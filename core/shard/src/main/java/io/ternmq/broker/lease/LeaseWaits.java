@@ -13,12 +13,9 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/**
- * The requests to take messages by lease: who gets some at once, who waits for them, and who is served when some come. Shard thread
- * only.
- */
+/** Serves lease requests: immediately if messages are available, otherwise by long polling. Shard thread only. */
 final class LeaseWaits {
-    /** So many requests wait for messages at most; one more is told so. */
+    /** Further requests end with {@code TOO_MANY_WAIT}. */
     private static final int WAITING_MAX = 200_000;
 
     private final LeaseTopics topics;
@@ -39,12 +36,12 @@ final class LeaseWaits {
         this.selector = selector;
     }
 
-    /** From now on nobody gets anything. */
+    /** Stops all further delivery. */
     void stop() {
         stopped = true;
     }
 
-    /** A message was appended; those who wait for it are asked once it is committed. */
+    /** Schedules the queue's waiting requests to run after the appended message is committed. */
     void messageAppended(int queueNo) {
         appendedUnseen = true;
         if (waitingCount > 0) {
@@ -52,17 +49,17 @@ final class LeaseWaits {
         }
     }
 
-    /** What was appended is committed by now. */
+    /** Records that all earlier appends are committed. */
     void seeAppended() {
         appendedUnseen = false;
     }
 
-    /** @return whether {@link #serve} has something to do */
+    /** Returns whether {@link #serve} has work to do. */
     boolean hasNews() {
         return !news.isEmpty() || !over.isEmpty();
     }
 
-    /** What comes back to a group's retry topic is for everybody who waits in the group. */
+    /** Schedules a topic's waiting requests. A retry topic wakes all waiting requests of its group. */
     void cameTo(TopicLeases topic) {
         if (Names.isRetryTopic(topic.name())) {
             topics.waitedFor(topic.group()).forEach(TopicLeases::hasNews);
@@ -74,7 +71,7 @@ final class LeaseWaits {
         }
     }
 
-    /** Answers those whose time is over, and gives others what has come. @return how many were looked at */
+    /** Completes expired requests and serves those with new messages. Returns the number examined. */
     int serve(Consumer<Command> executor) {
         int count = 0;
         for (LeaseWait wait = over.poll(); wait != null; wait = over.poll()) {
@@ -97,7 +94,7 @@ final class LeaseWaits {
             LeaseWait wait = topic.waiting().remove();
             executor.accept(wait);
             if (gotNothingOfAll(wait)) {
-                break; // what he does not get, the others do not get either
+                break; // the remaining requests would find nothing either
             }
         }
         return count;
@@ -110,7 +107,7 @@ final class LeaseWaits {
             LeaseWait wait = topic.waiting().remove();
             String lane = wait.request().member().lane();
             if (served.contains(lane)) {
-                topic.waiting().add(wait); // one of the lane got nothing already
+                topic.waiting().add(wait); // another request of this lane already found nothing
                 continue;
             }
             executor.accept(wait);
@@ -127,7 +124,7 @@ final class LeaseWaits {
                 && wait.request().queueId() == LeaseWait.ANY_QUEUE;
     }
 
-    /** Gives a request what there is, or lets it wait. */
+    /** Serves a request or parks it. */
     void decide(LeaseWait wait, Decision decision) {
         if (wait.isWaiting()) {
             wait.endWaiting(decision.nowMs(), deadlines);
@@ -177,11 +174,11 @@ final class LeaseWaits {
         topic.waiting().add(wait);
         decision.postpone(wait);
         if (appendedUnseen || wait.isToSearchOn()) {
-            topic.hasNews(); // perhaps there: what this round has appended is not seen before its end
+            topic.hasNews(); // check again: this iteration's appends become visible only after it ends
         }
     }
 
-    /** Its time has come, or what it waits at is gone: it is answered in the next round. */
+    /** Ends a wait that expired or whose topic or group was deleted. The request completes in the next iteration. */
     void isOver(LeaseWait wait) {
         TopicLeases topic = topics.get(wait.request().group(), wait.request().topic());
         if (topic != null) {
@@ -190,7 +187,7 @@ final class LeaseWaits {
         end(wait);
     }
 
-    /** Ends the waits of clients that have gone. @return how many */
+    /** Ends the waits of clients that have gone, and returns their count. */
     int endAbandoned() {
         int before = waitingCount;
         topics.forEach(topic -> {
@@ -218,7 +215,7 @@ final class LeaseWaits {
         over.add(wait);
     }
 
-    /** @return everybody who waits; the shard will not serve them any more */
+    /** Removes and returns all waiting requests. */
     List<Command> takeAll() {
         List<Command> all = new ArrayList<>(over);
         over.clear();

@@ -25,15 +25,12 @@ import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
-/**
- * All leases of a shard. Commands to take, acknowledge and change leases are made by any thread; everything else belongs
- * to the shard thread.
- */
+/** All leases of a shard. Any thread may create the commands; everything else is for the shard thread only. */
 public final class Leases {
-    /** What nobody takes from any more is forgotten by then. */
+    /** Idle queues are evicted at this interval. */
     private static final long SWEEP_INTERVAL_MS = 60_000;
 
-    /** For a list so many open messages are looked at: others wait for the shard meanwhile. */
+    /** The maximum in-flight messages examined for a listing, which blocks the shard. */
     private static final int LISTED_MAX = 20_000;
 
     private final ShardState state;
@@ -52,11 +49,11 @@ public final class Leases {
     private long sweepMs;
 
     /**
-     * Knows none until {@link #begin}.
+     * Starts empty until {@link #begin}.
      *
-     * @param claims who has which queue
-     * @param openMax how many messages all groups together may have open
-     * @param isReplicated whether another node takes over after a crash, while consumers keep running: see {@link QueueNotes}
+     * @param openMax the in-flight message limit across all groups
+     * @param isReplicated whether another node takes over after a crash while consumers keep running; see
+     *     {@link QueueNotes}
      */
     public Leases(
             CommitLog log,
@@ -78,76 +75,80 @@ public final class Leases {
         this.overfull = new OverfullLeases(log, state, openMessages);
     }
 
-    // ---------------------------------------------------------------- any thread
 
-    /** Lets somebody say of a position in the log whether a message there is recent: groups that begin at the end begin there if it is. */
+    /**
+     * Sets the test of whether a log position is recent. A group starting from the latest offset reads the whole queue
+     * if its first message is recent.
+     */
     public void recentBy(LongPredicate recent) {
         topics.recentBy(recent);
     }
 
-    /** The messages of these leases are done, each that is still held under this handle. */
+    /** Acknowledges the messages still held under the handle. */
     public Command acknowledge(LeaseHandle handle, Outcome<LeaseAnswer> outcome) {
         return new StateCommand<>(true, d -> acknowledge(handle, d), outcome);
     }
 
     /**
-     * Gives a lease another deadline: its holder goes on working, or wants the message to be handed out again by then.
+     * Changes a lease's deadline, to extend processing or to schedule redelivery.
      *
      * @param invisibleMs from now; at least 1
-     * @param outcome what was said, and the new pop time: handles with the old one are worth nothing any more
+     * @param outcome receives the status and the new pop time, which invalidates earlier handles
      */
     public Command change(LeaseHandle handle, long invisibleMs, Outcome<ChangedLease> outcome) {
         return new StateCommand<>(true, d -> change(handle, invisibleMs, d), outcome);
     }
 
     /**
-     * The consumer that holds a message could not handle it and wants it to be retried after a while. When that is long, the message moves to
-     * the disk and comes back through the group's retry topic, and the handle is worth nothing any more.
+     * Nacks a message for retry after a delay. With a long delay, the message moves to disk and returns through the
+     * group's retry topic, and the handle becomes invalid.
      *
      * @param delayMs from now; at least 1
-     * @param retryMax how often it is tried again at most, where that is more than its group says
-     * @param outcome as of {@link #change}
+     * @param retryMax the retry limit, if higher than the group's
+     * @param outcome as for {@link #change}
      */
     public Command tryAgain(LeaseHandle handle, long delayMs, int retryMax, Outcome<ChangedLease> outcome) {
         return new StateCommand<>(true, d -> tryAgain(handle, delayMs, retryMax, d), outcome);
     }
 
-    /** These were handed out and did not arrive: they are handed out again after a while, and that was no attempt. */
+    /**
+     * Releases messages that never reached the consumer. They are redelivered after the delay, and this delivery does
+     * not count as an attempt.
+     */
     public Command takeBack(LeaseHandle handle, long delayMs, Outcome<LeaseAnswer> outcome) {
         return new StateCommand<>(
                 true, d -> settle(handle, d, (queue, lease) -> queue.takeBack(lease, d.nowMs() + delayMs)), outcome);
     }
 
     /**
-     * These were handed out and are for those who take from another topic, as what came back to a group's retry topic may be: they
-     * get them at once, nobody else does any more, and that was no attempt.
+     * Reserves leased messages for the consumers of another topic, as needed for the group's shared retry topic. They
+     * become available immediately, and this delivery does not count as an attempt.
      */
     public Command handOver(LeaseHandle handle, String topic, Outcome<LeaseAnswer> outcome) {
         return new StateCommand<>(
                 true, d -> settle(handle, d, (queue, lease) -> queue.handOver(lease, topic, d.nowMs())), outcome);
     }
 
-    /** These were handed out and nobody shall try them again: they become dead letters, and that was no attempt. */
+    /** Dead-letters leased messages without counting this delivery as an attempt. */
     public Command giveUp(LeaseHandle handle, Outcome<LeaseAnswer> outcome) {
         return new StateCommand<>(
                 true, d -> settle(handle, d, (queue, lease) -> queue.giveUp(lease, d.nowMs())), outcome);
     }
 
     /**
-     * Their holder gives these up: they become dead letters, with the attempt that it had.
+     * Dead-letters messages at their consumer's request, counting this attempt.
      *
-     * @param failure why, in one line; empty for no reason
+     * @param failure a one-line reason, or empty
      */
     public Command bury(LeaseHandle handle, String failure, Outcome<LeaseAnswer> outcome) {
         return new StateCommand<>(true, d -> settle(handle, d, (queue, lease) -> queue.bury(lease, failure)), outcome);
     }
 
     /**
-     * A member will ask for nothing more: it keeps the lane that it was in alive no longer. What it holds stays with it until its
-     * leases end.
+     * Removes a member from all its lanes. Its leases remain valid until they end.
      *
-     * @param member as it called itself when it asked: {@link LaneMember#name}
-     * @param outcome whether the group has no such member any more; it is always so
+     * @param member the {@link LaneMember#name} used in its requests
+     * @param outcome always receives true
      */
     public Command leave(String group, String member, Outcome<Boolean> outcome) {
         return new StateCommand<>(
@@ -160,11 +161,9 @@ public final class Leases {
     }
 
     /**
-     * A member will ask for nothing more of one topic in one lane: it keeps that one alive no longer. What it holds stays with it
-     * until its leases end.
+     * Removes a member from one lane of one topic. Its leases remain valid until they end.
      *
-     * @param member as it called itself when it asked, and its lane
-     * @param outcome whether the lane has no such member any more; it is always so
+     * @param outcome always receives true
      */
     public Command leaveLane(String group, String topic, LaneMember member, Outcome<Boolean> outcome) {
         return new StateCommand<>(
@@ -177,19 +176,20 @@ public final class Leases {
     }
 
     /**
-     * A member that shares its group's queues wants to read one by offset, which is not its own: it gets it from any other such
-     * member, and from those who take by lease once they have gone.
+     * Assigns a queue to a pull consumer. The queue is taken from another pull consumer immediately, and from lease
+     * consumers once they are inactive.
      *
-     * @param outcome whether the queue is the member's now; else it may ask again a little later
+     * @param outcome whether the member now owns the queue; if not, it may retry shortly
      */
     public Command giveToReader(QueueRef queue, Connection member, Outcome<Boolean> outcome) {
         return new StateCommand<>(false, d -> readers.give(queue, member, d), outcome);
     }
 
     /**
-     * Whoever held messages when the shard was closed, or its process lost, is gone: they are handed out again at once.
+     * Redelivers immediately the messages held when the shard shut down or crashed, for use when their consumers are
+     * known to be gone.
      *
-     * @param outcome whether nobody holds them any more; it is always so
+     * @param outcome always receives true
      */
     public Command releaseHeld(Outcome<Boolean> outcome) {
         return new StateCommand<>(
@@ -202,10 +202,10 @@ public final class Leases {
     }
 
     /**
-     * Nothing is handed out any more before the next start: whoever asks gets nothing. For who is about to close connections, with which
-     * answers would be lost, and their messages out of sight as long as a lease.
+     * Stops delivery until the next start. Use before closing connections, when a lost response would hide its
+     * messages for a whole lease.
      *
-     * @param outcome whether it is so
+     * @param outcome always receives true
      */
     public Command stopHandingOut(Outcome<Boolean> outcome) {
         return new StateCommand<>(
@@ -217,7 +217,7 @@ public final class Leases {
                 outcome);
     }
 
-    /** Lists the open messages of a group, of any topic, those first that were handed out first; at most so many. */
+    /** Lists up to {@code countMax} in-flight messages of a group across all topics, oldest delivery first. */
     public Command list(String group, int countMax, Outcome<List<OpenLease>> outcome) {
         return new StateCommand<>(
                 false,
@@ -232,7 +232,7 @@ public final class Leases {
                 outcome);
     }
 
-    /** Tells how a message stands that a group takes by lease. The answer is empty when it is not open. */
+    /** Looks up a message's lease. The result is empty if the message is not in flight. */
     public Command find(QueueRef queue, long offset, Outcome<Optional<OpenLease>> outcome) {
         return new StateCommand<>(
                 false,
@@ -245,7 +245,7 @@ public final class Leases {
                 outcome);
     }
 
-    /** Tells before which offset all messages were handed out to a group; 0 when it takes nothing of the queue by lease. */
+    /** Finds the first offset never delivered to the group; 0 if the group does not lease the queue. */
     public Command handedOutUpTo(QueueRef queue, Outcome<Long> outcome) {
         return new StateCommand<>(
                 false,
@@ -257,12 +257,12 @@ public final class Leases {
                 outcome);
     }
 
-    /** Counts the open messages of all groups. */
+    /** Counts the in-flight messages of all groups. */
     public Command countOpen(Outcome<Integer> outcome) {
         return new StateCommand<>(false, d -> openMessages.count(), outcome);
     }
 
-    /** Counts who waits for messages of a topic. */
+    /** Counts a group's waiting requests on a topic. */
     public Command countWaiting(String group, String topic, Outcome<Integer> outcome) {
         return new StateCommand<>(
                 false,
@@ -273,35 +273,34 @@ public final class Leases {
                 outcome);
     }
 
-    // ---------------------------------------------------------------- shard thread
 
     /**
-     * Moves messages that wait for a retry to the disk where the log has more open ones than fit the heap; before {@link #begin}.
+     * Moves in-flight messages to retry topics if the log has more than fit the heap. Call before {@link #begin}.
      *
-     * @param hasMoved whether a call before has moved some
-     * @return whether some were moved: then it is to be called again once that is committed
+     * @param hasMoved whether an earlier call moved any
+     * @return whether any were moved; if so, commit and call again
      */
     public boolean makeRoom(boolean hasMoved, Consumer<Command> executor) {
         return overfull.moveSome(hasMoved, executor);
     }
 
-    /** Goes on as the log remembers it; before the first round. */
+    /** Restores the persisted state. Call before the first iteration. */
     public void begin(long nowMs) {
         lanes.restore(state.settings(), nowMs);
         state.leases().forEach(noted -> topics.restore(noted, state, nowMs));
     }
 
-    /** A message was appended; those who wait for it are asked once it is committed. */
+    /** Schedules the queue's waiting requests to run after the appended message is committed. */
     public void messageAppended(int queueNo) {
         waits.messageAppended(queueNo);
     }
 
-    /** State has changed: what hung on it goes, too. */
+    /** Updates the leases and waiting requests that depend on an applied record. */
     public void applied(ControlRecord record) {
         topics.applied(record).forEach(waits::isOver);
     }
 
-    /** Does what has come due, and gives those who wait what has come. @return how much was done */
+    /** Handles expired deadlines and serves waiting requests. Returns the amount of work done. */
     public int serve(long nowMs, Consumer<Command> executor) {
         waits.seeAppended();
         if (nowMs >= sweepMs) {
@@ -313,12 +312,12 @@ public final class Leases {
         return count + failedMessages.decide(nowMs, executor);
     }
 
-    /** @return everybody who waits; the shard will not serve them any more */
+    /** Removes and returns all waiting requests. */
     public List<Command> takeWaiting() {
         return waits.takeAll();
     }
 
-    /** @return when {@link #serve} wants to be called, in milliseconds since 1970 */
+    /** Returns when {@link #serve} is next due, in epoch milliseconds. */
     public long nextMs(long nowMs) {
         if (waits.hasNews() || !failedMessages.isEmpty()) {
             return nowMs;
@@ -326,17 +325,17 @@ public final class Leases {
         return deadlines.isEmpty() ? Long.MAX_VALUE : nowMs + Deadlines.TICK_MS;
     }
 
-    /** @return whether something is to be noted in the log */
+    /** Returns whether there are changes to persist. */
     public boolean isChanged() {
         return !changed.isEmpty() || lanes.isChanged();
     }
 
-    /** Nothing more is handed out before the next start, which need not hide what somebody might have been given meanwhile. */
+    /** Marks a clean shutdown, so that the next start need not hide messages that might have been delivered. */
     public void end() {
         topics.forEachQueue(QueueLeases::end);
     }
 
-    /** What has changed becomes records. */
+    /** Submits commands that persist the changes. */
     public void note(Consumer<Command> executor) {
         if (lanes.isChanged()) {
             executor.accept(new InternalCommand(decision -> {
@@ -356,7 +355,7 @@ public final class Leases {
 
     private void note(QueueLeases queue, Decision decision) {
         if (!decision.hasRoom(queue.noteBytes())) {
-            changed.add(queue); // it stays so until then
+            changed.add(queue); // stays dirty until space is available
             return;
         }
         TopicLeases topic = queue.topic();
@@ -372,17 +371,17 @@ public final class Leases {
         }
     }
 
-    /** @return the heap estimate of leased queues and open messages, in bytes */
+    /** Returns the estimated heap size of leased queues and in-flight messages. */
     public long heapBytes() {
         return topics.heapBytes();
     }
 
-    /** @return the heap estimate of the requests that wait for messages, in bytes */
+    /** Returns the estimated heap size of waiting requests. */
     public long waitingBytes() {
         return waits.waitingBytes();
     }
 
-    /** Ends the waits of clients that have gone. @return how many */
+    /** Ends the waits of clients that have gone, and returns their count. */
     public int endAbandonedWaits() {
         return waits.endAbandoned();
     }
@@ -400,7 +399,6 @@ public final class Leases {
         return deadlines;
     }
 
-    /** Whether the topic's queues stand for priorities. */
     boolean isPrioritized(String topicName) {
         Topic topic = state.topics().get(topicName);
         return topic != null && topic.isPrioritized();
@@ -410,7 +408,7 @@ public final class Leases {
         return lanes;
     }
 
-    /** What was its consumers' is the base's now. */
+    /** Wakes base consumers, which now receive the lane's messages. */
     private void laneEnded(Lane.LaneKey lane) {
         TopicLeases topic = topics.get(lane.group(), lane.topic());
         if (topic != null) {
@@ -435,10 +433,6 @@ public final class Leases {
         return isReplicated;
     }
 
-    /**
-     * Applies a consumer's request to its leases. In a cluster, a change to a lease whose deadline is in the log is recorded before the
-     * response: if it were lost, the next leader would hide the message until that deadline.
-     */
     private LeaseAnswer settle(LeaseHandle handle, Decision decision, BiConsumer<QueueLeases, Lease> action) {
         if (!isReplicated) {
             return topics.forEachLease(handle, action);

@@ -18,9 +18,12 @@ import java.util.Map;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
-/** Chooses what a request gets: what comes back before what is new, the queues in turn or by priority. Shard thread only. */
+/**
+ * Selects the messages for a request: redeliveries before new messages, and queues round-robin or by priority. Shard
+ * thread only.
+ */
 final class MessageSelector {
-    /** What came back to the group's retry topic has its turn first each so many requests, and else what is left over. */
+    /** The retry topic is served first on every n-th request, and otherwise fills the remaining capacity. */
     private static final int RETRIES_FIRST_EACH = 5;
 
     private static final int ENTRIES_AT_ONCE = 256;
@@ -39,7 +42,7 @@ final class MessageSelector {
                 log.queues(), new IndexEntries(ENTRIES_AT_ONCE), new IndexEntries(1), new Routing(log));
     }
 
-    /** @return whether something was handed out */
+    /** Returns whether any message was delivered. */
     boolean take(TakeMessages command, TopicLeases topic, Decision decision) {
         HandOut handOut = new HandOut(command.terms(), Math.max(decision.nowMs(), topic.popTimeMinMs()));
         boolean whole = false;
@@ -48,7 +51,7 @@ final class MessageSelector {
             whole = true;
             return isFound;
         } finally {
-            if (!whole) { // the request is refused: others get what was chosen by then
+            if (!whole) { // the request failed: release the selected messages to other consumers
                 handOut.leases().forEach(lease -> lease.queue().putBack(lease));
             }
         }
@@ -84,7 +87,7 @@ final class MessageSelector {
         return id == null ? null : new Attempt(topic.group(), topic.name(), id);
     }
 
-    /** @return whether there is something that could be handed out, whatever its tag */
+    /** Returns whether any message is deliverable, ignoring tags. */
     boolean hasSome(AwaitLeasable command, TopicLeases topic, Decision decision) {
         Search search = search(command.request(), tagHash -> true);
         if (hasSome(search, topic, command.request(), decision)) {
@@ -115,7 +118,7 @@ final class MessageSelector {
         return new Search(request.topic(), request.member().lane(), tagFilter, sources);
     }
 
-    /** @return what came back to the group, where that is wanted besides; else null */
+    /** Returns the state of the group's retry topic if the request includes retries, otherwise null. */
     private @Nullable TopicLeases retries(LeaseWait.Request request, Decision decision) {
         String retryTopic = Names.retryTopic(request.group());
         boolean isWanted = request.withRetries() && !retryTopic.equals(request.topic());
@@ -170,7 +173,7 @@ final class MessageSelector {
         }
     }
 
-    /** One ordering key at a time: what becomes of it holds up no other. */
+    /** Selects one ordering key per request, so that a failure blocks no other key. */
     private static void chooseOrdered(HandOut handOut, Search search, List<QueueLeases> queues) {
         for (QueueLeases queue : queues) {
             if (!handOut.isEmpty()) {
@@ -182,7 +185,7 @@ final class MessageSelector {
         }
     }
 
-    /** The queues in turn: another one is the first each time. */
+    /** Returns the queues in round-robin order. */
     private List<QueueLeases> queues(TopicLeases topicLeases, LeaseWait.Request request, Decision decision) {
         Topic topic = decision.state().topics().get(topicLeases.name());
         int first = topic == null ? 0 : topicLeases.nextRotation(topic.queueCount());

@@ -9,8 +9,8 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Which lanes are open, as the log remembers it: a setting each, written within a second after the lane opens or ends. A start
- * gives those lanes time to come back. Shard thread only.
+ * Persists the active lanes, one setting each, within a second of a change. After a restart, their consumers get time
+ * to reconnect. Shard thread only.
  */
 final class NotedLanes {
     private static final String NAMESPACE = "TERN_LANES";
@@ -19,7 +19,7 @@ final class NotedLanes {
 
     private final Set<LaneKey> changed = new LinkedHashSet<>();
 
-    /** The lane has opened, or ended. */
+    /** Records that the lane opened or ended. */
     void changed(LaneKey lane) {
         changed.add(lane);
     }
@@ -28,7 +28,6 @@ final class NotedLanes {
         return changed.isEmpty();
     }
 
-    /** What has changed becomes records. */
     void note(Lanes lanes, Decision decision) {
         Settings settings = decision.state().settings();
         for (LaneKey lane : changed) {
@@ -43,7 +42,7 @@ final class NotedLanes {
         changed.clear();
     }
 
-    /** Hands over what the log remembers. */
+    /** Passes each persisted lane to the action. */
     static void forEach(Settings settings, Consumer<LaneKey> action) {
         settings.forEach((key, value) -> {
             String[] names = key.key().split(String.valueOf(SEPARATOR), 3);

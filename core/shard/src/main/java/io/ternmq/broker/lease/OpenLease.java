@@ -4,16 +4,12 @@ import io.ternmq.protocol.message.HostAddress;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A message that a group was given and has not done, as operators see it.
+ * An in-flight message, as shown to operators.
  *
- * @param topic its topic
- * @param queueId its queue
- * @param offset its offset there
- * @param attempts how often it was handed out
- * @param standing what happens to it
- * @param sinceMs when it was handed out last, in milliseconds since 1970; 0 when that was before a restart
- * @param untilMs when others may get it, while it is held or delayed
- * @param holder who was given it last; null when that was before a restart
+ * @param attempts the delivery count
+ * @param sinceMs the last delivery time in epoch milliseconds; 0 if it preceded a restart
+ * @param untilMs when a held or delayed message becomes visible again
+ * @param holder the last consumer; null if the delivery preceded a restart
  */
 public record OpenLease(
         String topic,
@@ -24,15 +20,14 @@ public record OpenLease(
         long sinceMs,
         long untilMs,
         @Nullable HostAddress holder) {
-    /** What happens to an open message. */
     public enum Standing {
-        /** A consumer works on it. */
+        /** A consumer is processing the message. */
         HELD,
-        /** It failed, or its consumer has asked for more time: it is handed out again later. */
+        /** The message failed or its lease was extended; it will be redelivered later. */
         DELAYED,
-        /** It can be handed out again. */
+        /** Available for redelivery. */
         READY,
-        /** It is about to leave the queue: done in order with others, or as a dead letter. */
+        /** About to be closed, either with earlier messages of its ordering key or as a dead letter. */
         ENDING
     }
 }

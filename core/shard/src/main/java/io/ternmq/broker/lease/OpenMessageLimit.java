@@ -7,14 +7,15 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Bounds the open messages of all groups together, since each takes heap. A group may open more while it has fewer than are still free: one
- * group alone gets half of all, two get a third each. So whatever a group does, there is room for the others. Shard thread only.
+ * Bounds the in-flight messages of all groups, because each uses heap. A group may receive more only while its own
+ * count is below the remaining capacity: one group gets at most half, two get a third each. No group can therefore
+ * starve the others. Shard thread only.
  */
 final class OpenMessageLimit {
-    /** Those who found no room are asked again once so many messages are done, or none of their group is left. */
+    /** Blocked requests are retried after this many messages are closed, or when their group has none in flight. */
     private static final int WAKE_COUNT = 256;
 
-    /** The heap estimate of one open message. */
+    /** The estimated heap size of one in-flight message. */
     static final int MESSAGE_BYTES = 250;
 
     private final int countMax;
@@ -22,7 +23,6 @@ final class OpenMessageLimit {
     private int count;
     private long budgetCountMax = Long.MAX_VALUE;
 
-    /** @param countMax how many messages may be open at once */
     OpenMessageLimit(int countMax) {
         this.countMax = countMax;
     }
@@ -31,12 +31,11 @@ final class OpenMessageLimit {
         return countMax;
     }
 
-    /** @return the open messages of all groups */
     int count() {
         return count;
     }
 
-    /** Lowers the limit to what the memory budget has left, until the next call. */
+    /** Lowers the limit to what the memory budget allows, until the next call. */
     void limitBy(long availableBytes) {
         budgetCountMax = count + availableBytes / MESSAGE_BYTES;
     }
@@ -45,18 +44,20 @@ final class OpenMessageLimit {
         return groups.computeIfAbsent(group, name -> new OfGroup());
     }
 
-    /** The group takes nothing by lease any more. */
+    /** Removes a group that no longer consumes by lease. */
     void forget(String group) {
         groups.remove(group);
     }
 
-    /** The open messages of one group. */
+    /** The in-flight count of one group. */
     final class OfGroup {
         private final Set<TopicLeases> refused = new LinkedHashSet<>();
         private int ownCount;
         private int closedSinceRefusal;
 
-        /** @return whether one more may be opened; where not, those who wait for messages of the topic are asked again later */
+        /**
+         * Returns whether one more message may be in flight; if not, the topic's waiting requests are retried later.
+         */
         boolean hasRoom(TopicLeases topic) {
             if (ownCount < Math.min(countMax, budgetCountMax) - count) {
                 return true;

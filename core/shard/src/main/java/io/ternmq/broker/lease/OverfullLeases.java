@@ -18,11 +18,12 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Makes the open messages of a log fit before the first of them takes heap: there are too many when the heap is smaller now, or when the log
- * was written by a version that knew no limit. They move to their groups' retry topics. Shard thread only.
+ * At recovery, moves excess in-flight messages to their groups' retry topics before they are loaded onto the heap.
+ * There can be too many if the heap is smaller than before, or if a version without the limit wrote the log. Shard
+ * thread only.
  */
 final class OverfullLeases {
-    /** One command moves so many at most. */
+    /** Limits per command. */
     private static final int COUNT_MAX = 1_024;
 
     private static final long BYTES_MAX = 1024 * 1024;
@@ -37,7 +38,7 @@ final class OverfullLeases {
         this.limit = limit;
     }
 
-    /** Hands over a command that moves some, once there are more than fit. @return whether there was something to move */
+    /** Submits a command that moves some messages if the limit is exceeded, and returns whether any were moved. */
     boolean moveSome(boolean isBegun, Consumer<Command> executor) {
         long countMax = isBegun ? limit.countMax() / 2 : limit.countMax();
         if (state.leases().openCount() <= countMax) {

@@ -15,11 +15,11 @@ import org.agrona.collections.Long2ObjectHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The leases that one group has of one queue: its open messages, and what becomes of each. Which of them a consumer gets is decided by {@link
- * QueueSelection}. Shard thread only.
+ * One group's leases in one queue: the in-flight messages and their state transitions. {@link QueueSelection} chooses
+ * which of them a consumer gets. Shard thread only.
  */
 final class QueueLeases implements LeasedQueue {
-    /** So many messages of a queue are open at most; further ones wait until some are done. */
+    /** The in-flight limit per queue; delivery of new messages pauses when it is reached. */
     static final int OPEN_MAX = 8_192;
 
     private final TopicLeases topic;
@@ -37,7 +37,7 @@ final class QueueLeases implements LeasedQueue {
     private long handedOutMs;
     private boolean changed;
 
-    /** @param floorOffset everything before is done */
+    /** @param floorOffset the committed offset */
     QueueLeases(TopicLeases topic, int queueId, int queueNo, long floorOffset) {
         this.topic = topic;
         this.queueId = queueId;
@@ -65,22 +65,22 @@ final class QueueLeases implements LeasedQueue {
         return selection;
     }
 
-    /** A consumer of the base wants messages of it. */
+    /** Records a base consumer's request. */
     void asked(long nowMs) {
         askedMs = nowMs;
     }
 
-    /** When a consumer of the base wanted messages of it last. */
+    /** Returns the time of the last request by a base consumer. */
     long askedMs() {
         return askedMs;
     }
 
-    /** Whether a consumer works on a message of it. */
+    /** Returns whether a consumer is processing any of the messages. */
     boolean isInHands(long nowMs) {
         return open.values().stream().anyMatch(lease -> lease.isInHands(nowMs));
     }
 
-    /** Whether messages of it were handed out since then, or one is delayed. */
+    /** Returns whether a message was delivered since the given time, or is delayed. */
     boolean isWorkedOn(long sinceMs) {
         return handedOutMs > sinceMs || open.values().stream().anyMatch(lease -> lease.state() == Lease.State.DELAYED);
     }
@@ -92,12 +92,12 @@ final class QueueLeases implements LeasedQueue {
                 .count();
     }
 
-    /** Its open messages, without order. */
+    /** Returns the in-flight messages, unordered. */
     Stream<Lease> open() {
         return open.values().stream();
     }
 
-    /** What is done of it by now; what becomes a dead letter is. */
+    /** Returns the acknowledged offsets, including messages about to be dead-lettered. */
     DoneOffsets done() {
         long[] undone = open.values().stream()
                 .filter(lease -> lease.state() != Lease.State.EXHAUSTED)
@@ -107,7 +107,7 @@ final class QueueLeases implements LeasedQueue {
         return new DoneOffsets(nextOffset, undone);
     }
 
-    /** What was left open before that is done, too. */
+    /** Also closes the in-flight messages before the offset. */
     @Override
     public void passed(long offset) {
         open.values().stream().filter(lease -> lease.offset() < offset).toList().forEach(this::close);
@@ -116,12 +116,12 @@ final class QueueLeases implements LeasedQueue {
         }
     }
 
-    /** Everything before is done. */
+    /** Returns the committed offset: everything before it is acknowledged. */
     long floorOffset() {
         return floorOffset;
     }
 
-    /** The first offset that was never handed out. */
+    /** Returns the first offset that was never delivered. */
     long nextOffset() {
         return nextOffset;
     }
@@ -135,9 +135,11 @@ final class QueueLeases implements LeasedQueue {
         return open.get(offset);
     }
 
-    // ---------------------------------------------------------------- restarts
 
-    /** Goes on as the log says. What consumers may still work on stays hidden until their leases are over. */
+    /**
+     * Restores the persisted state. Messages that consumers may still be processing stay invisible until their leases
+     * expire.
+     */
     void restore(QueueStanding noted, long lastOffset, long nowMs) {
         notes.restore(noted);
         nextOffset = Math.max(nextOffset, Math.min(noted.nextOffset(), lastOffset));
@@ -145,7 +147,7 @@ final class QueueLeases implements LeasedQueue {
         long handedOutEnd = Math.min(noted.markOffset(), lastOffset);
         while (nextOffset < handedOutEnd && hasRoom()) {
             if (!open.containsKey(nextOffset)) {
-                reopen(new OpenMessage(nextOffset, 0, 0), false, nowMs); // perhaps nobody ever had it
+                reopen(new OpenMessage(nextOffset, 0, 0), false, nowMs); // may never have been delivered
             }
             nextOffset++;
         }
@@ -164,19 +166,18 @@ final class QueueLeases implements LeasedQueue {
         }
     }
 
-    /** No consumer that held a message before the start is there any more. */
+    /** Expires the leases held since before the restart, whose consumers are gone. */
     void releaseHeld() {
         open.values().stream().filter(Lease::isHeldSinceBefore).toList().forEach(this::expired);
     }
 
-    // ---------------------------------------------------------------- new messages
 
-    /** @return whether one more message may be opened */
+    /** Returns whether one more message may be in flight. */
     boolean hasRoom() {
         return open.size() < OPEN_MAX && topic.openMessages().hasRoom(topic);
     }
 
-    /** Opens the next message, or a later one when those before it are done. */
+    /** Starts tracking a new message; skipped offsets before it count as acknowledged. */
     Lease open(long offset) {
         Lease lease = new Lease(this, offset);
         put(lease);
@@ -191,7 +192,7 @@ final class QueueLeases implements LeasedQueue {
         }
     }
 
-    /** Everything from the next message up to this offset is done. */
+    /** Treats all messages from the next offset up to the given one as acknowledged. */
     void skipTo(long offset) {
         nextOffset = offset;
         if (open.isEmpty()) {
@@ -201,10 +202,10 @@ final class QueueLeases implements LeasedQueue {
     }
 
     /**
-     * Consumers got messages.
+     * Registers a delivery.
      *
-     * @param leases they are held already
-     * @return what must be recorded first, or null
+     * @param leases already in the held state
+     * @return the state to persist before responding, or null
      */
     @Nullable
     QueueStanding handedOut(List<Lease> leases, long leaseMs) {
@@ -213,9 +214,9 @@ final class QueueLeases implements LeasedQueue {
         return notes.handedOut(leases, leaseMs);
     }
 
-    // ---------------------------------------------------------------- what becomes of an open message
+    // ---------------------------------------------------------------- state transitions
 
-    /** Its consumer says that it is done. In order it is so only once all before it of its key are. */
+    /** Acknowledges a message. In ordered mode, it is closed only after all earlier messages of its key. */
     void acknowledge(Lease lease) {
         if (chains == null || chains.isFirst(lease)) {
             close(lease);
@@ -225,7 +226,7 @@ final class QueueLeases implements LeasedQueue {
         }
     }
 
-    /** The message is done. */
+    /** Closes a lease and unblocks its successors. */
     void close(Lease lease) {
         Lease next = closeOne(lease);
         while (next != null && next.state() == Lease.State.ACKNOWLEDGED) {
@@ -236,7 +237,7 @@ final class QueueLeases implements LeasedQueue {
         }
     }
 
-    /** @return who is first of its ordering key now because this one was; or null */
+    /** Returns the new head of the ordering key's chain if the lease was the head, otherwise null. */
     private @Nullable Lease closeOne(Lease lease) {
         lease.moveTo(Lease.State.CLOSED, topic.deadlines());
         if (open.remove(lease.offset()) != null) {
@@ -246,7 +247,7 @@ final class QueueLeases implements LeasedQueue {
             notes.closed(lease.offset());
         }
         if (open.size() == OPEN_MAX - 1) {
-            topic.hasNews(); // there is room again for what comes next
+            topic.hasNews(); // the queue is below its in-flight limit again
         }
         audiences.assign(lease, Audience.UNREAD);
         if (lease.offset() == floorOffset) {
@@ -256,7 +257,6 @@ final class QueueLeases implements LeasedQueue {
         return chains == null ? null : chains.remove(lease);
     }
 
-    /** A lease came to its deadline. */
     void expired(Lease lease) {
         if (lease.isExhausted(topic.retryMax())) {
             exhaust(lease);
@@ -266,20 +266,20 @@ final class QueueLeases implements LeasedQueue {
         touch();
     }
 
-    /** It did not arrive: that was no attempt. */
+    /** Reverts a delivery that never reached the consumer, without counting an attempt. */
     void takeBack(Lease lease, long visibleMs) {
         lease.takeBack(visibleMs, topic.deadlines());
         touch();
     }
 
-    /** It did not arrive, and whoever is next may have it at once: that was no attempt. */
+    /** Reverts a delivery without counting an attempt, and makes the message available immediately. */
     void comesBack(Lease lease) {
         lease.uncount();
         makeReady(lease);
         touch();
     }
 
-    /** It was chosen for somebody who is not given anything. */
+    /** Releases a message selected for a request that then failed. */
     void putBack(Lease lease) {
         if (lease.state() == Lease.State.HELD) {
             comesBack(lease);
@@ -289,8 +289,8 @@ final class QueueLeases implements LeasedQueue {
     }
 
     /**
-     * It did not arrive, as it is for the consumers of another topic. When too many wait for those already, it comes to the group's retry
-     * topic once more, a while later; or it becomes a dead letter if they have no consumers.
+     * Reserves a message for the consumers of another topic. If too many are already reserved, the message is requeued
+     * to the retry topic with a delay, or dead-lettered if that topic has no consumers.
      */
     void handOver(Lease lease, String toTopic, long nowMs) {
         if (!audiences.isReservedFull()) {
@@ -305,8 +305,8 @@ final class QueueLeases implements LeasedQueue {
     }
 
     /**
-     * Its consumer wants it to be retried after a while; when that is long, it waits on the disk, unless it holds up others of its key or
-     * would lose its priority.
+     * Schedules a retry. With a long delay the message waits on disk, unless that would break its ordering or lose its
+     * priority.
      */
     void retryLater(Lease lease, long delayMs) {
         boolean isToStay = chains != null || keepsPriority() || lease.isRestored();
@@ -316,19 +316,22 @@ final class QueueLeases implements LeasedQueue {
         touch();
     }
 
-    /** In the retry topic a message would wait behind others of lower priority; but too many must not keep new ones away. */
+    /**
+     * In the retry topic, a message would queue behind lower priorities. But too many kept here would block new
+     * messages.
+     */
     private boolean keepsPriority() {
         return topic.isPrioritized() && open.size() <= OPEN_MAX / 2;
     }
 
-    /** Its consumer gives it up: it becomes a dead letter. */
+    /** Dead-letters a message at its consumer's request. */
     void bury(Lease lease, String failure) {
         lease.failedBy(failure);
         exhaust(lease);
         touch();
     }
 
-    /** It did not arrive and becomes a dead letter. */
+    /** Dead-letters a message without counting this delivery as an attempt. */
     void giveUp(Lease lease, long nowMs) {
         takeBack(lease, nowMs);
         exhaust(lease);
@@ -339,7 +342,7 @@ final class QueueLeases implements LeasedQueue {
         topic.failed(lease);
     }
 
-    /** It can be handed out, once it is the first of its ordering key. */
+    /** Makes a message deliverable, or blocked if it is not the first of its ordering key. */
     void makeReady(Lease lease) {
         if (chains != null && !chains.isFirst(lease)) {
             lease.moveTo(Lease.State.BLOCKED, topic.deadlines());
@@ -351,10 +354,10 @@ final class QueueLeases implements LeasedQueue {
     }
 
     /**
-     * Ends what nobody would: messages that are gone with their part of the log, and those that are for the consumers of a topic
-     * that is gone; these become dead letters.
+     * Ends orphaned leases: closes messages deleted by retention, and dead-letters messages reserved for a deleted
+     * topic.
      *
-     * @param isTopic whether there is a topic of that name
+     * @param isTopic tests whether a topic exists
      */
     void sweep(QueueIndex queues, Predicate<String> isTopic) {
         long minOffset = queues.minOffset(queueNo);
@@ -375,15 +378,14 @@ final class QueueLeases implements LeasedQueue {
         ready.tidy();
     }
 
-    // ---------------------------------------------------------------- order
 
-    /** @return the open messages by ordering key; null while nobody has asked for them in order */
+    /** Returns the in-flight messages by ordering key; null until the first ordered request. */
     @Nullable
     KeyChains chains() {
         return chains;
     }
 
-    /** From now on what is handed out is in the order of its key. */
+    /** Switches the queue to ordered delivery. */
     KeyChains beginOrder(Routing routing) {
         KeyChains ordered = new KeyChains();
         chains = ordered;
@@ -394,9 +396,9 @@ final class QueueLeases implements LeasedQueue {
         return ordered;
     }
 
-    // ---------------------------------------------------------------- the log
+    // ---------------------------------------------------------------- persistence
 
-    /** Something of it has changed. */
+    /** Marks the queue as having unpersisted changes. */
     void touch() {
         if (!changed) {
             changed = true;
@@ -404,23 +406,23 @@ final class QueueLeases implements LeasedQueue {
         }
     }
 
-    /** @return what the record of that takes at most */
+    /** Returns the maximum size of the change record. */
     long noteBytes() {
         return notes.recordBytes(open.size());
     }
 
-    /** @return what is to be recorded of what has changed */
+    /** Returns the lease changes since the last record. */
     LeasesChanged note(long nowMs) {
         changed = false;
         return notes.note(open.values(), nowMs);
     }
 
-    /** @return a record of these leases and of all that were closed, which leaves the rest to the next {@link #note} */
+    /** Returns a record of the given leases and all closed ones, leaving other changes to the next {@link #note}. */
     LeasesChanged noteOnly(List<Lease> leases, long notedNextOffset) {
         return notes.noteOnly(leases, notedNextOffset);
     }
 
-    /** Nothing more is handed out. */
+    /** Marks a clean shutdown: nothing more will be delivered. */
     void end() {
         notes.end();
         if (wantsOneMoreNote()) {
@@ -428,17 +430,19 @@ final class QueueLeases implements LeasedQueue {
         }
     }
 
-    /** @return whether a crash would hide what nobody was given, or would cut a lease short */
+    /**
+     * Returns whether another record is needed, because a crash would hide undelivered messages or shorten a lease.
+     */
     boolean wantsOneMoreNote() {
         return notes.markOffset() > nextOffset || notes.hasProvisional();
     }
 
-    /** @return whether nothing would be lost if it were forgotten: it can be made of the committed offset */
+    /** Returns whether the state can be rebuilt from the committed offset alone. */
     boolean isIdle() {
         return !changed && open.isEmpty() && notes.markOffset() <= nextOffset;
     }
 
-    /** All leases end; nobody is told. */
+    /** Ends all leases without notifying consumers. */
     void forget() {
         Collection<Lease> all = open.values();
         all.forEach(lease -> lease.moveTo(Lease.State.CLOSED, topic.deadlines()));

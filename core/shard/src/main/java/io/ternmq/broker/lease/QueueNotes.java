@@ -12,21 +12,25 @@ import org.agrona.collections.LongArrayList;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the log says about a group's leases of one queue, and what has changed since. A hand-out costs no record as long as it stays before
- * the <em>mark</em>: after a crash everything from the first new message to the mark counts as handed out, for as long as leases have lasted
- * lately. Shard thread only.
+ * Tracks what is persisted about a group's leases in one queue, and what has changed since. A delivery below the
+ * high-water <em>mark</em> needs no record: after a crash, everything from the first new message up to the mark counts
+ * as delivered, for the longest recent lease duration. Shard thread only.
  *
- * <p>In a cluster consumers outlive the crash, and a message whose response was lost with the leader would block its ordering key for a
- * whole lease. So there a new lease is <em>provisional</em>: it has no deadline in the log, and ends {@value #FAILOVER_GRACE_MS} ms after
- * a failover. Its deadline is recorded once it has been held for {@value #PROVISIONAL_MS} ms, or at a planned stop.
+ * <p>In a cluster, consumers outlive the crash, and a message whose response was lost with the leader would block its
+ * ordering key for a whole lease. A new lease is therefore <em>provisional</em>: it has no deadline in the log, and
+ * ends {@value #FAILOVER_GRACE_MS} ms after a failover. Its deadline is recorded once it has been held for
+ * {@value #PROVISIONAL_MS} ms, or at a planned shutdown.
  */
 final class QueueNotes {
-    /** One record allows so many hand-outs. */
+    /** The number of deliveries that one record covers. */
     static final int MARK_AHEAD = 1_024;
-    /** The mark speaks for leases of up to this time; longer ones are recorded one by one, so that a crash hides no other message as long. */
+    /**
+     * The longest lease covered by the mark. Longer leases are recorded individually, so that a crash does not hide
+     * other messages for that long.
+     */
     static final long HIDDEN_MS_MAX = 60_000;
 
-    /** Time for living consumers to reconnect and acknowledge. */
+    /** Time for surviving consumers to reconnect and acknowledge. */
     static final long FAILOVER_GRACE_MS = 2_000;
 
     static final long PROVISIONAL_MS = 500;
@@ -45,7 +49,6 @@ final class QueueNotes {
         this.markOffset = floorOffset;
     }
 
-    /** Goes on with what the log says. */
     void restore(QueueStanding noted) {
         markOffset = noted.markOffset();
         hiddenMs = noted.invisibleMs();
@@ -55,26 +58,26 @@ final class QueueNotes {
         return markOffset;
     }
 
-    /** How long a message stays hidden after a crash of which is not known until when somebody holds it. */
+    /** Returns how long a message without a persisted deadline stays invisible after a crash. */
     long hiddenMs() {
         return queue.topic().isReplicated() ? FAILOVER_GRACE_MS : hiddenMs;
     }
 
-    /** Whether a lease was noted without its deadline. */
+    /** Returns whether a lease was persisted without its deadline. */
     boolean hasProvisional() {
         return hasProvisional;
     }
 
-    /** A message is done, and an earlier record has called it open. */
+    /** Records the closing of a message that the log lists as in flight. */
     void closed(long offset) {
         closed.addLong(offset);
     }
 
     /**
-     * Somebody got messages.
+     * Registers a delivery.
      *
-     * @param leases they are held already
-     * @return what must be recorded first, or null
+     * @param leases already in the held state
+     * @return the state to persist before responding, or null
      */
     @Nullable
     QueueStanding handedOut(List<Lease> leases, long leaseMs) {
@@ -95,30 +98,33 @@ final class QueueNotes {
         return standing(queue.floorOffset(), oneByOne);
     }
 
-    /** Nothing more is handed out. */
+    /** Marks a clean shutdown: nothing more will be delivered. */
     void end() {
         hasEnded = true;
         handedOutSinceNote = false;
     }
 
-    /** @return what the record of what has changed takes at most */
+    /** Returns the maximum size of the change record. */
     long recordBytes(int openCount) {
         return Decision.RECORDS_BYTES + (long) OpenMessage.BYTES * openCount + (long) Long.BYTES * closed.size();
     }
 
-    /** @return what is to be recorded of what has changed */
+    /** Returns the lease changes since the last record. */
     LeasesChanged note(Collection<Lease> open, long nowMs) {
         hasProvisional = false;
         if (!handedOutSinceNote) {
-            markOffset = queue.nextOffset(); // nobody was near it: a crash need not hide anything
+            markOffset = queue.nextOffset(); // no recent deliveries, so a crash need not hide anything
         }
         handedOutSinceNote = false;
-        hiddenMs = longestSinceNoteMs; // what was handed out before is known one by one
+        hiddenMs = longestSinceNoteMs; // earlier deliveries are now recorded individually
         longestSinceNoteMs = 0;
         return changes(queue.nextOffset(), notes(open.stream().filter(Lease::isToNote), nowMs));
     }
 
-    /** @param notedNextOffset as in the log: it cannot advance without all open messages before it */
+    /**
+     * @param notedNextOffset the persisted value, which can advance only in a record with all in-flight messages
+     *     before it
+     */
     LeasesChanged noteOnly(List<Lease> leases, long notedNextOffset) {
         return changes(
                 notedNextOffset,

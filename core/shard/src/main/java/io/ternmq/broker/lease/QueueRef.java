@@ -1,4 +1,4 @@
 package io.ternmq.broker.lease;
 
-/** A queue as a group sees it. */
+/** Identifies a queue as consumed by one group. */
 public record QueueRef(String group, String topic, int queueId) {}

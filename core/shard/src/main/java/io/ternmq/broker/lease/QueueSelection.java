@@ -5,11 +5,11 @@ import java.util.List;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
-/** Chooses which messages of a queue a consumer gets. Shard thread only. */
+/** Selects the messages of one queue for a consumer. Shard thread only. */
 final class QueueSelection {
-    /** So many index entries are looked at for one request in search of what its filter passes. */
+    /** The maximum index entries scanned per request for a filter match. */
     private static final int SCAN_MAX = 4_096;
-    /** New messages are read so many times for one request in search of one that it may get. */
+    /** The maximum batches of new messages read per request to find a deliverable one. */
     private static final int ADMISSIONS_MAX = 16;
 
     private final QueueLeases queue;
@@ -22,7 +22,7 @@ final class QueueSelection {
         this.audiences = audiences;
     }
 
-    /** Chooses messages that were handed out before, or are open and wait for such a consumer. */
+    /** Selects ready messages: redeliveries, and messages waiting for this consumer's audience. */
     void chooseReady(HandOut handOut, Search search) {
         if (usesLanes() && !audiences.readAll(search.routing())) {
             handOut.leaveRest();
@@ -32,7 +32,7 @@ final class QueueSelection {
                 lease -> !handOut.isFull() && chooseIfThere(lease, handOut, search));
     }
 
-    /** @return false when it is there and does not fit */
+    /** Returns false if the message exists but does not fit. */
     private boolean chooseIfThere(Lease lease, HandOut handOut, Search search) {
         IndexEntries entry = search.sources().one();
         boolean isThere = search.queues().copy(queue.queueNo(), lease.offset(), 1, entry) == 1
@@ -50,9 +50,9 @@ final class QueueSelection {
     }
 
     /**
-     * Chooses messages that were never handed out; those that the filter refuses are done.
+     * Selects messages that were never delivered; filtered-out messages count as acknowledged.
      *
-     * @return false when it stopped in search of one: there may be more
+     * @return false if the scan limit was reached, so more may be available
      */
     boolean chooseNew(HandOut handOut, Search search) {
         int scanned = 0;
@@ -76,7 +76,7 @@ final class QueueSelection {
         return true;
     }
 
-    /** @return false when no more may come with it */
+    /** Returns false if no more messages can be added. */
     private boolean chooseNew(HandOut handOut, IntPredicate tagFilter, IndexEntries entries) {
         KeyChains chains = queue.chains();
         for (int i = 0; i < entries.count(); i++) {
@@ -90,18 +90,18 @@ final class QueueSelection {
             Lease lease = queue.open(entries.offset(i));
             handOut.add(lease, entries.size(i));
             if (chains != null) {
-                chains.add(lease, lease.offset()); // taken without order: a key of its own
+                chains.add(lease, lease.offset()); // delivered unordered, so it gets a unique key
             }
         }
         return true;
     }
 
-    // ---------------------------------------------------------------- in order
+    // ---------------------------------------------------------------- ordered delivery
 
     /**
-     * Chooses messages of one ordering key, the first that may be handed out.
+     * Selects messages of the first deliverable ordering key.
      *
-     * @return false when it stopped in search of one: there may be more
+     * @return false if the search stopped early, so more may be available
      */
     boolean chooseOrdered(HandOut handOut, Search search) {
         KeyChains known = queue.chains();
@@ -121,7 +121,7 @@ final class QueueSelection {
         return false;
     }
 
-    /** What was acknowledged too early, before the first of its key, is handed out again with that. */
+    /** Messages acknowledged before the head of their chain are redelivered with it. */
     private void chooseChain(List<Lease> chain, HandOut handOut, Search search) {
         for (Lease lease : chain) {
             boolean isFree = lease.isVisible() || lease.state() == Lease.State.ACKNOWLEDGED;
@@ -148,9 +148,12 @@ final class QueueSelection {
         return ready.poll(audience -> audiences.isFor(audience, search));
     }
 
-    // ---------------------------------------------------------------- by lane
 
-    /** Chooses new messages by lane: those of other lanes are left for these. @return as {@link #chooseNew} */
+    /**
+     * Selects new messages of the consumer's lane, leaving the others for their lanes.
+     *
+     * @return as for {@link #chooseNew}
+     */
     boolean chooseByLane(HandOut handOut, Search search) {
         for (int admissions = 0; admissions < ADMISSIONS_MAX; admissions++) {
             if (handOut.isFull() || !admit(search)) {
@@ -158,13 +161,16 @@ final class QueueSelection {
             }
             chooseReady(handOut, search);
             if (ready.hasSome(audience -> audiences.isFor(audience, search))) {
-                return true; // it does not fit
+                return true; // the next message does not fit
             }
         }
         return false;
     }
 
-    /** Reads some new messages and opens them, to be handed out to whom they are for. @return whether there were any, and room for them */
+    /**
+     * Reads some new messages and makes them ready for their audiences. Returns false if there were none or the
+     * in-flight limit is reached.
+     */
     private boolean admit(Search search) {
         if (!queue.hasRoom()) {
             return false;
@@ -208,7 +214,7 @@ final class QueueSelection {
         queue.touch();
     }
 
-    /** @return whether a message could be handed out to who asks, whatever its tag */
+    /** Returns whether a message is deliverable to the requester, ignoring tags. */
     boolean hasSome(Search search) {
         if (!usesLanes()) {
             return (queue.hasRoom() && queue.nextOffset() < search.queues().maxOffset(queue.queueNo()))
@@ -223,7 +229,7 @@ final class QueueSelection {
                 return !isRead;
             }
         }
-        return true; // perhaps
+        return true; // search limit reached; assume so
     }
 
     private boolean usesLanes() {

@@ -9,11 +9,12 @@ import io.ternmq.broker.memory.MemoryUse;
 import java.util.stream.Stream;
 
 /**
- * Gives queues to members that read by offset, once the consumers by lease have gone. These use a queue while one of them works on a message
- * of it; and while one asks for its messages and got some within the lock time, or has delayed one. Shard thread only.
+ * Assigns queues to pull consumers once the lease consumers are inactive. Lease consumers count as active while one is
+ * processing a message, or while one requests messages and the queue has a delayed message or a delivery within the
+ * lock time. Shard thread only.
  */
 final class ReaderAdmission {
-    /** A consumer that gives no sign of life is taken to work on a message for so long at most. */
+    /** A silent consumer is assumed to be processing a message for at most this long. */
     static final long HELD_MS_MAX = 300_000;
 
     private final LeaseTopics topics;
@@ -24,7 +25,7 @@ final class ReaderAdmission {
         this.claims = claims;
     }
 
-    /** @return whether the queue is the member's now; else consumers by lease use it */
+    /** Returns whether the member now owns the queue; false while lease consumers use it. */
     boolean give(QueueRef ref, Connection member, Decision decision) {
         long nowMs = decision.nowMs();
         if (claims.find(ref.group(), ref.topic(), ref.queueId()) == null) {
@@ -47,7 +48,10 @@ final class ReaderAdmission {
         return queue.isInHands(nowMs) || (isAskedFor(queue, nowMs) && queue.isWorkedOn(nowMs - claims.lockMs()));
     }
 
-    /** A member that left may be the one who asked: then who is still there asks again. */
+    /**
+     * Requests made before a member left are ignored, because they may be that member's; remaining members will
+     * request again.
+     */
     private boolean isAskedFor(QueueLeases queue, long nowMs) {
         TopicLeases topic = queue.topic();
         long sinceMs = Math.max(nowMs - claims.lockMs(), claims.leftMs(topic.group()));
@@ -55,7 +59,7 @@ final class ReaderAdmission {
                 || waiting(topic).anyMatch(wait -> !wait.isAbandoned() && wait.asksFor(queue.queueId()));
     }
 
-    /** What came back to a group's retry topic is for everybody who waits in the group. */
+    /** Every waiting request of a group also waits on the group's retry topic. */
     private Stream<LeaseWait> waiting(TopicLeases topic) {
         return Names.isRetryTopic(topic.name())
                 ? topics.waitedFor(topic.group()).flatMap(each -> each.waiting().stream())

@@ -8,14 +8,14 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The open messages of a queue that can be handed out: one list for each audience, first in, first out. A lease whose state has changed stays
- * in its list until somebody meets it there, and is passed over then. Shard thread only.
+ * A queue's deliverable in-flight messages, in one FIFO list per audience. A lease that is no longer ready is removed
+ * lazily. Shard thread only.
  */
 final class ReadyMessages {
     private final List<ReadyList> lists = new ArrayList<>(1);
 
     private record ReadyList(Audience audience, Deque<Lease> leases) {
-        /** @return the first that is still ready, or null */
+        /** Returns the first lease that is still ready, or null. */
         @Nullable
         Lease first() {
             Lease lease = leases.peekFirst();
@@ -31,7 +31,7 @@ final class ReadyMessages {
         }
     }
 
-    /** Adds a lease at the end of its audience's list, unless a list has it still. */
+    /** Appends a lease to its audience's list, unless it is already listed. */
     void add(Lease lease) {
         if (!lease.isInReadyList()) {
             lease.inReadyList(true);
@@ -50,20 +50,19 @@ final class ReadyMessages {
         return list;
     }
 
-    /** @return how many audiences have lists */
     int audienceCount() {
         return lists.size();
     }
 
-    /** @return whether a message for such an audience is ready */
+    /** Returns whether a message is ready for a matching audience. */
     boolean hasSome(Predicate<Audience> audience) {
         return next(audience) != null;
     }
 
     /**
-     * Takes messages for some audiences, those with the lowest offsets first, as long as they are wanted.
+     * Removes messages of matching audiences, lowest offset first.
      *
-     * @param wanted false ends it, and that one keeps its place
+     * @param wanted accepts a message; false stops the iteration and leaves that message in place
      */
     void take(Predicate<Audience> audience, Predicate<Lease> wanted) {
         for (ReadyList list = next(audience); list != null; list = next(audience)) {
@@ -77,7 +76,7 @@ final class ReadyMessages {
         }
     }
 
-    /** @return the next message for some audiences, which is in no list from now on; or null */
+    /** Removes and returns the next message of a matching audience, or null. */
     @Nullable
     Lease poll(Predicate<Audience> audience) {
         ReadyList list = next(audience);
@@ -89,7 +88,7 @@ final class ReadyMessages {
         return lease;
     }
 
-    /** @return the list whose first ready message has the lowest offset */
+    /** Returns the matching list whose first ready message has the lowest offset. */
     private @Nullable ReadyList next(Predicate<Audience> audience) {
         ReadyList next = null;
         long lowest = Long.MAX_VALUE;
@@ -103,7 +102,7 @@ final class ReadyMessages {
         return next;
     }
 
-    /** @return the topics whose consumers alone get some of it */
+    /** Returns the topics for whose consumers messages are reserved. */
     List<String> reservingTopics() {
         return lists.stream()
                 .map(list -> list.audience.topic())
@@ -112,7 +111,7 @@ final class ReadyMessages {
                 .toList();
     }
 
-    /** Removes leases that are not ready any more, and empty lists. */
+    /** Removes stale leases and empty lists. */
     void tidy() {
         lists.forEach(list -> tidy(list.leases));
         lists.removeIf(list -> list.leases.isEmpty());

@@ -3,14 +3,14 @@ package io.ternmq.broker.lease;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Keeps leases of one holder alive for as long as it is there: what it works on is not handed out again though it never asks
- * for another deadline. The handles stay as they are, and nothing is recorded: after a restart such a lease is like any other.
+ * Renews a consumer's leases automatically while it is connected, so that it need not extend them itself. Handles stay
+ * valid. The renewal itself is not persisted: after a restart, the lease is an ordinary one.
  */
 @FunctionalInterface
 public interface Renewal {
-    /** A lease is kept alive for so long at most; then its holder is taken to hang. */
+    /** Renewal stops after this long, because the consumer is presumed stuck. */
     long MS_MAX = TimeUnit.HOURS.toMillis(3);
 
-    /** @return whether the holder is there; called on the shard thread, must be quick */
+    /** Returns whether the consumer is still connected. Called on the shard thread; must be fast. */
     boolean isWanted();
 }

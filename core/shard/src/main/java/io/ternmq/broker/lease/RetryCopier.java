@@ -21,9 +21,9 @@ import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Copies messages that a group could not handle: to its retry topic, for later, or to its dead letters. Shard thread only. */
+/** Copies failed messages to the group's retry or dead-letter topic. Shard thread only. */
 final class RetryCopier {
-    /** What is written beside a copy, by any likelihood: what is noted of the queues, and a topic that is to be made. */
+    /** A generous size estimate for the records written with a copy: lease changes and a new topic. */
     static final int ROOM_BYTES = 512 * 1024;
 
     private static final ReadLimits ONE = new ReadLimits(1, 1, 1);
@@ -33,35 +33,32 @@ final class RetryCopier {
     private final ReadScratch scratch = new ReadScratch();
     private long copiedBytes;
 
-    /** What became of a message. */
     enum Result {
-        /** It was copied. */
         COPIED,
-        /** It is gone with its part of the log, or damaged and reported. */
+        /** The message was deleted by retention, or is corrupt and was reported. */
         GONE,
-        /** The disk has no room for a copy now. */
+        /** The disk is full. */
         NO_ROOM,
-        /** Its properties leave no room for what a retry has to note. */
+        /** The retry properties do not fit into the record. */
         TOO_LARGE
     }
 
-    /** Where a message lies, how often it was handed out there, and why its last holder gave it up. */
+    /** A failed message's location, its delivery count in that queue, and the last failure reason. */
     record Failed(int queueNo, long offset, int attempts, String failure) {}
 
     RetryCopier(CommitLog log) {
         this.log = log;
     }
 
-    /** Copies a message that was tried as often as it may be to the dead letters. */
+    /** Copies a message to the dead-letter topic. */
     Result bury(Failed failed, GroupConfig group, Decision decision) {
         return copy(failed, record -> deadLetter(record, failed, group, decision.nowMs()), decision);
     }
 
     /**
-     * Copies a message to the group's retry topic, where it comes after a while; or to the dead letters if it was tried as often as it may
-     * be.
+     * Copies a message to the retry topic with a delay, or to the dead-letter topic if its retries are exhausted.
      *
-     * @param retryMax how often its consumers want it to be retried, where that is more than the group says
+     * @param retryMax the consumers' retry limit, if higher than the group's
      * @param delayMs from now
      */
     Result retry(Failed failed, GroupConfig group, int retryMax, long delayMs, Decision decision) {
@@ -84,13 +81,13 @@ final class RetryCopier {
         return new HandBack.Copy(home, home.name(), 0, copy, AppendRule.NONE);
     }
 
-    /** @return how often a consumer wanted a message to be retried when it was copied; 0 where none said so */
+    /** Returns the consumer's retry limit stored in the record, or 0 if there is none. */
     static int retryMax(MessageRecord record) {
         String asked = record.property(PropertyNames.MAX_RECONSUME_TIMES);
         try {
             return asked == null ? 0 : Integer.parseInt(asked);
         } catch (NumberFormatException e) {
-            return 0; // a client's own nonsense
+            return 0; // invalid value set by a client
         }
     }
 
@@ -116,7 +113,7 @@ final class RetryCopier {
         return Result.COPIED;
     }
 
-    /** @return the bytes of all copies so far */
+    /** Returns the total size of all copies so far. */
     long copiedBytes() {
         return copiedBytes;
     }

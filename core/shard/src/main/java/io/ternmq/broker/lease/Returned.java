@@ -7,7 +7,10 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.agrona.collections.LongArrayList;
 
-/** Returns to the shard what was handed out and does not go to the client. Where the shard is busy, that comes to its deadline. */
+/**
+ * Returns leased messages that will not be sent to the client to the shard. If the shard is busy, their leases simply
+ * expire.
+ */
 public final class Returned {
     private final Leases leases;
     private final Consumer<Command> submit;
@@ -16,9 +19,8 @@ public final class Returned {
     private final long popTimeMs;
 
     /**
-     * @param submit hands commands to the shard that has the leases
-     * @param group who took
-     * @param take what was handed out
+     * @param submit submits commands to the shard that owns the leases
+     * @param take the completed receive command
      */
     public Returned(Leases leases, Consumer<Command> submit, String group, TakeMessages take) {
         this.leases = leases;
@@ -28,19 +30,19 @@ public final class Returned {
         this.popTimeMs = take.popTimeMs();
     }
 
-    /** All that was taken is seen again after a while. */
+    /** Releases all leased messages, to become visible after the delay. */
     public void all(long delayMs) {
         for (TakenMessages taken : all) {
             submit.accept(leases.takeBack(handle(taken, taken.offsets()), delayMs, new Unheard<>()));
         }
     }
 
-    /** What could have gone to the client is seen again at once. */
+    /** Immediately releases the messages that were to be sent. */
     public void sent(Delivery delivery) {
         takeBack(delivery.taken(), delivery.sent());
     }
 
-    /** What could not go to the client. */
+    /** Settles the messages that were not selected for sending. */
     public void rest(Delivery delivery) {
         TakenMessages taken = delivery.taken();
         takeBack(taken, delivery.left());
@@ -66,7 +68,7 @@ public final class Returned {
         return new LeaseHandle(new QueueRef(group, taken.topic(), taken.queueId()), offsets, popTimeMs);
     }
 
-    /** Nobody waits for what comes of it. */
+    /** Ignores the result. */
     private static final class Unheard<T> implements Outcome<T> {
         @Override
         public void committed(T result) {}

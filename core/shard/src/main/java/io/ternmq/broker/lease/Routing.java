@@ -12,12 +12,11 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads what decides who gets a message and when: by which key it is ordered (its sharding key, or the empty key that all others
- * share), in which lane it is, and of which topic it came back. A key is known by 64 bits of hash; two keys that share them
- * wait for each other, which costs time and no order. Shard thread only.
+ * Reads the properties that determine who receives a message and when: its ordering key (the sharding key; messages
+ * without one share the empty key), its lane and, for a retry, its original topic. Keys are compared by 64-bit hash; a
+ * collision only delays messages and never reorders them. Shard thread only.
  */
 final class Routing {
-    /** So many are read at once at most. */
     static final int COUNT_MAX = 32;
 
     private static final int BYTES_MAX = 512 * 1024;
@@ -34,12 +33,12 @@ final class Routing {
         this.log = log;
     }
 
-    /** Reads the keys of messages from an offset on. @return up to how many of them is known now what there is to know */
+    /** Reads the ordering keys of messages from an offset. Returns the number of offsets covered. */
     int readKeys(int queueNo, long fromOffset, int count) {
         return read(queueNo, fromOffset, count, false);
     }
 
-    /** Reads lanes and where the messages came back from, too. @return as {@link #readKeys} */
+    /** Like {@link #readKeys}, but also reads lanes and original topics. */
     int readAll(int queueNo, long fromOffset, int count) {
         return read(queueNo, fromOffset, count, true);
     }
@@ -54,7 +53,7 @@ final class Routing {
                         TagFilter.ALL,
                         (buffer, index, length, offset) -> {
                             if (offset - fromOffset >= count) {
-                                return false; // behind a gap in the queue: none of those asked for
+                                return false; // a gap in the queue led past the requested range
                             }
                             keep((int) (offset - fromOffset), record.wrap(buffer, index, length), withLanes);
                             return true;
@@ -73,22 +72,21 @@ final class Routing {
         known[i] = true;
     }
 
-    /** @return whether the i-th of those that were read is there and good */
+    /** Returns whether the i-th message exists and is intact. */
     boolean isKnown(int i) {
         return known[i];
     }
 
-    /** @return the key of the i-th */
     long key(int i) {
         return keys[i];
     }
 
-    /** @return the lane of the i-th, empty for none; after {@link #readAll} */
+    /** Returns the i-th message's lane, or empty. Valid after {@link #readAll}. */
     String lane(int i) {
         return lanes[i];
     }
 
-    /** @return the topic that the i-th came back from, where it has been sent back; after {@link #readAll} */
+    /** Returns the i-th message's original topic, or null if it is not a retry. Valid after {@link #readAll}. */
     @Nullable
     String home(int i) {
         return homes[i];

@@ -5,21 +5,18 @@ import io.ternmq.log.index.QueueIndex;
 import java.util.function.IntPredicate;
 
 /**
- * What somebody looks for in a queue, and with what. Shard thread only.
+ * The criteria and buffers for selecting messages from a queue. Shard thread only.
  *
- * @param topic the one that was asked for: the queue's, or one whose takers get what came back to the group besides
- * @param lane of who asks; empty for the base
- * @param tagFilter what it refuses of who asks' own messages is done
- * @param sources where messages are looked at
+ * @param topic the requested topic, which differs from the queue's when the retry topic is searched
+ * @param lane the requester's lane; empty for the base
+ * @param tagFilter messages of the requester's audience that fail it count as acknowledged
  */
 record Search(String topic, String lane, IntPredicate tagFilter, Sources sources) {
     /**
-     * Where messages are looked at; used for one search after the other.
+     * Readers and buffers reused across searches.
      *
-     * @param queues knows where they lie
-     * @param entries for some of a queue
-     * @param one for one of them
-     * @param routing reads what is in them
+     * @param entries buffer for a range of index entries
+     * @param one buffer for a single index entry
      */
     record Sources(QueueIndex queues, IndexEntries entries, IndexEntries one, Routing routing) {}
 

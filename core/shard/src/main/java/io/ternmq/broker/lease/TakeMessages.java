@@ -5,18 +5,21 @@ import io.ternmq.protocol.message.HostAddress;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Takes messages for a member of a group, or waits for some: none of them is given to anybody else until its deadline. */
+/**
+ * Leases messages to a group member, long-polling if there are none. The messages are invisible to other consumers
+ * until their deadline.
+ */
 public abstract class TakeMessages extends LeaseWait {
     /**
-     * How much, and for how long.
+     * The size and duration of a lease request.
      *
      * @param countMax at least 1
-     * @param bytesMax the first message is handed out however large it is
-     * @param invisibleMs how long the others do not see what is taken, in milliseconds; at least 1
-     * @param renewal keeps what is taken out of sight for longer, or null
-     * @param attemptId names this request: when the same comes again, what it got and nothing was said about since comes back
-     *     first; null for one without a name
-     * @param holder where who asks is, for operators; or null
+     * @param bytesMax ignored for the first message
+     * @param invisibleMs the lease duration; at least 1
+     * @param renewal extends the leases automatically, or null
+     * @param attemptId makes the request idempotent: a retry with the same id first gets the earlier attempt's
+     *     unsettled messages; or null
+     * @param holder the consumer's address, for operators; or null
      */
     public record Terms(
             int countMax,
@@ -25,7 +28,7 @@ public abstract class TakeMessages extends LeaseWait {
             @Nullable Renewal renewal,
             @Nullable String attemptId,
             @Nullable HostAddress holder) {
-        /** For who needs neither renewal nor name. */
+        /** Creates options without renewal, attempt id or address. */
         public Terms(int countMax, int bytesMax, long invisibleMs) {
             this(countMax, bytesMax, invisibleMs, null, null, null);
         }
@@ -36,28 +39,27 @@ public abstract class TakeMessages extends LeaseWait {
     private long restCount;
     private List<TakenMessages> taken = List.of();
 
-    /** @param leases of the shard that gets the command */
+    /** @param leases the leases of the target shard */
     protected TakeMessages(Leases leases, Request request, Terms terms) {
         super(leases, request);
         this.terms = terms;
     }
 
-    /** @return how much was wanted */
     public final Terms terms() {
         return terms;
     }
 
-    /** @return what was handed out, by queue; empty unless the outcome is {@link Result#FOUND} */
+    /** Returns the leased messages by queue; empty unless the result is {@link Result#FOUND}. */
     public final List<TakenMessages> taken() {
         return taken;
     }
 
-    /** @return the time that, with offset and queue, names each of these leases; in milliseconds since 1970 */
+    /** Returns the pop time in epoch milliseconds, which with queue and offset identifies each lease. */
     public final long popTimeMs() {
         return popTimeMs;
     }
 
-    /** @return how many messages the queues had that were never handed out, when these were taken; at least */
+    /** Returns a lower bound of the undelivered messages left in the queues. */
     public final long restCount() {
         return restCount;
     }

@@ -1,13 +1,12 @@
 package io.ternmq.broker.lease;
 
 /**
- * Messages of one queue that were handed out together.
+ * Messages of one queue that were leased together.
  *
- * @param topic the queue's topic: the one asked for, or the group's retry topic
- * @param queueId the queue of that topic
- * @param queueNo the shard's number of it
- * @param offsets of the messages, ascending; not to be changed
- * @param attempts how often each was handed out, counted with this time; not to be changed
+ * @param topic the requested topic or the group's retry topic
+ * @param queueNo the shard-wide queue number
+ * @param offsets ascending; must not be modified
+ * @param attempts each message's delivery count, including this delivery; must not be modified
  */
-@SuppressWarnings("ArrayRecordComponent") // handed over once, never compared
+@SuppressWarnings("ArrayRecordComponent") // passed on once, never compared
 public record TakenMessages(String topic, int queueId, int queueNo, long[] offsets, int[] attempts) {}

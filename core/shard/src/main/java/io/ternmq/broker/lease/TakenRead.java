@@ -14,8 +14,8 @@ import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads messages of one queue that were handed out, and says of each whether who asked gets it. What was handed out in a row
- * is one read. For one thread.
+ * Reads the leased messages of one queue and decides for each whether to send it to the consumer. Consecutive offsets
+ * are fetched in one read. Not thread-safe.
  */
 public final class TakenRead implements RecordSink {
     private final Delivery delivery;
@@ -29,17 +29,16 @@ public final class TakenRead implements RecordSink {
     private int runEnd;
 
     /**
-     * What was asked for.
+     * The consumer's subscription.
      *
-     * @param topic whose messages
-     * @param matcher what messages of that topic must meet, or null
-     * @param retryMax how often a message that came back to the group's retry topic is given again
+     * @param matcher the filter for the topic's messages, or null
+     * @param retryMax the retry limit for messages from the retry topic
      */
     public record Wanted(String topic, @Nullable RecordFilter matcher, int retryMax) {}
 
     /**
-     * @param sink takes what goes to who asked
-     * @param bytesMax how much is read for one answer at most, unless the first message alone is larger
+     * @param sink receives the messages to send
+     * @param bytesMax the read limit per response; ignored for the first message
      */
     public TakenRead(Delivery delivery, Wanted wanted, TakenSink sink, int bytesMax) {
         this.delivery = delivery;
@@ -50,7 +49,7 @@ public final class TakenRead implements RecordSink {
         this.isOfRetryTopic = !delivery.taken().topic().equals(wanted.topic());
     }
 
-    /** @param minOffset the first offset that the queue still has */
+    /** @param minOffset the queue's first retained offset */
     public void read(LogReader log, long minOffset, ReadScratch scratch) {
         passOver(minOffset, offsets.length);
         while (next < offsets.length) {
@@ -88,14 +87,14 @@ public final class TakenRead implements RecordSink {
         }
     }
 
-    /** What comes before is gone, or damaged and reported. */
+    /** Skips earlier offsets, which were deleted, or are corrupt and were reported. */
     private void passOver(long beforeOffset, int end) {
         while (next < end && offsets[next] < beforeOffset) {
             delivery.done().addLong(offsets[next++]);
         }
     }
 
-    /** @return false when there is no room for it */
+    /** Returns false if the response is full. */
     private boolean deliver(MessageRecord message, int index, int length) {
         int reconsumeTimes = EarlierAttempts.of(message) + attempts() - 1;
         if (isOfRetryTopic) {
@@ -105,7 +104,7 @@ public final class TakenRead implements RecordSink {
                 return true;
             }
             if (reconsumeTimes > Math.max(wanted.retryMax(), RetryCopier.retryMax(message))) {
-                delivery.exhausted().addLong(offsets[next]); // clients take such a message for done
+                delivery.exhausted().addLong(offsets[next]); // clients would treat such a message as consumed
                 return true;
             }
         } else if (wanted.matcher() != null && !wanted.matcher().matches(message.buffer(), index, length)) {

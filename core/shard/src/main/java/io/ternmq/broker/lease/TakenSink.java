@@ -2,39 +2,30 @@ package io.ternmq.broker.lease;
 
 import io.ternmq.protocol.message.MessageRecord;
 
-/** Takes messages that were handed out on their way to who asked for them. */
+/** Receives leased messages to be written to the response. */
 @FunctionalInterface
 public interface TakenSink {
-    /** What became of a message. */
     enum Answer {
-        /** It goes to who asked. */
+        /** The message will be sent. */
         TAKEN,
-        /** Who asked does not want it: it is done for the group. */
+        /** The message was filtered out and counts as acknowledged for the group. */
         UNWANTED,
-        /** There is no room for it; others may have it at once. */
+        /** The response is full; the message is released immediately. */
         FULL,
-        /** It cannot be written as this protocol wants it: it stays with nobody until its deadline, and becomes a dead letter in the end. */
+        /** The protocol cannot encode the message. Its lease is left to expire, and it is eventually dead-lettered. */
         UNFIT
     }
 
-    /**
-     * Takes one message.
-     *
-     * @param record where it lies, valid until this returns
-     * @param lease names what was handed out
-     */
+    /** @param record valid only during the call */
     Answer accept(MessageRecord record, Taken lease);
 
     /**
-     * A message that was handed out.
+     * A leased message.
      *
-     * @param from the queue it was taken of
-     * @param offset its number in that queue
-     * @param index where its record begins in its buffer
-     * @param length the record's bytes
-     * @param attempts how often it was handed out, with this time
-     * @param reconsumeTimes how often it was given to the group before: an attempt that ended without an acknowledgement counts
-     *     like a message that was sent back
+     * @param from the leased messages of its queue
+     * @param index the start of the record in its buffer
+     * @param attempts the delivery count, including this delivery
+     * @param reconsumeTimes the number of earlier deliveries to the group; an expired lease counts like a nack
      */
     record Taken(TakenMessages from, long offset, int index, int length, int attempts, int reconsumeTimes) {}
 }

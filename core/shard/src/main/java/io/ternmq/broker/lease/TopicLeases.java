@@ -8,12 +8,12 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** What one group takes of one topic by lease, and who of the group waits for it. Shard thread only. */
+/** One group's lease state and waiting requests for one topic. Shard thread only. */
 final class TopicLeases {
-    /** Whether a queue that is read by offset has become free is looked at so often. */
+    /** The interval for rechecking a queue owned by a pull consumer. */
     private static final long LOOK_AGAIN_MS = 500;
 
-    /** A topic that nobody of the group has asked for since then is taken to have no consumers there any more. */
+    /** A topic with no request from the group for this long is assumed to have no consumers. */
     private static final long CONSUMERS_GONE_MS = 600_000;
 
     private static final QueueLeases[] NO_QUEUES = {};
@@ -51,17 +51,16 @@ final class TopicLeases {
         return leases.deadlines();
     }
 
-    /** The open messages of the whole group. */
+    /** Returns the whole group's in-flight quota. */
     OpenMessageLimit.OfGroup openMessages() {
         return openMessages;
     }
 
-    /** Somebody wants messages of it. */
     void asked(long nowMs) {
         askedMs = nowMs;
     }
 
-    /** @return whether consumers of the group have asked for messages of another topic lately */
+    /** Returns whether the group has recently requested messages of the given topic. */
     boolean hasConsumersOf(String topic, long nowMs) {
         TopicLeases other = leases.topic(group, topic);
         return other != null && (!other.waiting.isEmpty() || nowMs - other.askedMs < CONSUMERS_GONE_MS);
@@ -75,7 +74,6 @@ final class TopicLeases {
         return leases.retryMax(group);
     }
 
-    /** @return what is known of the queue, or null */
     @Nullable
     QueueLeases queue(int queueId) {
         return queueId >= 0 && queueId < queues.length ? queues[queueId] : null;
@@ -94,7 +92,7 @@ final class TopicLeases {
         queueCount--;
     }
 
-    /** @return how many of its queues have lease state */
+    /** Returns the number of queues with lease state. */
     int queueCount() {
         return queueCount;
     }
@@ -107,21 +105,20 @@ final class TopicLeases {
         return waiting.isEmpty() && queues().isEmpty();
     }
 
-    /** @return the queue to begin with, another one each time, so that none is kept waiting by the others */
+    /** Returns the next starting queue, round-robin, so that no queue starves. */
     int nextRotation(int count) {
         rotation = (rotation + 1) % count;
         return rotation;
     }
 
-    /** Whether its queues stand for priorities. */
     boolean isPrioritized() {
         return leases.isPrioritized(name);
     }
 
     /**
-     * Says whether this request takes the highest priority first; the turns are spread evenly.
+     * Returns whether this request is served highest priority first. Such requests are spread evenly.
      *
-     * @param factor how many of a hundred do
+     * @param factor their percentage
      */
     boolean isPriorityTurn(int factor) {
         priorityTurns += factor;
@@ -130,7 +127,7 @@ final class TopicLeases {
         return isTurn;
     }
 
-    /** Later than any pop time of leases that were forgotten: their handles must not fit new ones. */
+    /** Returns a pop time later than that of any discarded lease, so that old handles cannot match new leases. */
     long popTimeMinMs() {
         return popTimeMinMs;
     }
@@ -143,7 +140,7 @@ final class TopicLeases {
         return waiting;
     }
 
-    /** A queue of it is read by offset: those who take look again after a while. */
+    /** Schedules a recheck, because a queue is owned by a pull consumer. */
     void passedOver(long nowMs) {
         if (lookingAgainTimer == Deadlines.NONE) {
             lookingAgainTimer = deadlines().schedule(this::lookAgain, nowMs + LOOK_AGAIN_MS);
@@ -155,7 +152,7 @@ final class TopicLeases {
         hasNews();
     }
 
-    /** There is something to hand out: those who wait are asked again. */
+    /** Schedules the waiting requests, because messages may be available. */
     void hasNews() {
         if (!news) {
             news = true;
@@ -167,12 +164,12 @@ final class TopicLeases {
         news = false;
     }
 
-    /** @return whether lanes matter to who takes from it */
+    /** Returns whether lanes affect delivery from this topic. */
     boolean usesLanes() {
         return leases.lanes().isUsed(group, name);
     }
 
-    /** @return whether messages of a topic and lane have consumers of their own */
+    /** Returns whether the lane has consumers of the topic. */
     boolean isAlive(String topic, String lane) {
         return leases.lanes().isAlive(group, topic, lane);
     }
@@ -181,7 +178,7 @@ final class TopicLeases {
         leases.changed(queue);
     }
 
-    /** The message leaves its queue: as a dead letter, or to be retried much later. */
+    /** Schedules the message's move to the dead-letter or retry topic. */
     void failed(Lease lease) {
         leases.failed(lease);
     }

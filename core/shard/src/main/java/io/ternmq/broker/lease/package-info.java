@@ -1,38 +1,38 @@
 /**
- * Consuming by lease: the shard hands a message to one consumer of a group and hides it from the others until a deadline.
- * Acknowledgements come in any order. What is not acknowledged in time is handed out again, and becomes a dead letter after the
- * last attempt. Nothing moves when a consumer comes or goes.
- *
+ * Consuming by lease (POP in RocketMQ): the shard delivers a message to one consumer of a group and hides it from the
+ * others until a deadline. Acknowledgements may arrive in any order. A message that is not acknowledged in time is
+ * redelivered, and is dead-lettered after the last attempt. No rebalance is needed when consumers join or leave.
  * <pre>
  *   offsets of a queue, as a group sees them:
- *
- *      done          floor                  next                    mark
+ *    acknowledged    floor                  next                    mark
  *   ─────────────────┴──────────────────────┴───────────────────────┴──────────►
- *                      done, but for the      never handed out;
- *                      open messages          a crash takes them to be in a consumer's hands
- *
- *   an open message:   HELD ──deadline──► READY ──handed out again──► HELD
+ *                      acknowledged, except   never delivered, but assumed
+ *                      in-flight messages     to be in flight after a crash
+ *   in-flight message: HELD ──deadline──► READY ──redelivered──► HELD
  *                       │ │                  │
- *                       │ ├─last attempt─────┼──► EXHAUSTED ──► dead letters
- *                       │ ├─retry far away───┼──► DELAYED ────► retry topic, by a timer
+ *                       │ ├─last attempt─────┼──► EXHAUSTED ──► dead-letter topic
+ *                       │ ├─long retry delay─┼──► DELAYED ────► retry topic, via a timer
  *                       └───acknowledged─────┴──► CLOSED
  * </pre>
  *
- * <b>Memory.</b> Open messages take heap, so {@link io.ternmq.broker.lease.OpenMessageLimit} bounds them for all groups together,
- * and one whose retry is a minute or more away moves to the disk ({@link io.ternmq.broker.lease.FailedMessages}).
+ * <p><b>Memory.</b> In-flight messages use heap, so {@link io.ternmq.broker.lease.OpenMessageLimit} bounds them across
+ * all groups, and a message whose retry is at least a minute away moves to disk
+ * ({@link io.ternmq.broker.lease.FailedMessages}).
  *
- * <p><b>Order.</b> Where consumers ask for messages in order, only the first open message of an ordering key may be handed out,
- * with those right behind it ({@link io.ternmq.broker.lease.KeyChains}).
+ * <p><b>Order.</b> For ordered consumers, only the first in-flight message of an ordering key may be delivered,
+ * together with its direct successors ({@link io.ternmq.broker.lease.KeyChains}).
  *
- * <p><b>Lanes.</b> Which consumers a message is for is its {@link io.ternmq.broker.lease.Audience}. In a group without lanes no message
- * is read for that. Where a lane is open for the topic ({@link io.ternmq.broker.lease.Lanes}), new messages are read ({@link
- * io.ternmq.broker.lease.Routing}) and listed by audience ({@link io.ternmq.broker.lease.ReadyMessages}). A lane's consumer gets its
- * lane's; one of the base gets the base's and those of lanes without consumers. So nothing moves when a lane opens or ends.
+ * <p><b>Lanes.</b> Lanes route canary traffic. A message's {@link io.ternmq.broker.lease.Audience} says which
+ * consumers may receive it. Without lanes, no message is read to determine this. While the topic has an active lane
+ * ({@link io.ternmq.broker.lease.Lanes}), new messages are read ({@link io.ternmq.broker.lease.Routing}) and listed by
+ * audience ({@link io.ternmq.broker.lease.ReadyMessages}). A lane consumer receives its lane's messages. A base
+ * consumer, which has no lane, receives messages without a lane and those of lanes without consumers. No data moves
+ * when a lane opens or ends.
  *
- * <p><b>Restarts.</b> The floor is the group's committed offset. What has changed about open messages is recorded once a second ({@link
- * io.ternmq.broker.record.LeasesChanged}), the mark before a hand-out passes it ({@link io.ternmq.broker.record.HandOutMarked}):
- * after a crash at most the last second of acknowledgements is delivered again, and running work is not doubled before its lease is
- * over.
+ * <p><b>Restarts.</b> The floor is the group's committed offset, and the mark is the delivery high-water mark. Changes
+ * to in-flight messages are recorded once per second ({@link io.ternmq.broker.record.LeasesChanged}), and the mark is
+ * advanced before a delivery passes it ({@link io.ternmq.broker.record.HandOutMarked}). A crash therefore loses at
+ * most the last second of acknowledgements, and a message being processed is not redelivered before its lease expires.
  *
  * <p>Start at {@link io.ternmq.broker.lease.Leases}.
  */

@@ -1,6 +1,6 @@
 package io.ternmq.broker.memory;
 
-/** The bytes that one owner, such as a connection, has charged for one use. One thread at a time. */
+/** The bytes that one owner, such as a connection, has charged for one use. Not thread-safe. */
 public final class Charge {
     private final MemoryAccount account;
     private final MemoryUse use;
@@ -11,12 +11,11 @@ public final class Charge {
         this.use = use;
     }
 
-    /** @return the bytes charged */
     public long bytes() {
         return bytes;
     }
 
-    /** @return whether that many more bytes fit and were charged */
+    /** Charges the bytes if they fit, and returns whether they did. */
     public boolean tryAdd(long moreBytes) {
         boolean fits = account.tryCharge(use, moreBytes);
         if (fits) {
@@ -25,12 +24,12 @@ public final class Charge {
         return fits;
     }
 
-    /** Charges that many more bytes, whether they fit or not; a negative number releases. */
+    /** Charges the bytes unconditionally; a negative number releases. */
     public void add(long moreBytes) {
         resize(bytes + moreBytes);
     }
 
-    /** Sets the bytes charged, whether they fit or not; 0 releases everything. */
+    /** Sets the charge unconditionally; 0 releases everything. */
     public void resize(long newBytes) {
         if (newBytes != bytes) {
             account.charge(use, newBytes - bytes);

@@ -6,11 +6,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * What one shard and its clients have charged to the {@link MemoryBudget}. Closing it releases everything at once, so
- * a shard that stops leaks nothing. All sizes are in bytes. Thread-safe.
- */
-@SuppressWarnings("EnumOrdinal") // indexes arrays that are never stored
+@SuppressWarnings("EnumOrdinal")
 public final class MemoryAccount implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MemoryAccount.class);
     private static final long LOG_INTERVAL_MS = 10_000;
@@ -27,39 +23,41 @@ public final class MemoryAccount implements AutoCloseable {
         this.clock = clock;
     }
 
-    /** @return the budget that all shards of the process share */
+    /** Returns the budget shared by all shards of the process. */
     public MemoryBudget budget() {
         return budget;
     }
 
-    /** @return an empty charge, for an owner whose size changes */
+    /** Returns an empty charge, for an owner whose size changes. */
     public Charge newCharge(MemoryUse use) {
         return new Charge(this, use);
     }
 
-    /** @return whether that much more fits now; always true for 0 or less */
+    /** Returns whether that many more bytes fit; always true for 0 or less. */
     public boolean hasRoom(MemoryUse use, long bytes) {
         return bytes <= 0 || budget.fits(use, bytes, false);
     }
 
-    /** @return whether that much more fits with the headroom, which is only for keeping existing clients going */
+    /**
+     * Returns whether that many more bytes fit including the headroom, which is reserved for serving existing clients.
+     */
     public boolean hasHeadroom(MemoryUse use, long bytes) {
         return bytes <= 0 || budget.fits(use, bytes, true);
     }
 
-    /** @return how much more fits now; 0 or more */
+    /** Returns how many more bytes fit; 0 or more. */
     public long availableBytes(MemoryUse use) {
         return Math.max(0, budget.balance(use, false));
     }
 
-    /** @return how much more fits with the headroom; 0 or more */
+    /** Returns how many more bytes fit including the headroom; 0 or more. */
     public long availableWithHeadroom(MemoryUse use) {
         return Math.max(0, budget.balance(use, true));
     }
 
-    /** @return whether the bytes fit and were charged; the caller must then {@link #release} them */
+    /** Charges the bytes if they fit, and returns whether they did. The caller must then {@link #release} them. */
     public boolean tryCharge(MemoryUse use, long bytes) {
-        charge(use, bytes); // before the check, so that two threads cannot both take the last bytes
+        charge(use, bytes);
         if (bytes <= 0 || budget.fits(use, 0, false)) {
             return true;
         }
@@ -67,12 +65,11 @@ public final class MemoryAccount implements AutoCloseable {
         return false;
     }
 
-    /** Charges memory that is in use already, whether it fits or not. */
+    /** Unconditionally charges memory that is already in use. */
     public void charge(MemoryUse use, long bytes) {
         charged.addAndGet(use.ordinal(), bytes);
     }
 
-    /** Releases bytes that were charged. */
     public void release(MemoryUse use, long bytes) {
         charged.addAndGet(use.ordinal(), -bytes);
     }
@@ -82,9 +79,8 @@ public final class MemoryAccount implements AutoCloseable {
     }
 
     /**
-     * Logs that a request was rejected, at most every ten seconds for each use.
-     *
-     * @return the reason for the client; it names the setting
+     * Logs a rejection, at most every ten seconds per use. Returns the client's error message, which names the
+     * setting.
      */
     public String reportRejection(MemoryUse use) {
         String reason = "memory budget exhausted: " + budget.usedBytes(use) / KIB + " KiB for " + use.description()
@@ -98,20 +94,19 @@ public final class MemoryAccount implements AutoCloseable {
         return reason;
     }
 
-    /** Releases everything; later charges count for nothing. */
+    /** Releases everything; later charges have no effect. */
     @Override
     public void close() {
         budget.close(this);
     }
 
-    /** Records how many partitions the shard has ever created. Shard thread. */
     public void partitionsCreated(int count) {
         if (createdPartitionCount != count) {
             createdPartitionCount = count;
         }
     }
 
-    /** @return why that many more partitions do not fit into the direct memory, or null if they do */
+    /** Returns an error message if that many more partitions would not fit into direct memory, otherwise null. */
     public @Nullable String partitionsProblem(int addedCount) {
         long count = (long) createdPartitionCount + addedCount;
         long countMax = budget.createdPartitionsMax();

@@ -1,22 +1,17 @@
 package io.ternmq.broker.memory;
 
-/** What memory is charged for. Each use has a reserved part of the budget, so that no use can starve another. */
 public enum MemoryUse {
-    /** Stored state that is loaded again at every start. */
+    /** Persistent state, reloaded at every start. */
     METADATA(12, "topics, groups, offsets, stored settings, persistent sessions and retained messages"),
-    /** Stored state of sends that ends by itself. */
+    /** Persistent producer state that expires. */
     TRANSACTIONS(3, "pending transactions and deduplication ids"),
-    /** Delivery state for each group and partition. */
     LEASES(5, "unacknowledged messages and partitions being consumed"),
-    /** The fixed cost of each open connection or stream. */
     CONNECTIONS(8, "connections"),
-    /** State that a connected client registers and that is not stored. */
+    /** Non-persistent state registered by a connected client. */
     SUBSCRIPTIONS(4, "subscriptions, group members and wills"),
-    /** Long polls. */
     WAITING(4, "waiting requests"),
-    /** Inbound bytes, until their request is answered. */
+    /** Inbound bytes, until the response is sent. */
     REQUESTS(14, "requests in progress"),
-    /** Outbound messages, until their client has read or acknowledged them. */
     DELIVERIES(10, "messages being delivered");
 
     private final int reservedPercent;
@@ -31,7 +26,7 @@ public enum MemoryUse {
         return reservedPercent;
     }
 
-    /** @return what is charged to it, in words for errors and logs */
+    /** Returns a description for errors and logs. */
     public String description() {
         return description;
     }

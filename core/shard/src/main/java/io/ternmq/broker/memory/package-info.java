@@ -1,5 +1,5 @@
 /**
- * The memory budget: everything that clients can make grow on the heap is charged to it, and requests beyond it are
+ * The memory budget. All heap use that clients can increase is charged to it, and requests that exceed it are
  * rejected. Start at {@link io.ternmq.broker.memory.MemoryBudget}.
  */
 @NullMarked

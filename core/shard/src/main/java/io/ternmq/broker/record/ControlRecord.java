@@ -3,8 +3,8 @@ package io.ternmq.broker.record;
 import org.agrona.DirectBuffer;
 
 /**
- * One change of the shard's state, as the log keeps it. A record says everything that {@code apply} needs, so that
- * leader, follower, restart and test come to the same state.
+ * One change to the shard's state, as stored in the log. A record contains everything that {@code apply} needs, so
+ * leaders, followers and recovery all reach the same state.
  */
 public sealed interface ControlRecord
         permits TopicPut,
@@ -21,17 +21,17 @@ public sealed interface ControlRecord
                 TimerRecord,
                 LeaseRecord,
                 FirstSendChange {
-    /** @return its kind's code in the log; 1 to 127, never used for another kind again */
+    /** Returns the record type code, 1 to 127. Codes are never reused. */
     int kind();
 
-    /** Writes everything but the kind. */
+    /** Writes all fields except the kind. */
     void encode(RecordOutput out);
 
     /**
-     * Reads a record.
+     * Decodes a record.
      *
-     * @param kind the code that the log keeps beside the record
-     * @throws IllegalArgumentException for a kind that this version does not know, naming it
+     * @param kind the type code stored with the record
+     * @throws IllegalArgumentException if this version does not know the kind
      */
     static ControlRecord decode(int kind, DirectBuffer buffer, int index, int length) {
         RecordInput in = new RecordInput(buffer, index, length);

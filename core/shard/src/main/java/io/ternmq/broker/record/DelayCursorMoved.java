@@ -1,6 +1,6 @@
 package io.ternmq.broker.record;
 
-/** Delayed messages of a level before this offset have been delivered, in the same entry as their copies. */
+/** A level's delayed messages before this offset were delivered. Written in the same entry as their copies. */
 public record DelayCursorMoved(int level, long offset) implements ControlRecord {
     static final int KIND = 7;
 

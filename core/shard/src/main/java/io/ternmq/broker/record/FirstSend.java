@@ -1,20 +1,17 @@
 package io.ternmq.broker.record;
 
 /**
- * Where the first message of an id was stored, for who sends it again.
+ * Where the first message with an id was stored; returned to producers that send a duplicate.
  *
- * @param id what tells the message apart in its topic
- * @param queueId the queue of the topic that it was sent to
- * @param offset its number in the queue where it lies
- * @param position where in the log it was stored
- * @param sentMs when, in milliseconds since 1970
- * @param dueMs when it is delivered; 0 where it has no time of its own
+ * @param queueId the destination queue
+ * @param offset the offset in the queue where it was stored
+ * @param position the log position
+ * @param sentMs the store time, in epoch milliseconds
+ * @param dueMs the delivery time, or 0 if there is none
  */
 public record FirstSend(MessageId id, int queueId, long offset, long position, long sentMs, long dueMs) {
-    /** What {@link #encode} writes. */
     public static final int BYTES = 6 * Long.BYTES + Integer.BYTES;
 
-    /** Writes all of it. */
     public void encode(RecordOutput out) {
         id.encode(out);
         out.intValue(queueId)
@@ -24,7 +21,6 @@ public record FirstSend(MessageId id, int queueId, long offset, long position, l
                 .longValue(dueMs);
     }
 
-    /** Reads what {@link #encode} wrote. */
     public static FirstSend decode(RecordInput in) {
         return new FirstSend(
                 MessageId.decode(in), in.intValue(), in.longValue(), in.longValue(), in.longValue(), in.longValue());

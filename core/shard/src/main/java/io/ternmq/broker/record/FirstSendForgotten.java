@@ -1,6 +1,6 @@
 package io.ternmq.broker.record;
 
-/** A message was taken back before it was delivered: its id may be sent again. */
+/** Removes the deduplication entry of a recalled message, so that its id may be sent again. */
 public record FirstSendForgotten(String topic, MessageId id) implements FirstSendChange {
     static final int KIND = 30;
 

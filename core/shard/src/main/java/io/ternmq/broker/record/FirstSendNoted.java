@@ -1,6 +1,6 @@
 package io.ternmq.broker.record;
 
-/** A message was stored, in the same entry, whose id is not to be stored again within the topic's deduplication window. */
+/** Adds a deduplication entry for a message stored in the same log entry. */
 public record FirstSendNoted(String topic, FirstSend first) implements FirstSendChange {
     static final int KIND = 29;
 

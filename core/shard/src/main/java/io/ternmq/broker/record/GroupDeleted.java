@@ -1,6 +1,6 @@
 package io.ternmq.broker.record;
 
-/** A consumer group's settings are gone; its progress goes by {@link OffsetsDeleted}. */
+/** Deletes a consumer group's configuration. Its offsets are deleted by {@link OffsetsDeleted}. */
 public record GroupDeleted(String group) implements ControlRecord {
     static final int KIND = 4;
 

@@ -5,7 +5,7 @@ import io.ternmq.broker.catalog.RetryPolicy;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A consumer group came to be or was changed. */
+/** Creates or updates a consumer group. */
 public record GroupPut(GroupConfig config) implements ControlRecord {
     static final int KIND = 3;
 
@@ -31,7 +31,6 @@ public record GroupPut(GroupConfig config) implements ControlRecord {
         encode(config.retryPolicy(), out);
     }
 
-    /** Reads what {@link #encode} wrote. */
     public static GroupPut decode(RecordInput in) {
         return new GroupPut(new GroupConfig(
                 in.string(),

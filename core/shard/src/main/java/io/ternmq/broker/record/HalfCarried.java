@@ -1,6 +1,6 @@
 package io.ternmq.broker.record;
 
-/** A half message was copied to the log's head, by the same command, because retention takes the place where it lay. */
+/** A half message was copied forward by the same command, ahead of retention. */
 public record HalfCarried(long id, long position) implements HalfMessageChange {
     static final int KIND = 18;
 

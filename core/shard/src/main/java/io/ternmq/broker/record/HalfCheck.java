@@ -1,10 +1,9 @@
 package io.ternmq.broker.record;
 
 /**
- * When a half message's producers are asked about it.
+ * The transaction check state of a half message.
  *
- * @param id the half message
- * @param checks how often they were asked, counted with the time that follows at once
- * @param nextCheckMs when they are asked again, in milliseconds since 1970
+ * @param checks the number of checks, including the one about to be sent
+ * @param nextCheckMs in epoch milliseconds
  */
 public record HalfCheck(long id, int checks, long nextCheckMs) {}

@@ -3,12 +3,11 @@ package io.ternmq.broker.record;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Producers are asked about half messages now: how often that makes, and when they are asked again. */
+/** Updates the check counts and next check times of half messages. */
 public record HalfChecked(List<HalfCheck> checks) implements HalfMessageChange {
     static final int KIND = 17;
     private static final int ROW_BYTES = 2 * Long.BYTES + Integer.BYTES;
 
-    /** Copies the list. */
     public HalfChecked {
         checks = List.copyOf(checks);
     }
@@ -26,7 +25,6 @@ public record HalfChecked(List<HalfCheck> checks) implements HalfMessageChange {
         }
     }
 
-    /** Reads what {@link #encode} wrote. */
     public static HalfChecked decode(RecordInput in) {
         int count = in.count(ROW_BYTES);
         List<HalfCheck> rows = new ArrayList<>(count);

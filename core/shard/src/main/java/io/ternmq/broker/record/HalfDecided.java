@@ -1,18 +1,18 @@
 package io.ternmq.broker.record;
 
-/** A half message is no longer undecided; what came of it was stored by the same command. */
+/** Ends a half message's transaction. Any resulting message was stored by the same command. */
 public record HalfDecided(long id, Fate fate) implements HalfMessageChange {
     static final int KIND = 19;
 
-    /** What becomes of half messages. */
+    /** The outcome of a transaction. */
     public enum Fate {
-        /** It became a message of its topic. */
+        /** The message was delivered to its topic. */
         COMMITTED(0),
-        /** Nobody will see it. */
+        /** The message will never be delivered. */
         ROLLED_BACK(1),
-        /** Its producers were asked often enough; it went to where an operator finds it. */
+        /** The check limit was reached, and the message was moved to a topic for operators. */
         GIVEN_UP(2),
-        /** It could not be read any more. */
+        /** The message was no longer readable. */
         LOST(3);
 
         private final int code;
@@ -41,7 +41,6 @@ public record HalfDecided(long id, Fate fate) implements HalfMessageChange {
         out.longValue(id).intValue(fate.code);
     }
 
-    /** Reads what {@link #encode} wrote. */
     public static HalfDecided decode(RecordInput in) {
         return new HalfDecided(in.longValue(), Fate.of(in.intValue()));
     }

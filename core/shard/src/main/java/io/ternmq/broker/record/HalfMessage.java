@@ -1,22 +1,20 @@
 package io.ternmq.broker.record;
 
 /**
- * A half message that nobody has decided on: stored, and seen by no consumer until its producer says commit.
+ * The message of a pending transaction: stored, but invisible to consumers until its producer commits.
  *
- * @param id the position at which it was stored first; its producers name it by that for life
- * @param offset its number in the queue of half messages when it was stored first
- * @param position where it lies now
- * @param producerGroup whose members are asked what became of it
- * @param checks how often they were asked
- * @param nextCheckMs when they are asked next, in milliseconds since 1970
+ * @param id the original log position, by which producers always identify it
+ * @param offset the original offset in the half message queue
+ * @param position the current log position
+ * @param producerGroup the group that receives transaction checks
+ * @param checks the number of checks so far
+ * @param nextCheckMs in epoch milliseconds
  */
 public record HalfMessage(long id, long offset, long position, String producerGroup, int checks, long nextCheckMs) {
-    /** @return it, asked so often and to be asked again then */
     public HalfMessage checked(int newChecks, long newNextCheckMs) {
         return new HalfMessage(id, offset, position, producerGroup, newChecks, newNextCheckMs);
     }
 
-    /** @return it, lying there */
     public HalfMessage movedTo(long newPosition) {
         return new HalfMessage(id, offset, newPosition, producerGroup, checks, nextCheckMs);
     }

@@ -1,5 +1,5 @@
 package io.ternmq.broker.record;
 
-/** Something happened to half messages: the records that make the set of undecided ones. */
+/** A change to the set of pending half messages. */
 public sealed interface HalfMessageChange extends ControlRecord
         permits HalfPrepared, HalfChecked, HalfCarried, HalfDecided {}

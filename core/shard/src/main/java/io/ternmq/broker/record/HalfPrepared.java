@@ -1,6 +1,6 @@
 package io.ternmq.broker.record;
 
-/** A half message was stored, by the same command. */
+/** A half message was stored by the same command. */
 public record HalfPrepared(HalfMessage message) implements HalfMessageChange {
     static final int KIND = 16;
 
@@ -14,7 +14,6 @@ public record HalfPrepared(HalfMessage message) implements HalfMessageChange {
         message.encode(out);
     }
 
-    /** Reads what {@link #encode} wrote. */
     public static HalfPrepared decode(RecordInput in) {
         return new HalfPrepared(HalfMessage.decode(in));
     }

@@ -1,11 +1,11 @@
 package io.ternmq.broker.record;
 
 /**
- * From now on messages of a queue up to a mark may be handed out to a group by lease. After a crash those that were not
- * noted since are taken to be in somebody's hands.
+ * Sets the delivery high-water mark of a leased queue. After a crash, messages below the mark that no later record
+ * covers are assumed to be in flight.
  *
- * @param handedOut the mark, and as open messages what was handed out before and is handed out again; where nothing was noted
- *     before, the group stands at its next offset
+ * @param handedOut the mark, plus individually recorded leases such as redeliveries; its next offset applies only if
+ *     the queue has no earlier state
  */
 public record HandOutMarked(QueueStanding handedOut) implements LeaseRecord {
     static final int KIND = 26;
@@ -25,7 +25,6 @@ public record HandOutMarked(QueueStanding handedOut) implements LeaseRecord {
         handedOut.encode(out);
     }
 
-    /** Reads what {@link #encode} wrote. */
     static HandOutMarked decode(RecordInput in) {
         return new HandOutMarked(QueueStanding.decode(in));
     }

@@ -3,15 +3,14 @@ package io.ternmq.broker.record;
 import java.util.List;
 
 /**
- * What has changed for a group in a queue from which it takes by lease, since the last record about that queue.
+ * The changes to a group's leases in a queue since the last record for that queue.
  *
- * @param standing the new offsets, and only those open messages that are new or different
- * @param closed offsets of messages that an earlier record called open and that are done now
+ * @param standing the new offsets, and only the new or changed in-flight messages
+ * @param closed offsets that an earlier record listed as in flight and that are now closed
  */
 public record LeasesChanged(QueueStanding standing, List<Long> closed) implements LeaseRecord {
     static final int KIND = 28;
 
-    /** Copies the list. */
     public LeasesChanged {
         closed = List.copyOf(closed);
     }
@@ -33,7 +32,6 @@ public record LeasesChanged(QueueStanding standing, List<Long> closed) implement
         closed.forEach(out::longValue);
     }
 
-    /** Reads what {@link #encode} wrote. */
     static LeasesChanged decode(RecordInput in) {
         QueueStanding standing = QueueStanding.decode(in);
         int count = in.count(Long.BYTES);

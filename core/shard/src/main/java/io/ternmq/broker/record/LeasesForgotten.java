@@ -1,6 +1,6 @@
 package io.ternmq.broker.record;
 
-/** What a group holds of a queue is forgotten: somebody decided where the group goes on. */
+/** Discards a group's leases in a queue after an offset reset. */
 public record LeasesForgotten(String group, String topic, int queueId) implements LeaseRecord {
     static final int KIND = 27;
 
@@ -14,7 +14,6 @@ public record LeasesForgotten(String group, String topic, int queueId) implement
         out.string(group).string(topic).intValue(queueId);
     }
 
-    /** Reads what {@link #encode} wrote. */
     static LeasesForgotten decode(RecordInput in) {
         return new LeasesForgotten(in.string(), in.string(), in.intValue());
     }

@@ -1,6 +1,6 @@
 package io.ternmq.broker.record;
 
-/** How a group stands in a queue from which it takes by lease. It replaces what was noted before. */
+/** A full snapshot of a group's leases in a queue, replacing earlier state. */
 public record LeasesNoted(QueueStanding standing) implements LeaseRecord {
     static final int KIND = 25;
 
@@ -19,7 +19,6 @@ public record LeasesNoted(QueueStanding standing) implements LeaseRecord {
         standing.encode(out);
     }
 
-    /** Reads what {@link #encode} wrote. */
     public static LeasesNoted decode(RecordInput in) {
         return new LeasesNoted(QueueStanding.decode(in));
     }

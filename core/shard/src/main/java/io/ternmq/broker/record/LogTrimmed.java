@@ -1,6 +1,6 @@
 package io.ternmq.broker.record;
 
-/** The log begins here from now on; retention has taken what lies before. */
+/** Retention advanced the start of the log to this position. */
 public record LogTrimmed(long position) implements ControlRecord {
     static final int KIND = 8;
 

@@ -1,6 +1,6 @@
 package io.ternmq.broker.record;
 
-/** A group's progress is forgotten: on one topic, or on all where the topic is empty. */
+/** Deletes a group's offsets on one topic, or on all topics if {@code topic} is empty. */
 public record OffsetsDeleted(String group, String topic) implements ControlRecord {
     static final int KIND = 6;
 

@@ -4,28 +4,25 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A message that was handed out to a group by lease and is not done yet.
+ * The persisted form of a leased, unacknowledged message.
  *
- * @param offset its offset in its queue
- * @param attempts how often it was handed out
- * @param visibleMs when it may be handed out again, in milliseconds since 1970. While a consumer holds it: the negative of when its
- *     lease ends, or 0 where that was not recorded
+ * @param attempts the delivery count
+ * @param visibleMs when it may be redelivered, in epoch milliseconds. While a consumer holds it, the negated lease
+ *     deadline, or 0 if none was recorded
  */
 public record OpenMessage(long offset, int attempts, long visibleMs) {
-    /** What each takes in a record. */
+    /** The encoded size. */
     public static final int BYTES = Long.BYTES + Integer.BYTES + Long.BYTES;
 
-    /** @return one that a consumer holds until that time */
     public static OpenMessage held(long offset, int attempts, long untilMs) {
         return new OpenMessage(offset, attempts, -Math.max(0, untilMs));
     }
 
-    /** @return whether a consumer holds it */
     public boolean isHeld() {
         return visibleMs <= 0;
     }
 
-    /** @return when the lease of a held message ends, in milliseconds since 1970; 0 where that was not recorded */
+    /** Returns a held message's lease deadline in epoch milliseconds, or 0 if none was recorded. */
     public long heldUntilMs() {
         return -visibleMs;
     }

@@ -2,7 +2,7 @@ package io.ternmq.broker.record;
 
 import java.util.StringJoiner;
 
-/** Queue numbers as dumps of the log show them, {@code [3, 8..4607]}: a topic may have thousands, and most follow one another. */
+/** Formats queue numbers as ranges for log dumps, such as {@code [3, 8..4607]}, because a topic may have thousands. */
 final class QueueNumbers {
     private QueueNumbers() {}
 

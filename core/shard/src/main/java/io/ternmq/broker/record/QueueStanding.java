@@ -3,13 +3,13 @@ package io.ternmq.broker.record;
 import java.util.List;
 
 /**
- * How a group stands in a queue from which it takes by lease.
+ * The persisted state of a group's leases in one queue.
  *
- * @param nextOffset the first offset that was never handed out; what is before is done, but for the open messages
- * @param markOffset up to here messages may have been handed out since; at least {@code nextOffset}
- * @param invisibleMs how long messages stay hidden from other consumers after a crash when no record says until when a consumer may
- *     hold them
- * @param open what was handed out and is not done
+ * @param nextOffset the first offset never delivered; earlier ones are acknowledged unless listed in {@code open}
+ * @param markOffset the delivery high-water mark: messages up to here may have been delivered since; at least
+ *     {@code nextOffset}
+ * @param invisibleMs how long messages without a recorded deadline stay invisible after a crash
+ * @param open the in-flight messages
  */
 public record QueueStanding(
         String group,
@@ -19,7 +19,6 @@ public record QueueStanding(
         long markOffset,
         long invisibleMs,
         List<OpenMessage> open) {
-    /** Copies the list. */
     public QueueStanding {
         open = List.copyOf(open);
     }
@@ -41,7 +40,7 @@ public record QueueStanding(
                 OpenMessage.decodeAll(in));
     }
 
-    /** @return whether it says nothing that the group's committed offset does not say */
+    /** Returns whether the committed offset alone describes this state. */
     public boolean isEmpty() {
         return open.isEmpty() && markOffset <= nextOffset;
     }

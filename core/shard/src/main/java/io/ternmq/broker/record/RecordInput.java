@@ -6,42 +6,37 @@ import java.util.Map;
 import org.agrona.DirectBuffer;
 
 /**
- * Reads what {@link RecordOutput} wrote. Every length is checked against what is left, so bytes that are no record
- * give an {@link IllegalArgumentException} and never a huge allocation. One thread.
+ * Reads what {@link RecordOutput} wrote. Every length is checked against the remaining bytes, so corrupt input causes
+ * an {@link IllegalArgumentException} and never a huge allocation. Not thread-safe.
  */
 public final class RecordInput {
     private final DirectBuffer buffer;
     private final int end;
     private int index;
 
-    /** Reads the {@code length} bytes from {@code index} on. */
     public RecordInput(DirectBuffer buffer, int index, int length) {
         this.buffer = buffer;
         this.index = index;
         this.end = index + length;
     }
 
-    /** @return whether everything was read */
     public boolean isAtEnd() {
         return index == end;
     }
 
-    /** Reads 4 bytes. */
     public int intValue() {
         return buffer.getInt(take(Integer.BYTES), ByteOrder.BIG_ENDIAN);
     }
 
-    /** Reads 8 bytes. */
     public long longValue() {
         return buffer.getLong(take(Long.BYTES), ByteOrder.BIG_ENDIAN);
     }
 
-    /** Reads one byte. */
     public boolean bool() {
         return buffer.getByte(take(1)) != 0;
     }
 
-    /** Reads a count of things of at least {@code bytesEach} bytes. */
+    /** Reads an element count and checks that that many elements of at least {@code bytesEach} bytes can follow. */
     public int count(int bytesEach) {
         int count = intValue();
         if (count < 0 || (long) count * bytesEach > end - index) {
@@ -51,13 +46,11 @@ public final class RecordInput {
         return count;
     }
 
-    /** Reads a text. */
     public String string() {
         int length = count(1);
         return buffer.getStringWithoutLengthUtf8(take(length), length);
     }
 
-    /** Reads numbers. */
     public int[] ints() {
         int[] values = new int[count(Integer.BYTES)];
         for (int i = 0; i < values.length; i++) {
@@ -66,7 +59,6 @@ public final class RecordInput {
         return values;
     }
 
-    /** Reads pairs of texts. */
     public Map<String, String> strings() {
         int count = count(2 * Integer.BYTES);
         Map<String, String> values = new LinkedHashMap<>();

@@ -9,7 +9,7 @@ import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** Writes the fields of control records, big-endian, one behind the other. Grows as needed; one thread. */
+/** Writes control record fields, big-endian, to a growing buffer. Not thread-safe. */
 public final class RecordOutput {
     private static final int OVERFLOW_BYTES = 64 * 1024;
 
@@ -17,54 +17,48 @@ public final class RecordOutput {
     private final @Nullable ObjIntConsumer<DirectBuffer> overflow;
     private int length;
 
-    /** Keeps everything that is written. */
     public RecordOutput() {
         this.overflow = null;
     }
 
-    /** @param overflow takes the bytes written so far, and their count, whenever they are many; they are then cleared */
+    /** @param overflow receives the buffer and its length whenever it grows large; the buffer is then cleared */
     public RecordOutput(ObjIntConsumer<DirectBuffer> overflow) {
         this.overflow = overflow;
     }
 
-    /** Forgets what was written. */
     public RecordOutput clear() {
         length = 0;
         return this;
     }
 
-    /** @return the bytes written, from index 0 to {@link #length()}; valid until the next write */
+    /** Returns the written bytes, from index 0 to {@link #length()}; valid until the next write. */
     public DirectBuffer buffer() {
         return buffer;
     }
 
-    /** @return how many bytes were written */
     public int length() {
         return length;
     }
 
-    /** Writes 4 bytes. */
     public RecordOutput intValue(int value) {
         buffer.putInt(length, value, ByteOrder.BIG_ENDIAN);
         length += Integer.BYTES;
         return this;
     }
 
-    /** Writes 8 bytes. */
     public RecordOutput longValue(long value) {
         buffer.putLong(length, value, ByteOrder.BIG_ENDIAN);
         length += Long.BYTES;
         return this;
     }
 
-    /** Writes one byte, 0 or 1. */
     public RecordOutput bool(boolean value) {
         buffer.putByte(length, (byte) (value ? 1 : 0));
         length++;
         return this;
     }
 
-    /** Writes the length in 4 bytes and the text in UTF-8. */
+    /** Writes a 4-byte length and the UTF-8 bytes. */
     public RecordOutput string(String value) {
         if (overflow != null && length >= OVERFLOW_BYTES) {
             overflow.accept(buffer, length);
@@ -77,7 +71,6 @@ public final class RecordOutput {
         return this;
     }
 
-    /** Writes the count and the numbers. */
     public RecordOutput ints(int[] values) {
         intValue(values.length);
         for (int value : values) {
@@ -86,7 +79,6 @@ public final class RecordOutput {
         return this;
     }
 
-    /** Writes the count and the pairs, sorted by key so that equal maps give equal bytes. */
     public RecordOutput strings(Map<String, String> values) {
         intValue(values.size());
         new TreeMap<>(values).forEach((key, value) -> string(key).string(value));

@@ -2,7 +2,7 @@ package io.ternmq.broker.record;
 
 import io.ternmq.broker.catalog.SettingKey;
 
-/** A key-value setting is gone. */
+/** Deletes a key-value setting. */
 public record SettingDeleted(SettingKey key) implements ControlRecord {
     static final int KIND = 10;
 

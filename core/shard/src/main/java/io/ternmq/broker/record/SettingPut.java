@@ -2,7 +2,7 @@ package io.ternmq.broker.record;
 
 import io.ternmq.broker.catalog.SettingKey;
 
-/** A key-value setting has this value from now on. */
+/** Sets a key-value setting. */
 public record SettingPut(SettingKey key, String value) implements ControlRecord {
     static final int KIND = 9;
 
@@ -16,7 +16,7 @@ public record SettingPut(SettingKey key, String value) implements ControlRecord 
         encodeKey(key, out).string(value);
     }
 
-    /** Without what is secret. */
+    /** Hides secret values. */
     @Override
     public String toString() {
         return "SettingPut[key=" + key + ", value="

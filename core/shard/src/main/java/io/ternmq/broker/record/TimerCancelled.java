@@ -1,11 +1,11 @@
 package io.ternmq.broker.record;
 
 /**
- * A timer will not be delivered.
+ * Cancels a timer.
  *
- * @param slot the queue's id in the topic of timers
- * @param offset of the timer in that queue
- * @param topic where it would have been delivered
+ * @param slot the queue id in the timer topic
+ * @param offset the timer's offset in that queue
+ * @param topic the destination topic
  */
 public record TimerCancelled(int slot, long offset, String topic) implements TimerRecord {
     static final int KIND = 24;

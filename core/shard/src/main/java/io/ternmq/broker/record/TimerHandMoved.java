@@ -1,6 +1,6 @@
 package io.ternmq.broker.record;
 
-/** Everything due before this second was delivered. {@code second} counts from 1970. */
+/** Advances the timer cursor: everything due before this epoch second was delivered. */
 public record TimerHandMoved(long second) implements TimerRecord {
     static final int KIND = 23;
 

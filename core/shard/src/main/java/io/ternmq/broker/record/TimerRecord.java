@@ -1,5 +1,5 @@
 package io.ternmq.broker.record;
 
-/** A change of what is known about timed messages. */
+/** A change to the state of timed messages. */
 public sealed interface TimerRecord extends ControlRecord
         permits TimersAdded, TimersFired, TimersMoved, TimerCancelled, TimerHandMoved {}

@@ -1,10 +1,9 @@
 package io.ternmq.broker.record;
 
 /**
- * Timed messages of a topic were stored, in the same entry.
+ * Timed messages were stored in the same entry.
  *
- * @param topic where they will be delivered
- * @param count how many
+ * @param topic their destination topic
  */
 public record TimersAdded(String topic, int count) implements TimerRecord {
     static final int KIND = 20;

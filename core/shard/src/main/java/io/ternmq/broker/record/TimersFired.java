@@ -4,28 +4,20 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The timers of the current second came due in order, and were delivered by the same entry, up to and including the one
- * that is due then and has that offset in its queue.
+ * The current second's timers were delivered in order by the same entry, up to and including the given one.
  *
- * @param dueMs when the last one was due, in milliseconds since 1970
- * @param offset of the last one in the second's queue
- * @param topics how many there were of each topic
+ * @param dueMs the last timer's due time, in epoch milliseconds
+ * @param offset the last timer's offset in the second's queue
+ * @param topics the number of timers per destination topic
  */
 public record TimersFired(long dueMs, long offset, List<TopicCount> topics) implements TimerRecord {
     static final int KIND = 21;
     private static final int COUNT_BYTES_MIN = 2 * Integer.BYTES;
 
-    /** Copies the list. */
     public TimersFired {
         topics = List.copyOf(topics);
     }
 
-    /**
-     * How many timers of one topic.
-     *
-     * @param topic where they belong
-     * @param count how many
-     */
     public record TopicCount(String topic, int count) {}
 
     @Override
@@ -39,7 +31,6 @@ public record TimersFired(long dueMs, long offset, List<TopicCount> topics) impl
         topics.forEach(row -> out.string(row.topic()).intValue(row.count()));
     }
 
-    /** Reads what {@link #encode} wrote. */
     public static TimersFired decode(RecordInput in) {
         long dueMs = in.longValue();
         long offset = in.longValue();

@@ -1,12 +1,12 @@
 package io.ternmq.broker.record;
 
 /**
- * No timer waits any more in a part of a slot's queue: each was delivered or cancelled, or the same entry has a copy of
- * it elsewhere.
+ * A range of a slot's queue has no pending timers left: each was delivered, cancelled, or copied elsewhere by the same
+ * entry.
  *
- * @param slot the queue's id in the topic of timers
- * @param from the first offset of the part
- * @param to the offset behind it
+ * @param slot the queue id in the timer topic
+ * @param from the first offset, inclusive
+ * @param to the end offset, exclusive
  */
 public record TimersMoved(int slot, long from, long to) implements TimerRecord {
     static final int KIND = 22;

@@ -1,10 +1,10 @@
 package io.ternmq.broker.record;
 
 /**
- * A topic is gone, its messages and its groups' progress on it with it. It names its queues, because a replay may begin
- * where the topic is forgotten already but its index blocks are not.
+ * Deletes a topic with its messages and consumer offsets. The queues are listed because replay may start from a state
+ * that no longer has the topic but still has its index blocks.
  */
-@SuppressWarnings("ArrayRecordComponent") // written once, read by apply; never compared
+@SuppressWarnings("ArrayRecordComponent")
 public record TopicDeleted(String topic, int[] queueNos) implements ControlRecord {
     static final int KIND = 2;
 
@@ -18,12 +18,11 @@ public record TopicDeleted(String topic, int[] queueNos) implements ControlRecor
         out.string(topic).ints(queueNos);
     }
 
-    /** Reads what {@link #encode} wrote. */
     public static TopicDeleted decode(RecordInput in) {
         return new TopicDeleted(in.string(), in.ints());
     }
 
-    /** Dumps of the log show it. */
+    /** Shown in log dumps. */
     @Override
     public String toString() {
         return "TopicDeleted[topic=" + topic + ", queueNos=" + QueueNumbers.show(queueNos) + "]";

@@ -2,8 +2,8 @@ package io.ternmq.broker.record;
 
 import io.ternmq.broker.catalog.TopicConfig;
 
-/** A topic came to be or was changed. {@code queueNos} lists all of its queues by id, the new ones included. */
-@SuppressWarnings("ArrayRecordComponent") // written once, read by apply; never compared
+/** Creates or updates a topic. {@code queueNos} lists all its queues by id, including new ones. */
+@SuppressWarnings("ArrayRecordComponent")
 public record TopicPut(TopicConfig config, int[] queueNos) implements ControlRecord {
     static final int KIND = 1;
 
@@ -23,14 +23,13 @@ public record TopicPut(TopicConfig config, int[] queueNos) implements ControlRec
                 .ints(queueNos);
     }
 
-    /** Reads what {@link #encode} wrote. */
     public static TopicPut decode(RecordInput in) {
         TopicConfig config =
                 new TopicConfig(in.string(), in.intValue(), in.intValue(), in.intValue(), in.bool(), in.strings());
         return new TopicPut(config, in.ints());
     }
 
-    /** Dumps of the log show it. */
+    /** Shown in log dumps. */
     @Override
     public String toString() {
         return "TopicPut[config=" + config + ", queueNos=" + QueueNumbers.show(queueNos) + "]";

@@ -1,6 +1,7 @@
 /**
- * The shard's control records: every change of state that must survive, other than a message. Start at {@link
- * io.ternmq.broker.record.ControlRecord}, which lists the kinds; the bytes are in {@code docs/storage-format.md}.
+ * The shard's control records: every durable state change other than a message.
+ * {@link io.ternmq.broker.record.ControlRecord} lists the kinds, and {@code docs/storage-format.md} describes their
+ * encoding.
  */
 @NullMarked
 package io.ternmq.broker.record;

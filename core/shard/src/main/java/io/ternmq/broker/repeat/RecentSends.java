@@ -9,21 +9,19 @@ import java.nio.ByteOrder;
 import org.agrona.DirectBuffer;
 
 /**
- * Where the newest messages lie in the log, by a hash of their unique key and body. Every node of a cluster notes them, whether it leads or
- * follows. The oldest one makes room for the next. For one thread at a time.
- *
+ * A ring buffer of the log positions of recent messages, indexed by a hash of unique key and body. Leaders and
+ * followers both maintain it. Not thread-safe.
  * <pre>
- *   newest[bucket] ─► number of a send ─► earlierBy[slot] ─► the one before it in its bucket ─► …
+ *   newest[bucket] ─► send number ─► earlierBy[slot] ─► previous send in the bucket ─► …
  * </pre>
  */
 public final class RecentSends {
-    /** There is none. */
     static final int NONE = -1;
 
-    /** The sender of messages that another node has stored. */
+    /** The sender number of messages stored by another node. */
     static final int ELSEWHERE = 0;
 
-    /** A message without a unique key has no hash. */
+    /** The hash of a message without a unique key. */
     static final long NO_HASH = 0;
 
     private static final int HEAP_BYTES_PER_SEND = 512;
@@ -34,7 +32,7 @@ public final class RecentSends {
     private final long[] hashes;
     private final long[] positions;
     private final int[] senders;
-    /** When each message was sent by its sender's clock, in milliseconds; the low half, since only near times are compared. */
+    /** The low 32 bits of each message's born timestamp, which suffice because only close times are compared. */
     private final int[] sentMs;
 
     private final int[] earlierBy;
@@ -45,7 +43,7 @@ public final class RecentSends {
     private long count;
     private int lastSender = ELSEWHERE;
 
-    /** @param countMax how many it knows; a power of two */
+    /** @param countMax the capacity; a power of two */
     RecentSends(int countMax) {
         if (Integer.bitCount(countMax) != 1) {
             throw new IllegalArgumentException("countMax: " + countMax + " (expected: a power of two)");
@@ -59,13 +57,13 @@ public final class RecentSends {
         mask = countMax - 1;
     }
 
-    /** @return one that knows as many as a heap of that size has room for: one for each 512 bytes, which takes 36 of them */
+    /** Creates an instance sized for the heap: one 36-byte entry per 512 bytes. */
     public static RecentSends inHeapOf(long heapBytes) {
         long count = Math.max(COUNT_MIN, Math.min(COUNT_MAX, heapBytes / HEAP_BYTES_PER_SEND));
         return new RecentSends((int) Long.highestOneBit(count));
     }
 
-    /** Notes a message that another node has stored, or this one before it was opened. */
+    /** Adds a message that was replicated from another node or replayed at startup. */
     public void add(DirectBuffer buffer, int index, int length, long position) {
         record.wrap(buffer, index, length);
         scanner.wrap(buffer, record.propertiesIndex(), record.propertiesLength());
@@ -94,9 +92,9 @@ public final class RecentSends {
     }
 
     /**
-     * Looks for messages with a hash, the newest first.
+     * Iterates over the messages with a hash, newest first.
      *
-     * @param after the slot that was found last; {@link #NONE} to begin
+     * @param after the previous result, or {@link #NONE} to start
      * @return the next slot, or {@link #NONE}
      */
     int find(long hash, int after) {
@@ -127,26 +125,27 @@ public final class RecentSends {
         return senders[slot];
     }
 
-    /** @return whether a send that began at that time came later than one that began after it */
+    /** Returns whether a send with this born time started before the slot's send, and so was overtaken by it. */
     boolean isOvertaken(int slot, long bornMs) {
         return (int) bornMs - sentMs[slot] < 0;
     }
 
-    /** The message was answered once more, to that one. */
+    /** Records that the message was acknowledged again, to the given sender. */
     void answered(int slot, int sender, long bornMs) {
         senders[slot] = sender;
         sentMs[slot] = (int) bornMs;
     }
 
-    /** @return a number that no sender had before, here and in earlier times of leading */
+    /** Returns a sender number that is unique across leadership terms of this process. */
     int newSender() {
         return ++lastSender;
     }
 
     /**
-     * @param index of the record in the buffer
-     * @param keyIndex of its unique key in the buffer
-     * @return the same for the same unique key and body, wherever the message waits
+     * Hashes a message's unique key and body, independently of the queue that holds it.
+     *
+     * @param index the record's index in the buffer
+     * @param keyIndex the unique key's index in the buffer
      */
     static long hash(DirectBuffer buffer, int index, int keyIndex, int keyLength) {
         int crc = buffer.getInt(index + MessageRecordLayout.BODY_CRC, ByteOrder.BIG_ENDIAN);

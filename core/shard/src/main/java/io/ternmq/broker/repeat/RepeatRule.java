@@ -9,7 +9,7 @@ import io.ternmq.broker.command.StoredBefore;
 import io.ternmq.broker.record.FirstSend;
 import org.jspecify.annotations.Nullable;
 
-/** Answers a repeated message with the place that the first one has. For one command. */
+/** Skips a retried message and reports the original's offset and position. One instance per command. */
 final class RepeatRule implements StoredBefore {
     private final Repeats repeats;
     private final AppendRule rule;
@@ -19,7 +19,6 @@ final class RepeatRule implements StoredBefore {
     private boolean hasWaited;
     private int next;
 
-    /** Takes ownership of the array. */
     RepeatRule(Repeats repeats, AppendRule rule, @Nullable Connection sender, long... hashes) {
         this.repeats = repeats;
         this.rule = rule;

@@ -13,34 +13,34 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Knows of a message that is sent once more whether its sender may not have heard that the first one was stored: that was before this node
- * led, or the connection it came by has ended since, or the answer took long; or whether it was overtaken by the one that was answered. Only then
- * it is a repeated one. Who has had the answer and sends the same message again, as with a {@code Message} object that is used twice, wants it
- * stored again. Shard thread only, but for {@link #once}.
+ * Detects retried sends. A duplicate counts as a retry only if its sender may have missed the first response: the
+ * original was stored under another leader, its connection has closed, the response was slow, or the duplicate was
+ * overtaken by the acknowledged send. A producer that got the response and sends the same message again, for example
+ * by reusing a {@code Message} object, gets it stored again. Shard thread only, except {@link #once}.
  */
 public final class Repeats {
-    /** In place of a message's hash: it is not looked for. */
+    /** Used in place of a hash to skip deduplication. */
     public static final long ANEW = RecentSends.NO_HASH;
 
-    /** So long ago a message may have been stored at most that is sent again. */
+    /** The maximum age of the original message. */
     static final long WINDOW_MS = TimeUnit.SECONDS.toMillis(30);
 
-    /** Clients may have given up an answer that took so long. */
+    /** Clients may have timed out on a response that took this long. */
     private static final long LATE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** Messages with the same id and body that are looked at; others than the newest are copies on their way. */
+    /** The maximum candidates examined per hash; all but the newest are internal copies. */
     private static final int LOOKED_AT_MAX = 8;
 
     private final RecentSends recent;
     private final CommitLog log;
     private final ReadScratch scratch = new ReadScratch();
     private final Senders senders;
-    /** Answers to what lies before it may have come too late. */
+    /** Responses for messages before this position may have arrived too late. */
     private long latePosition;
 
     private boolean isLate;
 
-    /** @param log that this node leads with */
+    /** @param log the leader's log */
     public Repeats(RecentSends recent, CommitLog log) {
         this.recent = recent;
         this.log = log;
@@ -48,38 +48,37 @@ public final class Repeats {
     }
 
     /**
-     * Any thread.
+     * Returns the hash that identifies a message for {@link #once}. Thread-safe.
      *
-     * @param keyIndex of the message's unique key in its record
-     * @return by which {@link #once} tells it from others
+     * @param keyIndex the unique key's index within the record
      */
     public static long hash(EncodedMessage message, int keyIndex, int keyLength) {
         return RecentSends.hash(message.buffer(), message.index(), message.index() + keyIndex, keyLength);
     }
 
     /**
-     * Any thread: stores each of the messages once, though it may be sent again.
+     * Returns a rule that stores each message once, even if it is retried. Thread-safe.
      *
-     * @param rule what comes with those that are stored
-     * @param sender by which connection they come; null when its clients use no id twice
-     * @param hashes of the messages, in their order; {@link #ANEW} for one that is to be stored in any case
+     * @param rule applied to messages that are stored
+     * @param sender the producer's connection; null if its clients never reuse an id
+     * @param hashes the message hashes in order; {@link #ANEW} to always store a message
      */
     public AppendRule once(AppendRule rule, @Nullable Connection sender, long... hashes) {
         return new RepeatRule(this, rule, sender, hashes);
     }
 
-    /** A batch is committed, after so many nanoseconds. */
+    /** Records how long a batch took to commit. */
     public void committed(long tookNanos) {
         boolean wasLate = isLate;
         isLate = tookNanos >= LATE_NANOS;
-        if (isLate || wasLate) { // who waited meanwhile is in the next batch
+        if (isLate || wasLate) { // requests that queued up during a slow commit are in the next batch
             latePosition = log.endPosition();
         }
     }
 
     /**
-     * Whether the first one is in the same batch and may be the same send. It cannot be read yet, but in the next round, when it is also known
-     * better whether its connection has ended.
+     * Returns whether a possible original is in the current batch. It becomes readable in the next iteration, when a
+     * closed connection is also more likely to have been noticed.
      */
     boolean isTooEarly(long hash, @Nullable Connection sender) {
         int slot = recent.find(hash, RecentSends.NONE);
@@ -88,7 +87,7 @@ public final class Repeats {
                 && (isLate || sender == null || recent.sender(slot) != senders.number(sender));
     }
 
-    /** @return where the message was stored before, when its sender may not know; else null */
+    /** Returns the original if this send is a retry, otherwise null. */
     @Nullable
     FirstSend first(EncodedMessage message, long hash, @Nullable Connection sender, long nowMs) {
         int slot = recent.find(hash, RecentSends.NONE);
@@ -111,7 +110,10 @@ public final class Repeats {
         return null;
     }
 
-    /** @return whether who sent it has had an answer, or will have: the connection is there. A negative number was answered again since */
+    /**
+     * Returns whether the original's sender got or will get its response, because it is still connected. A negative
+     * sender number marks a message that was acknowledged again.
+     */
     private boolean isAnswered(int slot) {
         int number = recent.sender(slot);
         return (number < 0 || recent.position(slot) >= latePosition) && senders.isConnected(Math.abs(number));

@@ -12,7 +12,10 @@ import java.util.Objects;
 import org.agrona.DirectBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** Takes a stored message when it is the one that is sent: the same topic, body and properties, but for what each attempt has of its own. */
+/**
+ * Accepts a stored message if it equals the one being sent: same topic, body and properties, ignoring those that vary
+ * per attempt.
+ */
 final class SameSend implements RecordSink {
     private final MessageRecord sent;
     private final MessageRecord stored = new MessageRecord();

@@ -6,7 +6,7 @@ import java.util.function.IntSupplier;
 import org.agrona.collections.Int2ObjectHashMap;
 import org.jspecify.annotations.Nullable;
 
-/** Numbers connections, and forgets those that are closed. Shard thread only. */
+/** Assigns numbers to connections and evicts closed ones. Shard thread only. */
 final class Senders {
     private static final int CLEAN_AT_MIN = 1_024;
 
@@ -15,12 +15,12 @@ final class Senders {
     private final IntSupplier newNumber;
     private int cleanAt = CLEAN_AT_MIN;
 
-    /** @param newNumber gives numbers from 1 on */
+    /** @param newNumber supplies numbers starting at 1 */
     Senders(IntSupplier newNumber) {
         this.newNumber = newNumber;
     }
 
-    /** @return its number; null has that of nobody who is connected */
+    /** Returns the connection's number; null maps to a number that is never connected. */
     int number(@Nullable Connection connection) {
         if (connection == null) {
             return RecentSends.ELSEWHERE;

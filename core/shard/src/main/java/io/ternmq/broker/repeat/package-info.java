@@ -1,6 +1,6 @@
 /**
- * Sends whose answer was lost with a node of a cluster, and that clients repeat: each is stored once. Start at {@link
- * io.ternmq.broker.repeat.Repeats}.
+ * Deduplicates sends that clients retry because the response was lost in a failover. Start at
+ * {@link io.ternmq.broker.repeat.Repeats}.
  */
 @NullMarked
 package io.ternmq.broker.repeat;

@@ -3,11 +3,11 @@ package io.ternmq.broker.retry;
 import io.ternmq.broker.catalog.Names;
 import io.ternmq.protocol.message.MessageRecord;
 
-/** How often a group was given a stored message before it was copied to where it lies now. */
+/** Reads how often a message was delivered to a group before it was copied to its current queue. */
 public final class EarlierAttempts {
     private EarlierAttempts() {}
 
-    /** @return what its record says; 0 for a dead letter, whose attempts were those of another group */
+    /** Returns the record's reconsume count; 0 for a dead letter, whose attempts belong to another group. */
     public static int of(MessageRecord record) {
         return record.reconsumeTimes() == 0 || Names.isDeadLetterTopic(record.topic()) ? 0 : record.reconsumeTimes();
     }

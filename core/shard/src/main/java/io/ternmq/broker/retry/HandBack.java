@@ -21,23 +21,23 @@ import io.ternmq.protocol.message.PropertyNames;
 import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
 
-/** Copies messages that consumers handed back for where {@link RetryRule} sends them. One a thread. */
+/** Copies messages that consumers sent back to the destination chosen by {@link RetryRule}. Not thread-safe. */
 public final class HandBack {
     private final MessageCopier copier = new MessageCopier();
 
     /**
-     * What the consumer asked for.
+     * The consumer's send-back options.
      *
-     * @param delayLevel negative for the dead letters at once, 0 to leave it to the broker
-     * @param retryMax the most retries; negative to take the group's own
-     * @param failure why, in one line, where the consumer tells it; empty otherwise
-     * @param retries how often it was tried again, for a dead letter whose record does not know: a lease can be given again and again
+     * @param delayLevel negative to dead-letter immediately, 0 to use the group's policy
+     * @param retryMax the retry limit; negative to use the group's
+     * @param failure a one-line reason, or empty
+     * @param retries the retry count for a dead letter, because lease redeliveries are not counted in the record
      */
     public record Wish(int delayLevel, int retryMax, String failure, int retries) {
-        /** More of the reason is not kept. */
+        /** Longer reasons are truncated. */
         private static final int FAILURE_CHARS_MAX = 300;
 
-        /** Keeps what a property can hold. */
+        /** Truncates the reason and replaces control characters, so that it fits into a property. */
         public Wish {
             failure = failure.codePoints()
                     .limit(FAILURE_CHARS_MAX)
@@ -46,28 +46,27 @@ public final class HandBack {
                     .toString();
         }
 
-        /** A wish that says no more. */
         public Wish(int delayLevel, int retryMax) {
             this(delayLevel, retryMax, "", 0);
         }
     }
 
     /**
-     * A copy on its way.
+     * A copy to append.
      *
-     * @param home the retry or dead-letter topic, which must exist before the copy is appended
-     * @param topic the topic to append to: that one, or the one of delayed messages
+     * @param home the retry or dead-letter topic, which must exist before the append
+     * @param topic the topic to append to: {@code home} or the schedule topic
      * @param queueId the queue of {@code topic}
-     * @param message the copy, in a buffer of its own
-     * @param rule what comes with appending it: one that waits for its time does so elsewhere
+     * @param message the copy, in its own buffer
+     * @param rule the append rule, which redirects a timed copy to the timer topic
      */
     public record Copy(TopicConfig home, String topic, int queueId, EncodedMessage message, AppendRule rule) {}
 
     /**
-     * Copies a message that a member of the group could not handle. One whose properties leave no room for what is noted while it waits
-     * comes back at once, and so is a dead letter after its attempts like any other.
+     * Copies a message that a group member failed to process. If the retry properties do not fit into the record, the
+     * message is retried without delay and is still dead-lettered after its last attempt.
      *
-     * @param nowMs the shard's time
+     * @param nowMs the shard time
      */
     public Copy copy(MessageRecord record, GroupConfig group, Wish wish, long nowMs) {
         RetryRule.Destination decided =
@@ -114,12 +113,12 @@ public final class HandBack {
     }
 
     /**
-     * Copies a message that a consumer by lease could not handle, to come back through the group's retry topic.
+     * Copies a lease consumer's failed message to the group's retry topic.
      *
-     * @param reconsumeTimes how often it was given to the group before, counted with this time
-     * @param retryMax how often it may be retried, where that is more than its group says
-     * @param nowMs the shard's time
-     * @throws MalformedMessageException when its properties leave no room for what has to be noted
+     * @param reconsumeTimes the group's delivery count, including this delivery
+     * @param retryMax the retry limit, if higher than the group's
+     * @param nowMs the shard time
+     * @throws MalformedMessageException if the retry properties do not fit into the record
      */
     public Copy retry(
             MessageRecord record, GroupConfig group, int reconsumeTimes, int retryMax, long delayMs, long nowMs) {
@@ -134,10 +133,10 @@ public final class HandBack {
     }
 
     /**
-     * Copies a message that the group has not had yet, from another shard, to the group's retry topic. It comes at once, and is no retry. One whose
-     * properties leave no room for what has to be noted becomes a dead letter.
+     * Copies an undelivered message from another shard to the group's retry topic, without delay and without counting
+     * a retry. It is dead-lettered if the retry properties do not fit into the record.
      *
-     * @param nowMs the shard's time
+     * @param nowMs the shard time
      */
     public Copy forward(MessageRecord record, GroupConfig group, long nowMs) {
         try {
@@ -150,12 +149,11 @@ public final class HandBack {
     }
 
     /**
-     * Copies a message that was tried often enough for the group's dead letters; where it came from is noted on it as far as
-     * there is room.
+     * Copies a message for the group's dead-letter topic, adding its origin if the properties fit.
      *
-     * @param reconsumeTimes how often it was tried again
-     * @param failure why its last consumer gave it up; empty where that is not known
-     * @param nowMs the shard's time
+     * @param reconsumeTimes the retry count
+     * @param failure the last consumer's reason, or empty
+     * @param nowMs the shard time
      */
     public EncodedMessage deadLetter(
             MessageRecord record, GroupConfig group, int reconsumeTimes, String failure, long nowMs) {
@@ -171,7 +169,7 @@ public final class HandBack {
 
     private static void noteHome(MessageRecord record, Map<String, String> properties) {
         if (Names.isDeadLetterTopic(record.topic())) {
-            properties.put(PropertyNames.RETRY_TOPIC, record.topic()); // it says where the other group had it from
+            properties.put(PropertyNames.RETRY_TOPIC, record.topic()); // overwrite the other group's original topic
         } else {
             properties.putIfAbsent(PropertyNames.RETRY_TOPIC, record.topic());
         }
@@ -180,7 +178,7 @@ public final class HandBack {
         properties.remove(PropertyNames.DELAY_LEVEL);
     }
 
-    /** The last one counts. */
+    /** Replaces any earlier failure reason. */
     private static void noteFailure(Map<String, String> properties, String failure, long nowMs) {
         properties.remove(PropertyNames.FAILURE);
         properties.remove(PropertyNames.FAILURE_MS);

@@ -2,16 +2,16 @@ package io.ternmq.broker.retry;
 
 import io.ternmq.broker.catalog.GroupConfig;
 
-/** What becomes of a message that a consumer sends to its group's retry topic itself, when it could not hand it back. */
+/** The retry limit for messages that a consumer sends to its retry topic directly, after a send-back failed. */
 public final class ResendRule {
     private ResendRule() {}
 
     /**
-     * Decides whether it was tried often enough and goes to the dead letters.
+     * Returns whether the message must be dead-lettered.
      *
-     * @param reconsumeTimes how often it was tried, counted with the try that comes; the 4.x client's orderly consumer, which
-     *     sends only what is exhausted, does not count that one
-     * @param retryMax the most retries; negative to take the group's own
+     * @param reconsumeTimes the retry count including the upcoming retry, which the 4.x orderly consumer omits; it
+     *     sends only exhausted messages
+     * @param retryMax the retry limit; negative to use the group's
      * @param inOrder whether the group consumes in order
      */
     public static boolean isExhausted(GroupConfig group, int reconsumeTimes, int retryMax, boolean inOrder) {

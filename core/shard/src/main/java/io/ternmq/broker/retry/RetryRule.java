@@ -5,32 +5,31 @@ import io.ternmq.broker.catalog.Names;
 import io.ternmq.broker.delay.DelayLevels;
 
 /**
- * What becomes of a message that a member of a group handed back, by the rules that RocketMQ's consumers know: each
- * try comes after the while that the group's policy says, and after the last allowed one the message is a dead letter.
+ * RocketMQ's rules for a message that a consumer sent back: each retry is delayed by the group's policy, and the
+ * message is dead-lettered after the last one.
  */
 public final class RetryRule {
     private RetryRule() {}
 
     /**
-     * Where the message goes next.
+     * The message's next destination.
      *
-     * @param topic the group's retry topic or its dead-letter topic
-     * @param delayMs when, in milliseconds from now; 0 for at once
-     * @param reconsumeTimes how often it was given to the group before, counted with this time
+     * @param topic the group's retry or dead-letter topic
+     * @param delayMs from now; 0 for no delay
+     * @param reconsumeTimes the reconsume count of the copy
      */
     public record Destination(String topic, long delayMs, int reconsumeTimes) {
-        /** @return whether it goes to the dead letters */
         public boolean isDeadLetter() {
             return topic.startsWith(Names.DEAD_LETTER_PREFIX);
         }
     }
 
     /**
-     * Decides.
+     * Chooses the destination.
      *
-     * @param reconsumeTimes how often it was retried already; 0 or more
-     * @param askedLevel the consumer's wish: negative for the dead letters at once, 0 to leave it to the broker
-     * @param retryMax the most retries; negative to take the group's own
+     * @param reconsumeTimes the number of previous retries
+     * @param askedLevel the requested delay level: negative to dead-letter immediately, 0 to use the group's policy
+     * @param retryMax the retry limit; negative to use the group's
      */
     public static Destination decide(GroupConfig group, int reconsumeTimes, int askedLevel, int retryMax) {
         int most = retryMax >= 0 ? retryMax : group.retryMax();

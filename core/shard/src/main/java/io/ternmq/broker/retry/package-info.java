@@ -1,4 +1,4 @@
-/** What becomes of a message that a consumer could not handle: again after a while, or a dead letter. */
+/** Retries and dead-lettering of messages that a consumer failed to process. */
 @NullMarked
 package io.ternmq.broker.retry;
 

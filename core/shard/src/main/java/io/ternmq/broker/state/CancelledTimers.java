@@ -7,16 +7,16 @@ import org.agrona.collections.Int2ObjectHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which waiting timers were cancelled: a bit each, from the first offset on that a slot's queue had when its first timer was
- * cancelled. Forgotten with the timers. Shard thread only.
+ * Tracks cancelled timers in one bit set per slot, based at the slot's first pending offset. Bits are dropped as the
+ * slot's cursor passes them. Shard thread only.
  */
 final class CancelledTimers {
-    /** A checkpoint has them in so many parts, by slot. */
+    /** The number of checkpoint slices, split by slot. */
     static final int PARTS = 64;
 
     private static final int SLOTS_A_PART = TimerSlots.COUNT / PARTS;
 
-    /** Bits count from {@code base}; offsets before it are not waiting any more. */
+    /** Bit 0 is offset {@code base}; earlier offsets are no longer pending. */
     private static final class Slot {
         private long base;
         private BitSet bits = new BitSet();
@@ -45,7 +45,7 @@ final class CancelledTimers {
         }
     }
 
-    /** Nothing before the offset waits any more. */
+    /** Drops the bits before the offset, which are no longer pending. */
     void forgetBefore(int slot, long offset) {
         Slot known = slots.get(slot);
         if (known == null || offset <= known.base) {

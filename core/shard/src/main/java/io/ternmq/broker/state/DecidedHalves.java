@@ -8,11 +8,11 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What was decided lately about half messages of one partition, so that a decision that comes twice is known as such. Of the
- * oldest nothing is known any more. Shard thread only.
+ * A ring buffer of one state partition's recent transaction outcomes, used to recognise a repeated commit or rollback.
+ * Shard thread only.
  */
 final class DecidedHalves {
-    /** So many decisions are remembered in each partition, 65,536 in all: 9 bytes each. */
+    /** Outcomes kept per partition: 65,536 in total, at 9 bytes each. */
     static final int COUNT_MAX = 1_024;
 
     private static final int ROW_BYTES = Long.BYTES + Integer.BYTES;
@@ -22,10 +22,10 @@ final class DecidedHalves {
     private long[] ids = new long[0];
     private Fate[] fates = NONE;
     private int count;
-    /** Where the next one goes, once there are as many as there may be. */
+    /** The next write index once the buffer is full. */
     private int next;
 
-    /** @return what became of the half message; null when that is not remembered, or it is undecided */
+    /** Returns the outcome, or null if the transaction is pending or was evicted. */
     @Nullable
     Fate get(long id) {
         for (int i = 0; i < count; i++) {
@@ -48,7 +48,7 @@ final class DecidedHalves {
         next = (at + 1) % COUNT_MAX;
     }
 
-    /** Writes them from the oldest on. */
+    /** Writes the outcomes, oldest first. */
     void write(RecordOutput out) {
         out.intValue(count);
         int oldest = count < COUNT_MAX ? 0 : next;

@@ -4,14 +4,13 @@ import io.ternmq.broker.record.DelayCursorMoved;
 import io.ternmq.broker.record.RecordInput;
 import io.ternmq.broker.record.RecordOutput;
 
-/** For each delay level, the offset of the next message to deliver. Shard thread only. */
 public final class DelayCursors {
-    /** Level numbers are 1 to this. */
+    /** The highest level; levels start at 1. */
     public static final int LEVEL_MAX = 18;
 
     private final long[] offsets = new long[LEVEL_MAX + 1];
 
-    /** @param level 1 to {@link #LEVEL_MAX}; @return the offset of the next message to deliver */
+    /** Returns the offset of the next message to deliver in a level from 1 to {@link #LEVEL_MAX}. */
     public long next(int level) {
         return offsets[level];
     }

@@ -12,20 +12,19 @@ import org.agrona.collections.Long2ObjectHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which ids were sent to topics with a deduplication window, and where the first message of each was stored. A topic's ids are kept in
- * slices of time, so that old ones are dropped many at once. Shard thread only.
+ * Maps the message ids of topics with a deduplication window to their first stored message. Each topic's ids are
+ * grouped in time slices, so that they expire in bulk. Shard thread only.
  */
 public final class FirstSends {
-    /** A window is cut into so many slices; one more may be half expired. */
+    /** Slices per window; one more may be partly expired. */
     private static final int SLICES = 4;
 
-    /** An id takes about a tenth of it; the rest of the heap has other uses. */
+    /** An id uses about a tenth of this; the rest is left for other uses of the heap. */
     private static final int HEAP_BYTES_PER_ID = 1_024;
 
     private final List<Map<String, Window>> partitions = Partitions.maps();
     private int count;
 
-    /** What was sent from a moment on. */
     private static final class Slice {
         private final long beginMs;
         private final Long2ObjectHashMap<FirstSend> sends = new Long2ObjectHashMap<>();
@@ -36,17 +35,17 @@ public final class FirstSends {
         }
     }
 
-    /** What a topic remembers, the oldest slice first. */
+    /** A topic's slices, oldest first. */
     private static final class Window {
         private final ArrayDeque<Slice> slices = new ArrayDeque<>();
     }
 
-    /** @return how many ids of all topics together are remembered at most, in a heap of that size */
+    /** Returns the maximum number of ids across all topics for a heap of the given size. */
     public static int countMax(long heapBytes) {
         return (int) Math.min(Integer.MAX_VALUE, heapBytes / HEAP_BYTES_PER_ID);
     }
 
-    /** @return the first message of that id, or null when none was sent since then */
+    /** Returns the first message with the id sent since the given time, or null. */
     public @Nullable FirstSend get(String topic, MessageId id, long sinceMs) {
         Window window = partition(topic).get(topic);
         if (window != null) {
@@ -60,15 +59,15 @@ public final class FirstSends {
         return null;
     }
 
-    /** @return how many ids are remembered, some of which may have expired */
+    /** Returns the number of ids, including expired ones not yet dropped. */
     public int count() {
         return count;
     }
 
     /**
-     * Drops what has expired: it would be dropped by the next message of its topic, which may not come.
+     * Drops expired ids, which are otherwise dropped only by their topic's next message.
      *
-     * @param windowMs the window of a topic
+     * @param windowMs returns a topic's window
      */
     public void expire(ToLongFunction<String> windowMs, long nowMs) {
         for (Map<String, Window> windows : partitions) {

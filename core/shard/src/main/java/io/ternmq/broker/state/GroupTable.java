@@ -11,22 +11,21 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The settings of the consumer groups. Shard thread only. */
+/** The consumer groups' configurations. Shard thread only. */
 public final class GroupTable {
     private final List<Map<String, GroupConfig>> partitions = Partitions.maps();
     private long heapBytes;
 
-    /** @return the group's settings, or null where it has none */
     public @Nullable GroupConfig get(String name) {
         return partition(name).get(name);
     }
 
-    /** @return the change, or empty when the group is so already */
+    /** Returns the record to append, or empty if nothing would change. */
     public Optional<GroupPut> decidePut(GroupConfig config) {
         return config.equals(get(config.name())) ? Optional.empty() : Optional.of(new GroupPut(config));
     }
 
-    /** @return the change, or empty when there is no such group */
+    /** Returns the record to append, or empty if the group does not exist. */
     public Optional<GroupDeleted> decideDelete(String name) {
         return get(name) == null ? Optional.empty() : Optional.of(new GroupDeleted(name));
     }

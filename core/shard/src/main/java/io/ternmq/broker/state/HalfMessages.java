@@ -21,12 +21,9 @@ import org.agrona.collections.Long2ObjectHashMap;
 import org.agrona.collections.LongArrayList;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The half messages that nobody has decided on, by id and by the time of their next check, and what was decided lately about
- * others. Shard thread only.
- */
+/** The pending half messages, by id and by next check time, plus recent transaction outcomes. Shard thread only. */
 public final class HalfMessages {
-    /** {@link #nextCheckMs} when there is none. */
+    /** Returned by {@link #nextCheckMs} when nothing is pending. */
     public static final long NEVER = Long.MAX_VALUE;
 
     private static final int GROUPS_REMEMBERED_MAX = 4_096;
@@ -39,35 +36,32 @@ public final class HalfMessages {
             Stream.generate(DecidedHalves::new).limit(Partitions.COUNT).toList();
     private final TreeSet<HalfMessage> byNextCheck =
             new TreeSet<>(Comparator.comparingLong(HalfMessage::nextCheckMs).thenComparingLong(HalfMessage::id));
-    /** Groups have many half messages and one name. */
+    /** Interns group names, which many half messages share. */
     private final Map<String, String> groups = new HashMap<>();
 
-    /** @return the half message of that id, or null when none is undecided */
+    /** Returns the pending half message with the id, or null. */
     public @Nullable HalfMessage get(long id) {
         return partition(id).get(id);
     }
 
     /**
-     * Says what was decided about a half message.
-     *
-     * @return null while it is undecided, and when there never was one or {@link DecidedHalves#COUNT_MAX} others of its partition were
-     *     decided since
+     * Returns a transaction's outcome; null if it is pending, never existed, or {@link DecidedHalves#COUNT_MAX} others
+     * in its partition have ended since.
      */
     public HalfDecided.@Nullable Fate fate(long id) {
         return decided.get(Partitions.of(id)).get(id);
     }
 
-    /** @return how many there are */
     public int count() {
         return byNextCheck.size();
     }
 
-    /** @return when the first one is due to be asked about, in milliseconds since 1970, or {@link #NEVER} */
+    /** Returns when the next check is due, in epoch milliseconds, or {@link #NEVER}. */
     public long nextCheckMs() {
         return byNextCheck.isEmpty() ? NEVER : byNextCheck.first().nextCheckMs();
     }
 
-    /** @return those that are due to be asked about, the longest due first, at most so many */
+    /** Returns up to {@code countMax} half messages due for a check, most overdue first. */
     public List<HalfMessage> due(long nowMs, int countMax) {
         List<HalfMessage> due = new ArrayList<>();
         for (HalfMessage half : byNextCheck) {
@@ -79,7 +73,7 @@ public final class HalfMessages {
         return due;
     }
 
-    /** @return the ids of those that lie before the position; looks at all of them */
+    /** Returns the ids of half messages stored before the position. Scans all of them. */
     public LongArrayList lyingBefore(long position) {
         LongArrayList ids = new LongArrayList();
         for (HalfMessage half : byNextCheck) {
@@ -90,7 +84,7 @@ public final class HalfMessages {
         return ids;
     }
 
-    /** @param isNews whether the half message of an id does not know the change yet */
+    /** @param isNews tests whether the change is not yet reflected for a given id */
     void apply(HalfMessageChange change, LongPredicate isNews) {
         if (change instanceof HalfPrepared prepared) {
             if (isNews.test(prepared.message().id())) {
@@ -120,7 +114,7 @@ public final class HalfMessages {
         for (int i = 0; i < count; i++) {
             put(withSharedName(HalfPrepared.decode(in).message()));
         }
-        if (!in.isAtEnd()) { // checkpoints of 0.1 end here
+        if (!in.isAtEnd()) { // version 0.1 checkpoints end here
             decided.get(partition).restore(in);
         }
     }

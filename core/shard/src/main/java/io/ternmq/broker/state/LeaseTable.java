@@ -18,26 +18,25 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What groups hold by lease, as it was noted last: what a start goes on from. The leases themselves live in {@code
- * broker.lease}. Shard thread only.
+ * The persisted lease state, from which a restart resumes. The live leases are in {@code broker.lease}. Shard thread
+ * only.
  */
 public final class LeaseTable {
     private record Queue(String topic, int queueId) {}
 
-    /** What was noted of one queue. */
     private static final class Row {
         private final OpenMessageMap open = new OpenMessageMap();
         private long nextOffset;
         private long markOffset;
         private long invisibleMs;
 
-        /** Takes the offsets over, and the open messages beside or instead of those that it has. */
+        /** Takes over the offsets, and adds or replaces in-flight messages. */
         void add(QueueStanding later) {
             nextOffset = later.nextOffset();
             addHandedOut(later);
         }
 
-        /** As {@link #add}; what was never handed out begins where it did. */
+        /** Like {@link #add}, but keeps the next offset. */
         void addHandedOut(QueueStanding later) {
             markOffset = later.markOffset();
             invisibleMs = later.invisibleMs();
@@ -56,7 +55,6 @@ public final class LeaseTable {
 
     private final List<Map<String, Map<Queue, Row>>> partitions = Partitions.maps();
 
-    /** Hands over everything that was noted. */
     public void forEach(Consumer<QueueStanding> action) {
         partitions.forEach(groups -> forEach(groups, action));
     }
@@ -65,7 +63,7 @@ public final class LeaseTable {
         groups.forEach((group, queues) -> queues.forEach((queue, row) -> action.accept(row.standing(group, queue))));
     }
 
-    /** @return how many messages all groups have open */
+    /** Returns the number of in-flight messages of all groups. */
     public long openCount() {
         long count = 0;
         for (Map<String, Map<Queue, Row>> groups : partitions) {
@@ -78,7 +76,7 @@ public final class LeaseTable {
         return count;
     }
 
-    /** @return what was noted of the queue that has the most open messages, among those of some groups; null when none has any */
+    /** Returns the state of the matching groups' queue with the most in-flight messages, or null if none has any. */
     public @Nullable QueueStanding largest(Predicate<String> ofGroup) {
         QueueStanding largest = null;
         int mostCount = 0;
@@ -98,12 +96,11 @@ public final class LeaseTable {
         return largest;
     }
 
-    /** @return whether something was noted of the queue */
     public boolean knows(String group, String topic, int queueId) {
         return ofGroup(group).containsKey(new Queue(topic, queueId));
     }
 
-    /** @return the first offset that was never handed out, as noted; -1 when nothing was noted of the queue */
+    /** Returns the persisted first undelivered offset, or -1 if the queue has no persisted state. */
     public long nextOffset(String group, String topic, int queueId) {
         Row row = ofGroup(group).get(new Queue(topic, queueId));
         return row == null ? -1 : row.nextOffset;

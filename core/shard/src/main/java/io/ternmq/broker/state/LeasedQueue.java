@@ -1,10 +1,10 @@
 package io.ternmq.broker.state;
 
-/** A queue from which a group takes by lease, as its progress sees it. Shard thread only. */
+/** A leased queue, as seen by offset tracking. Shard thread only. */
 public interface LeasedQueue {
-    /** The group has come so far by offset, where some leases were left open. */
+    /** Advances to an offset committed by a pull consumer, closing any earlier leases. */
     void passed(long offset);
 
-    /** @return how many messages of it consumers work on */
+    /** Returns the number of messages that consumers are processing. */
     int heldCount();
 }

@@ -6,21 +6,20 @@ import java.util.List;
 import org.agrona.collections.Long2LongHashMap;
 
 /**
- * The open messages of one queue by offset, two longs each instead of an object: there may be hundreds of thousands. Shard thread
- * only.
- *
+ * One queue's in-flight messages by offset, packed into two longs each because there may be hundreds of thousands.
+ * Shard thread only.
  * <pre>
  *   value:  16 bits attempts, unsigned · 48 bits {@link OpenMessage#visibleMs}, signed
  * </pre>
  */
 final class OpenMessageMap {
-    /** More attempts are counted as so many. */
+    /** Higher attempt counts are clamped. */
     static final int ATTEMPTS_MAX = 0xffff;
 
     private static final int TIME_BITS = 48;
     private static final long TIME_MASK = (1L << TIME_BITS) - 1;
     private static final long TIME_MAX = TIME_MASK >>> 1;
-    /** No value: a held message with that end would have to be 4,000 years old. */
+    /** Marks a missing value; as a lease deadline it would be over 4,000 years away. */
     private static final long MISSING = 1L << (TIME_BITS - 1);
 
     private final Long2LongHashMap values = new Long2LongHashMap(MISSING);
@@ -43,7 +42,7 @@ final class OpenMessageMap {
         return values.isEmpty();
     }
 
-    /** @return all in the order of their offsets */
+    /** Returns all messages in offset order. */
     List<OpenMessage> inOrder() {
         long[] offsets = new long[values.size()];
         Long2LongHashMap.KeyIterator keys = values.keySet().iterator();

@@ -5,14 +5,17 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** State is kept in parts, by name or position, so that a checkpoint can be written a part at a time between batches. */
+/**
+ * Hash-partitions the state by name or position, so that a checkpoint can be written one part at a time between
+ * batches. Unrelated to topic partitions.
+ */
 final class Partitions {
-    /** Fixed by the checkpoint format: a power of two. */
+    /** A power of two, fixed by the checkpoint format. */
     static final int COUNT = 64;
 
     private Partitions() {}
 
-    /** @return an empty map for each part, for what is kept by name */
+    /** Returns one empty map per partition. */
     static <V> List<Map<String, V>> maps() {
         List<Map<String, V>> maps = new ArrayList<>(COUNT);
         for (int part = 0; part < COUNT; part++) {

@@ -15,18 +15,18 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
- * Progress as its readers see it: the state, and over it what members have committed since the last record. Commits
- * come often and are worth little each, so they are gathered here and become one record a moment later. Not state: it
- * is lost in a crash, and members then get a moment's messages again. Shard thread only.
+ * Consumer offsets as readers see them: the persisted offsets overlaid with commits not yet written. Commits are
+ * frequent, so they are buffered here and written in batches. The buffer is lost in a crash, which causes a few
+ * redeliveries. Shard thread only.
  */
 public final class PendingProgress {
-    /** So many commits of different queues are gathered at most; then a record is due at once. */
+    /** Pending commits for this many queues trigger an immediate write. */
     public static final int COUNT_MAX = 10_000;
 
-    /** Of so many groups progress is copied at once, and of a few more. */
+    /** The approximate number of groups copied per page. */
     private static final int GROUPS_AT_ONCE = 300;
 
-    /** What the names, of so many characters at most, and the numbers of a row take. */
+    /** The maximum encoded size of one offset, including its names. */
     private static final int ROW_BYTES_MAX = 512;
 
     private record Key(String group, String topic, int queueId) {}
@@ -39,32 +39,32 @@ public final class PendingProgress {
     private long growthBytes;
 
     /**
-     * @param committed what the records have made of it
-     * @param claims who may say how far groups have come
+     * @param committed the persisted offsets
+     * @param claims queue ownership, which determines whose commits count
      */
     public PendingProgress(Progress committed, QueueClaims claims) {
         this.committed = committed;
         this.claims = claims;
     }
 
-    /** @return the next offset that the group will consume, or {@link Progress#NONE} */
+    /** Returns the next offset that the group will consume, or {@link Progress#NONE}. */
     public long get(String group, String topic, int queueId) {
         Long offset = pending.get(new Key(group, topic, queueId));
         return offset == null ? committed.get(group, topic, queueId) : offset;
     }
 
     /**
-     * The progress of some groups.
+     * One page of consumer offsets.
      *
      * @param groups offsets by group, topic and queue; {@link Progress#NONE} where there is none
-     * @param next the part that comes next; {@link Progress#PARTS} after the last one
+     * @param next the next part to read; {@link Progress#PARTS} after the last
      */
     public record Some(Map<String, Map<String, long[]>> groups, int next) {}
 
     /**
-     * Copies the progress of many groups at once: all would be too much for one command, unless they are few.
+     * Copies one page of offsets, because all groups may be too many for one command.
      *
-     * @param part the first one, 0 to {@link Progress#PARTS}-1
+     * @param part the first part, 0 to {@link Progress#PARTS}-1
      */
     public Some from(int part) {
         Map<String, Map<String, long[]>> all = new HashMap<>();
@@ -87,7 +87,7 @@ public final class PendingProgress {
         return new Some(all, end);
     }
 
-    /** @return how many messages of the queue consumers of the group have and have not finished, as far as is known */
+    /** Estimates how many messages of the queue were delivered to the group and not yet acknowledged. */
     public long inFlight(String group, String topic, int queueId) {
         QueueClaim claim = claims.find(group, topic, queueId);
         LeasedQueue leases = leased.get(new Key(group, topic, queueId));
@@ -97,21 +97,21 @@ public final class PendingProgress {
         return claim == null ? 0 : Math.max(0, claim.pulledOffset() - Math.max(0, get(group, topic, queueId)));
     }
 
-    /** @return the topics on which the group has come somewhere */
+    /** Returns the topics on which the group has offsets. */
     public Set<String> topics(String group) {
         Set<String> topics = new HashSet<>(committed.topics(group));
         pending.keySet().stream().filter(key -> key.group.equals(group)).forEach(key -> topics.add(key.topic));
         return topics;
     }
 
-    /** @return the groups that have come somewhere on the topic, in order */
+    /** Returns the groups with offsets on the topic, sorted. */
     public Set<String> groups(String topic) {
         Set<String> groups = new TreeSet<>(committed.groups(topic));
         pending.keySet().stream().filter(key -> key.topic.equals(topic)).forEach(key -> groups.add(key.group));
         return groups;
     }
 
-    /** Notes a commit; one that changes nothing is forgotten. */
+    /** Buffers a commit, unless it equals the persisted offset. */
     public void commit(CommittedOffset offset) {
         Key key = new Key(offset.group(), offset.topic(), offset.queueId());
         if (committed.get(offset.group(), offset.topic(), offset.queueId()) == offset.offset()) {
@@ -119,7 +119,7 @@ public final class PendingProgress {
             forgetGrowthIfEmpty();
         } else if (pending.put(key, offset.offset()) == null) {
             long bytes = committed.growthBytes(offset.group(), offset.topic(), offset.queueId());
-            if (bytes > 0) { // a group's offsets in one topic are one array, so only the highest partition counts
+            if (bytes > 0) {
                 Key array = new Key(offset.group(), offset.topic(), 0);
                 growthBytes += Math.max(0, bytes - growthByTopic.getOrDefault(array, 0L));
                 growthByTopic.merge(array, bytes, Math::max);
@@ -127,14 +127,14 @@ public final class PendingProgress {
         }
     }
 
-    /** @return an upper bound of how much the heap estimate grows when the pending commits are applied, in bytes */
+    /** Returns an upper bound of the heap growth from applying the pending commits. */
     public long growthBytes() {
         return growthBytes;
     }
 
     /**
-     * Notes how far a member says that its group has come. That means nothing while the queue is leased: then progress is what was
-     * acknowledged; nor when it goes back before what was done by lease, as a member's that has not noticed that yet.
+     * Buffers a member's commit. It is ignored while the queue is leased, because acknowledgements then determine the
+     * offset, and if it is a stale commit below what lease consumers had committed.
      */
     public void report(CommittedOffset offset) {
         QueueClaim claim = claims.find(offset.group(), offset.topic(), offset.queueId());
@@ -143,13 +143,13 @@ public final class PendingProgress {
         }
     }
 
-    /** @return whether the queue belongs to consumers by lease, so that what they acknowledge says how far the group has come */
+    /** Returns whether lease consumers own the queue, so that their acknowledgements determine the offset. */
     public boolean isLeased(CommittedOffset offset) {
         QueueClaim claim = claims.find(offset.group(), offset.topic(), offset.queueId());
         return claim != null && claim.isLeased() && hasLeases(offset);
     }
 
-    /** Notes where somebody wants the group to go on; nothing while the queue is leased. */
+    /** Buffers an explicitly chosen offset. Ignored while the queue is leased. */
     public void choose(CommittedOffset offset) {
         QueueClaim claim = claims.find(offset.group(), offset.topic(), offset.queueId());
         if (claim == null || !claim.isLeased()) {
@@ -169,45 +169,36 @@ public final class PendingProgress {
         }
     }
 
-    /**
-     * From now on leases say how far the group has come in the queue.
-     *
-     * @param leases of the queue
-     */
+    /** Makes the given leases determine the group's offset in the queue. */
     public void lease(String group, String topic, int queueId, LeasedQueue leases) {
         leased.put(new Key(group, topic, queueId), leases);
     }
 
-    /** No lease of the queue says anything about the group's progress any more. */
+    /** Reverts {@link #lease}. */
     public void endLease(String group, String topic, int queueId) {
         leased.remove(new Key(group, topic, queueId));
     }
 
-    /** @return whether there are leases that say how far the group has come in the queue */
+    /** Returns whether leases determine the group's offset in the queue. */
     public boolean hasLeases(CommittedOffset offset) {
         return leased.containsKey(new Key(offset.group(), offset.topic(), offset.queueId()));
     }
 
-    /** @return whether nothing waits to become a record */
     public boolean isEmpty() {
         return pending.isEmpty();
     }
 
-    /** @return whether a record is due whatever the time */
+    /** Returns whether the buffer must be written immediately. */
     public boolean isFull() {
         return pending.size() >= COUNT_MAX;
     }
 
-    /** @return what the record of what was gathered takes at most */
+    /** Returns the maximum size of the records for the buffered commits. */
     public long recordBytes() {
         return (long) ROW_BYTES_MAX * (1 + pending.size());
     }
 
-    /**
-     * Takes what was gathered.
-     *
-     * @return the records of it; none when nothing was
-     */
+    /** Removes the buffered commits and returns them as records. */
     public List<OffsetsCommitted> take() {
         List<CommittedOffset> rows = new ArrayList<>(pending.size());
         pending.forEach((key, offset) -> rows.add(new CommittedOffset(key.group, key.topic, key.queueId, offset)));
@@ -216,7 +207,7 @@ public final class PendingProgress {
         return OffsetsCommitted.inParts(rows);
     }
 
-    /** Drops what was gathered for this queue of the group: somebody decided otherwise. */
+    /** Drops the queue's buffered commit after an offset reset. */
     public void forget(CommittedOffset offset) {
         pending.remove(new Key(offset.group(), offset.topic(), offset.queueId()));
         forgetGrowthIfEmpty();
@@ -226,12 +217,10 @@ public final class PendingProgress {
         }
     }
 
-    /** Drops what was gathered for a group. */
     public void forgetGroup(String group) {
         forget(key -> key.group.equals(group));
     }
 
-    /** Drops what was gathered on a topic. */
     public void forgetTopic(String topic) {
         forget(key -> key.topic.equals(topic));
     }

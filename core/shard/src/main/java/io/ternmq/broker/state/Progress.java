@@ -14,12 +14,12 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** How far each group has come in each queue, as committed by its members. Shard thread only. */
+/** The persisted consumer offsets of all groups. Shard thread only. */
 public final class Progress {
-    /** A group has committed nothing for a queue. */
+    /** The group has no committed offset for the queue. */
     public static final long NONE = -1;
 
-    /** In so many parts all groups can be looked at, one after the other. */
+    /** The number of parts for iterating over all groups. */
     public static final int PARTS = Partitions.COUNT;
 
     private static final long[] NO_OFFSETS = new long[0];
@@ -27,18 +27,17 @@ public final class Progress {
     private final List<Map<String, Map<String, long[]>>> partitions = Partitions.maps();
     private long heapBytes;
 
-    /** @return the next offset that the group will consume, or {@link #NONE} */
+    /** Returns the next offset that the group will consume, or {@link #NONE}. */
     public long get(String group, String topic, int queueId) {
         long[] offsets = ofGroup(group).getOrDefault(topic, NO_OFFSETS);
         return queueId < offsets.length ? offsets[queueId] : NONE;
     }
 
-    /** @return the topics on which the group has committed something */
     public Set<String> topics(String group) {
         return Set.copyOf(ofGroup(group).keySet());
     }
 
-    /** @return copies of the offsets by group, topic and queue of the groups that are kept in a part; {@link #PARTS} have all */
+    /** Returns a copy of the offsets, by group, topic and queue, in one of the {@link #PARTS} parts. */
     Map<String, Map<String, long[]>> part(int part) {
         Map<String, Map<String, long[]>> copy = new HashMap<>();
         partitions.get(part).forEach((group, topics) -> {
@@ -49,7 +48,7 @@ public final class Progress {
         return copy;
     }
 
-    /** @return the groups that have committed something on the topic */
+    /** Returns the groups with offsets on the topic, sorted. */
     public List<String> groups(String topic) {
         return partitions.stream()
                 .flatMap(groups -> groups.entrySet().stream())
@@ -59,14 +58,18 @@ public final class Progress {
                 .toList();
     }
 
-    /** @param topic a topic, or empty for all; @return the change, or empty where there is nothing to forget */
+    /**
+     * Returns the record to append, or empty if there is nothing to delete.
+     *
+     * @param topic a topic, or empty for all
+     */
     public Optional<OffsetsDeleted> decideDelete(String group, String topic) {
         Map<String, long[]> topics = ofGroup(group);
         boolean known = topic.isEmpty() ? !topics.isEmpty() : topics.containsKey(topic);
         return known ? Optional.of(new OffsetsDeleted(group, topic)) : Optional.empty();
     }
 
-    /** @return by how many bytes the heap estimate would grow with that offset; 0 when its partition has a slot */
+    /** Returns the heap growth from storing that offset; 0 if its partition already has a slot. */
     public long growthBytes(String group, String topic, int queueId) {
         Map<String, long[]> topics = ofGroup(group);
         long[] offsets = topics.get(topic);
@@ -112,7 +115,7 @@ public final class Progress {
         }
     }
 
-    /** @return whether it was the group's last topic, so that the caller must remove the group */
+    /** Returns whether it was the group's last topic, in which case the caller must remove the group. */
     private boolean remove(String group, Map<String, long[]> topics, String topic) {
         heapBytes -= heapBytes(topic, topics.remove(topic));
         if (topics.isEmpty()) {
@@ -121,7 +124,7 @@ public final class Progress {
         return topics.isEmpty();
     }
 
-    /** The topic is gone; every group starts anew should another of that name come. */
+    /** Drops the offsets of a deleted topic, so that a recreated topic starts without any. */
     void forgetTopic(int partition, String topic) {
         partitions.get(partition).entrySet().removeIf(group -> remove(group.getKey(), group.getValue(), topic));
     }

@@ -11,32 +11,32 @@ import java.util.Optional;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** Key-value settings that clients and tools keep in the broker. Shard thread only. */
+/** Key-value settings that clients and tools store in the broker. Shard thread only. */
 public final class Settings {
-    /** Most settings there may be, over all namespaces. */
+    /** The maximum number of settings across all namespaces. */
     public static final int COUNT_MAX = 200_000;
 
-    /** Their total size in bytes beyond which none is added. They are one slice of a checkpoint, which holds 64 MiB. */
+    /** No setting is added beyond this total size. All settings share one checkpoint slice, which holds 64 MiB. */
     public static final long BYTES_MAX = 32L * 1024 * 1024;
 
-    /** Counters in existing values may still grow by this much when the settings are full. */
     private static final int SMALL_GROWTH_BYTES = 64;
 
     private final Map<SettingKey, String> values = new HashMap<>();
     private long heapBytes;
     private long storedBytes;
 
-    /** @return the value, or null where none was set */
     public @Nullable String get(SettingKey key) {
         return values.get(key);
     }
 
-    /** @return whether one more key would be one too many */
+    /** Returns whether no more keys can be added. */
     public boolean isFull() {
         return values.size() >= COUNT_MAX || storedBytes >= BYTES_MAX;
     }
 
-    /** @return why the value cannot be stored, whatever the memory budget; null when it can */
+    /**
+     * Returns an error message if the value exceeds the settings' limits, otherwise null. Ignores the memory budget.
+     */
     public @Nullable String problem(SettingKey key, String value) {
         String known = values.get(key);
         boolean isRejected = known == null
@@ -47,7 +47,7 @@ public final class Settings {
                 : null;
     }
 
-    /** @return by how many bytes the heap estimate would grow with that value; negative when it would shrink */
+    /** Returns the heap growth from storing the value; negative if it shrinks. */
     public long growthBytes(SettingKey key, String value) {
         return HeapBytes.ofSetting(key, value) - HeapBytes.ofSetting(key, values.get(key));
     }
@@ -56,12 +56,12 @@ public final class Settings {
         return heapBytes;
     }
 
-    /** @return the change, or empty when it is so already */
+    /** Returns the record to append, or empty if nothing would change. */
     public Optional<SettingPut> decidePut(SettingKey key, String value) {
         return value.equals(values.get(key)) ? Optional.empty() : Optional.of(new SettingPut(key, value));
     }
 
-    /** @return the change, or empty when it is not set */
+    /** Returns the record to append, or empty if the key is not set. */
     public Optional<SettingDeleted> decideDelete(SettingKey key) {
         return values.containsKey(key) ? Optional.of(new SettingDeleted(key)) : Optional.empty();
     }
@@ -87,12 +87,11 @@ public final class Settings {
     void restore(RecordInput in) {
         int count = in.count(1);
         for (int i = 0; i < count; i++) {
-            String namespace = in.string().intern(); // a few names, shared by all rows
+            String namespace = in.string().intern();
             apply(new SettingPut(new SettingKey(namespace, in.string()), in.string()));
         }
     }
 
-    /** Hands over all of them. */
     public void forEach(BiConsumer<SettingKey, String> action) {
         values.forEach(action);
     }

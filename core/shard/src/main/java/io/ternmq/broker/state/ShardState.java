@@ -30,9 +30,9 @@ import java.util.function.IntToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All of a shard's state but the queues themselves. It changes by {@link #apply} alone, from records that the log has
- * taken; live, in a replay and on a replica alike. For checkpoints it is cut into slices; each is stamped with the
- * position it was written at, and a replayed record changes only the slices that had not seen it. Shard thread only.
+ * All of a shard's state except the queues. It changes only through {@link #apply}, identically on the leader, on
+ * followers and during replay. Checkpoints store it in slices, each stamped with the log position at which it was
+ * written; a replayed record changes only slices that do not include it yet. Shard thread only.
  */
 public final class ShardState {
     private static final int TOPIC_SLICES = 0;
@@ -44,7 +44,7 @@ public final class ShardState {
     private static final int LEASE_SLICES = HALF_SLICES + Partitions.COUNT;
     private static final int TIMER_SLICES = LEASE_SLICES + Partitions.COUNT;
 
-    /** How many slices a checkpoint has; fixed by the checkpoint format. */
+    /** The number of checkpoint slices; fixed by the checkpoint format. */
     public static final int SLICE_COUNT = TIMER_SLICES + Timers.SLICE_COUNT;
 
     private final TopicTable topics = new TopicTable();
@@ -64,79 +64,70 @@ public final class ShardState {
     private final Map<String, Long> deletedGroups = new LinkedHashMap<>();
     private final StateEffects effects;
 
-    /** @param effects what a change of state means for the log */
+    /** @param effects receives the changes that affect the log */
     public ShardState(StateEffects effects) {
         this.effects = effects;
     }
 
-    /** @return the topics */
     public TopicTable topics() {
         return topics;
     }
 
-    /** @return the groups' settings */
     public GroupTable groups() {
         return groups;
     }
 
-    /** @return the groups' committed offsets */
     public Progress progress() {
         return progress;
     }
 
-    /** @return how far each delay level was delivered */
     public DelayCursors delayCursors() {
         return delayCursors;
     }
 
-    /** @return the key-value settings */
     public Settings settings() {
         return settings;
     }
 
-    /** @return the undecided half messages of transactions */
     public HalfMessages halfMessages() {
         return halfMessages;
     }
 
-    /** @return what groups hold by lease, as noted last */
+    /** Returns the persisted lease state. */
     public LeaseTable leases() {
         return leases;
     }
 
-    /** @return what is known about the waiting timers */
     public Timers timers() {
         return timers;
     }
 
-    /** @return the ids of messages that topics with a deduplication window remember */
     public FirstSends firstSends() {
         return firstSends;
     }
 
     /**
-     * Compares states of several nodes.
+     * Computes a digest that is equal on nodes that applied the same records.
      *
-     * @param partition of the names, 0 to {@link Progress#PARTS}-1
-     * @param nextOffset of a queue, by its number
-     * @return the same where the same records were applied
+     * @param partition the state partition, 0 to {@link Progress#PARTS}-1
+     * @param nextOffset returns a queue's next offset by queue number
      */
     public long digest(int partition, IntToLongFunction nextOffset) {
         return new StateDigest(nextOffset).of(partition, topics, progress);
     }
 
-    /** @return the heap estimate of topics, groups, offsets and settings, in bytes */
+    /** Returns the estimated heap size of topics, groups, offsets and settings. */
     public long metadataBytes() {
         return topics.heapBytes() + groups.heapBytes() + progress.heapBytes() + settings.heapBytes();
     }
 
-    /** @return the heap estimate of pending transactions and deduplication ids, in bytes */
+    /** Returns the estimated heap size of pending transactions and deduplication ids. */
     public long transactionBytes() {
         return (long) HeapBytes.HALF_MESSAGE * halfMessages.count()
                 + (long) HeapBytes.DEDUPLICATION_ID * firstSends.count();
     }
 
-    /** Drops ids whose topics have no use for them any more, which changes no decision. */
+    /** Drops expired deduplication ids, which cannot affect any command's result. */
     public void expireFirstSends(long nowMs) {
         firstSends.expire(this::deduplicationMs, nowMs);
     }
@@ -146,7 +137,7 @@ public final class ShardState {
         return topic == null ? 0 : topic.deduplicationMs();
     }
 
-    /** Changes the state as the record says; {@code position} is where the log has it. */
+    /** Applies the record stored at the given log position. */
     public void apply(ControlRecord record, long position) {
         if (record instanceof TopicPut put) {
             apply(put, position);
@@ -203,15 +194,15 @@ public final class ShardState {
     }
 
     /**
-     * Takes back that a topic was made or changed: whoever decided it could not come to an end, and nothing of it is in the log.
+     * Rolls back the topic change of a failed command, which wrote nothing to the log.
      *
-     * @param before the topic as it was; null when there was none
+     * @param before the previous topic, or null if there was none
      */
     public void takeBack(TopicPut put, @Nullable Topic before) {
         topics.takeBack(put, before);
     }
 
-    /** Tells the catalog what has changed since the last call; to be called once the changes are committed. */
+    /** Publishes the changes since the last call to the catalog. Call after they are committed. */
     public void publish(Catalog catalog) {
         if (!changedTopics.isEmpty()) {
             deletedTopics.forEach(catalog::topicDeleted);
@@ -231,7 +222,6 @@ public final class ShardState {
         }
     }
 
-    /** Writes one slice, 0 to {@link #SLICE_COUNT}-1, of a checkpoint. */
     public void writeSlice(int slice, RecordOutput out) {
         if (slice < GROUP_SLICES) {
             topics.write(slice - TOPIC_SLICES, out);
@@ -253,12 +243,12 @@ public final class ShardState {
         }
     }
 
-    /** Reads one slice; records before {@code stamp} are in it already. For a state that is new. */
+    /** Restores one slice into a fresh state. The slice already includes all records before {@code stamp}. */
     public void restoreSlice(int slice, RecordInput in, long stamp) {
         stamps[slice] = stamp;
         if (slice < GROUP_SLICES) {
             topics.restore(in);
-            if (!in.isAtEnd()) { // an older version wrote only topics
+            if (!in.isAtEnd()) {
                 firstSends.restore(in, this::deduplicationMs);
             }
         } else if (slice < PROGRESS_SLICES) {
@@ -278,7 +268,7 @@ public final class ShardState {
         }
     }
 
-    /** The next {@link #publish} tells everything; for a state that was restored. */
+    /** Makes the next {@link #publish} include everything, as needed after a restore. */
     public void markAllChanged() {
         topics.forEach(topic -> changedTopics.add(topic.name()));
         groups.forEach(group -> changedGroups.add(group.name()));

@@ -6,8 +6,8 @@ import java.util.Map;
 import java.util.function.IntToLongFunction;
 
 /**
- * A number that two shards have in common when they have the same topics with equally many messages, and their groups have come as far. It is a
- * sum, since tables have no order. For one part of the names at a time, so that it takes less than a moment.
+ * A hash that is equal on replicas with the same topics, message counts and consumer offsets. It is a sum because the
+ * tables are unordered, and covers one state partition at a time to stay fast.
  */
 final class StateDigest {
     private static final long MIX = 0xD6E8FEB86659FD93L;
@@ -15,7 +15,7 @@ final class StateDigest {
     private final IntToLongFunction nextOffset;
     private long sum;
 
-    /** @param nextOffset of a queue, by its number */
+    /** @param nextOffset returns a queue's next offset by queue number */
     StateDigest(IntToLongFunction nextOffset) {
         this.nextOffset = nextOffset;
     }
@@ -36,7 +36,7 @@ final class StateDigest {
         }
     }
 
-    /** The same in every process, whatever the order. */
+    /** Independent of the process and of iteration order. */
     private static long hash(Map<String, String> attributes) {
         long hash = 0;
         for (Map.Entry<String, String> attribute : attributes.entrySet()) {

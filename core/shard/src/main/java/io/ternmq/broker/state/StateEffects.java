@@ -1,10 +1,10 @@
 package io.ternmq.broker.state;
 
-/** What some changes of state mean outside of it, for the log. Called from {@code apply}, on the shard thread. */
+/** The side effects of state changes on the log. Called from {@code apply}, on the shard thread. */
 public interface StateEffects {
-    /** The topic of these queues is gone by the record at that position: their index blocks are free. */
+    /** Frees the index blocks of queues deleted by the record at the given position. */
     void dropQueues(int[] queueNos, long position);
 
-    /** The log begins here from now on. */
+    /** Advances the start of the log. */
     void trim(long position);
 }

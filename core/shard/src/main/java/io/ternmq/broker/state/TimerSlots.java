@@ -1,27 +1,25 @@
 package io.ternmq.broker.state;
 
 /**
- * Which queue of the timers' topic holds a timer. Three rings of slots, each 1,024 times as coarse as the one before; the
- * hand is the second that is being delivered.
- *
+ * Maps timers to queues of the timer topic: a hierarchical timing wheel with three levels, each 1,024 times coarser
+ * than the one before. The <em>hand</em> is the wheel's cursor, the second being delivered.
  * <pre>
- *   level   a slot is      slots   queues          holds what is due
+ *   level   slot width     slots   queues          holds timers due
  *   0       1 s            2,048   0 .. 2,047      until the end of the next 1,024 s
  *   1       1,024 s        2,048   2,048 .. 4,095  until the end of the next 12 days
  *   2       12.1 days        512   4,096 .. 4,607  after that, up to 16 years
  * </pre>
- *
- * A ring has room for two of the next coarser slots: the one the hand is in and the one behind it. So the next coarse
- * slot is spilled while the hand walks through the current one, and the hand enters it only when that is done.
+ * Each level spans two slots of the next coarser level: the current one and the next. The next coarse slot is spilled
+ * (cascaded) into finer slots while the hand crosses the current one, and the hand enters it only afterwards.
  */
 public final class TimerSlots {
-    /** How many queues the topic has; fixed by the log's format. */
+    /** The number of queues in the timer topic; fixed by the log format. */
     public static final int COUNT = 4_608;
 
-    /** A slot of the finest level, in milliseconds. */
+    /** The slot width of the finest level. */
     public static final long SECOND_MS = 1_000;
 
-    /** How many levels there are; 0 is the finest. */
+    /** Level 0 is the finest. */
     public static final int LEVELS = 3;
 
     private static final int SHIFT = 10;
@@ -30,22 +28,20 @@ public final class TimerSlots {
 
     private TimerSlots() {}
 
-    /** @return the number of the level's slot that holds a second */
+    /** Returns the number of the level's slot that contains the second. */
     public static long slotOf(int level, long second) {
         return second >> (SHIFT * level);
     }
 
-    /** @return the first second of the level's slot */
     public static long firstSecond(int level, long slot) {
         return slot << (SHIFT * level);
     }
 
-    /** @return the id of the queue that the slot uses */
     public static int queueId(int level, long slot) {
         return FIRST[level] + (int) (slot & (RING[level] - 1));
     }
 
-    /** @return the first slot of the level that does not have a queue yet */
+    /** Returns the level's first slot that has no queue yet. */
     public static long windowEnd(int level, long hand) {
         if (level == LEVELS - 1) {
             return slotOf(level, hand) + RING[level];
@@ -53,17 +49,17 @@ public final class TimerSlots {
         return (slotOf(level + 1, hand) + 2) << SHIFT;
     }
 
-    /** @return whether a timer due in that second may wait in the level, with the hand where it is */
+    /** Returns whether the level can hold a timer due in the given second, for the given hand. */
     public static boolean holds(int level, long hand, long second) {
         long slot = slotOf(level, second);
         return slot >= slotOf(level, hand) && slot < windowEnd(level, hand);
     }
 
     /**
-     * Finds a timer's queue. What is due beyond the last slot gets that one, and is looked at again when it comes.
+     * Returns a timer's queue in the finest level that covers it. A timer beyond the last slot goes into that slot and
+     * is placed again when the slot is spilled.
      *
-     * @param second when it is due; not before {@code hand}
-     * @return the finest that has a slot for it
+     * @param second the due time; not before {@code hand}
      */
     public static int place(long hand, long second) {
         for (int level = 0; level < LEVELS - 1; level++) {
@@ -76,12 +72,12 @@ public final class TimerSlots {
         return queueId(last, Math.min(slotOf(last, second), windowEnd(last, hand) - 1));
     }
 
-    /** @return the first second behind the coarse slot that the hand is in: to be entered when the next one is spilled */
+    /** Returns the first second of the next coarse slot, which the hand may enter once that slot is spilled. */
     public static long nextPeriod(long hand) {
         return (slotOf(1, hand) + 1) << SHIFT;
     }
 
-    /** @param level 1 or 2; @return the queue of the level that is to be spilled now: that of the slot behind the hand's */
+    /** Returns the queue to spill now in level 1 or 2: that of the slot after the hand's. */
     public static int spilling(int level, long hand) {
         return queueId(level, slotOf(level, hand) + 1);
     }

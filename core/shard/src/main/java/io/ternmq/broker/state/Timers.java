@@ -13,16 +13,14 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * What is known about the waiting timers, other than themselves: those are the messages of the slots' queues from the
- * slot's cursor on, but for those that were cancelled, and in the current second's queue for those that fired. Shard
- * thread only.
+ * The timing wheel's cursors and counts. The pending timers themselves are the messages in each slot's queue from its
+ * cursor on, except those cancelled or already fired in the current second. Shard thread only.
  */
 public final class Timers {
     private static final int CURSOR_SLICE = 0;
     private static final int CANCELLED_SLICES = 1;
     private static final int COUNT_SLICES = CANCELLED_SLICES + CancelledTimers.PARTS;
 
-    /** How many slices of a checkpoint it takes. */
     static final int SLICE_COUNT = COUNT_SLICES + Partitions.COUNT;
 
     private final long[] cursors = new long[TimerSlots.COUNT];
@@ -34,42 +32,41 @@ public final class Timers {
     private long firedOffset = -1;
     private long count;
 
-    /** @return the second that is being delivered, counted from 1970; every slot before it is done */
+    /** Returns the epoch second being delivered; all earlier slots are finished. */
     public long hand() {
         return hand;
     }
 
-    /** @return when the last timer of the current second that fired was due; the second's begin while none has */
+    /** Returns the due time of the current second's last fired timer, or the start of the second if none has fired. */
     public long firedMs() {
         return firedMs;
     }
 
-    /** @return the last fired timer's offset among those due at {@link #firedMs}; -1 while none has */
+    /** Returns the offset of the last timer fired at {@link #firedMs}, or -1 if none has fired. */
     public long firedOffset() {
         return firedOffset;
     }
 
-    /** @return the slot's first offset that may hold a waiting timer */
+    /** Returns the slot's first offset that may hold a pending timer. */
     public long cursor(int slot) {
         return cursors[slot];
     }
 
-    /** @return whether the timer at that place was cancelled and has not been passed since */
+    /** Returns whether the timer was cancelled. Valid only until the slot's cursor passes it. */
     public boolean isCancelled(int slot, long offset) {
         return cancelled.contains(slot, offset);
     }
 
-    /** @return whether a timer of the current second, due then and at that offset of its queue, has fired */
+    /** Returns whether the current second's timer with this due time and offset has fired. */
     public boolean hasFired(long dueMs, long offset) {
         return dueMs < firedMs || (dueMs == firedMs && offset <= firedOffset);
     }
 
-    /** @return how many timers wait */
     public long pendingCount() {
         return count;
     }
 
-    /** @return how many timers of each topic wait, sorted by topic; a copy */
+    /** Returns a copy of the pending timer counts, sorted by topic. */
     public Map<String, Long> pendingCounts() {
         Map<String, Long> all = new TreeMap<>();
         counts.forEach(all::putAll);

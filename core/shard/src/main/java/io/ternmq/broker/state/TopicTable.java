@@ -15,8 +15,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The topics of a shard and the numbers of their queues. Numbers are given in order and never twice, so that a record
- * or an index block of a deleted queue can never be taken for another's. Shard thread only.
+ * A shard's topics and their queue numbers. Numbers are assigned sequentially and never reused, so a deleted queue's
+ * records and index blocks cannot be mistaken for another queue's. Shard thread only.
  */
 public final class TopicTable {
     private final List<Map<String, Topic>> partitions = Partitions.maps();
@@ -25,41 +25,36 @@ public final class TopicTable {
     private int nextQueueNo;
     private long heapBytes;
 
-    /** @return the topic, or null where there is none */
     public @Nullable Topic get(String name) {
         return partition(name).get(name);
     }
 
-    /** @return whether the queue belongs to a topic that exists */
+    /** Returns whether the queue belongs to an existing topic. */
     public boolean isLive(int queueNo) {
         return liveQueues.get(queueNo);
     }
 
-    /** @return whether the queue belongs to a topic that is compacted */
     public boolean isCompacted(int queueNo) {
         return compactedQueues.get(queueNo);
     }
 
-    /** @return the queues of all topics that are compacted, in order; a copy */
+    /** Returns the queue numbers of all compacted topics, ascending, in a new array. */
     public int[] compactedQueues() {
         return compactedQueues.stream().toArray();
     }
 
-    /** @return how many queues were ever created, including those of deleted topics */
+    /** Returns how many queues were ever created, including those of deleted topics. */
     public int createdQueueCount() {
         return nextQueueNo;
     }
 
-    /** @return how many topics there are */
     public int count() {
         return partitions.stream().mapToInt(Map::size).sum();
     }
 
     /**
-     * The settings are taken as they are; queues are only ever added, so that a topic that shrinks keeps what its last
-     * queues hold.
-     *
-     * @return the change, or empty when the topic is so already
+     * Returns the record to append, or empty if nothing would change. The configuration is not validated. Queues are
+     * only ever added, so a shrinking topic keeps its messages.
      */
     public Optional<TopicPut> decidePut(TopicConfig config) {
         Topic known = get(config.name());
@@ -75,7 +70,7 @@ public final class TopicTable {
         return Optional.of(new TopicPut(config, queueNos));
     }
 
-    /** @return the change, or empty when there is no such topic */
+    /** Returns the record to append, or empty if the topic does not exist. */
     public Optional<TopicDeleted> decideDelete(String name) {
         Topic topic = get(name);
         return topic == null ? Optional.empty() : Optional.of(new TopicDeleted(name, topic.queueNos()));
@@ -95,7 +90,7 @@ public final class TopicTable {
         }
     }
 
-    /** The numbers of its queues stay given: nobody minds a gap. */
+    /** The queue numbers stay allocated; gaps are harmless. */
     void takeBack(TopicPut put, @Nullable Topic before) {
         apply(new TopicDeleted(put.config().name(), put.queueNos()));
         if (before != null) {
@@ -132,7 +127,7 @@ public final class TopicTable {
         partitions.forEach(topics -> topics.values().forEach(action));
     }
 
-    /** Numbers of deleted topics count too: in a replay the topic's slice may have outlived this change. */
+    /** Also counts deleted topics, because during replay the topic's slice may be newer than this record. */
     void noteQueueNumbers(int[] queueNos) {
         for (int queueNo : queueNos) {
             nextQueueNo = Math.max(nextQueueNo, queueNo + 1);

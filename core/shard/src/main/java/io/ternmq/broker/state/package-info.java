@@ -1,7 +1,6 @@
 /**
- * The shard's state machine: what {@code apply} makes of the control records, in parts that each decide and apply their
- * own. No clock, no files, no network; the shard thread owns all of it. Start at {@link
- * io.ternmq.broker.state.ShardState}.
+ * The shard's state machine, built by applying control records. Each part creates and applies its own records. It uses
+ * no clock, files or network, and is confined to the shard thread. Start at {@link io.ternmq.broker.state.ShardState}.
  */
 @NullMarked
 package io.ternmq.broker.state;

@@ -3,21 +3,19 @@ package io.ternmq.broker.tail;
 import io.ternmq.log.RecordSink;
 import io.ternmq.protocol.message.MessageRecord;
 
-/** Takes messages that were looked for. */
+/** Receives the messages found by a lookup. */
 @FunctionalInterface
 public interface FoundRecord {
     /**
-     * One is there.
-     *
-     * @param i which of those that were looked for
+     * @param i the message's index in the lookup
      * @param record valid only during the call
      */
     void found(int i, MessageRecord record);
 
     /**
-     * Takes one of them from whoever reads the log.
+     * Returns a sink that reports the record it reads as the i-th message.
      *
-     * @param record used to hand it over
+     * @param record a reusable wrapper
      */
     default RecordSink sink(int i, MessageRecord record) {
         return (buffer, index, length, offset) -> {

@@ -18,11 +18,11 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the messages of some topics part by part: each part has all that lie in one piece of the log. So a single position says what was read of all
- * queues. One thread at a time.
+ * Tails selected topics in chunks. Each chunk contains all their messages in one range of the log, so a single
+ * position tracks progress across all queues. Not thread-safe.
  */
 public final class LogTail {
-    /** So much of the log is read at once, from the first message on that is wanted. */
+    /** The chunk size, measured from the first selected message. */
     private static final int PART_BYTES = 1024 * 1024;
 
     private static final int COUNT_MAX = 4_096;
@@ -37,7 +37,7 @@ public final class LogTail {
     private long seenWanted;
     private long seenTo;
 
-    /** A queue, and the first of its messages that was not read. */
+    /** A queue and its first unread offset. */
     private static final class Queue {
         private final int number;
         private long next;
@@ -48,32 +48,29 @@ public final class LogTail {
         }
     }
 
-    /** @param wanted says whose messages are read */
     public LogTail(WantedTopics wanted) {
         this.wanted = wanted;
     }
 
-    /** @return whose messages are read */
     public WantedTopics wanted() {
         return wanted;
     }
 
-    /** @return how many queues were looked at last */
+    /** Returns the number of queues examined by the last read. */
     public int queueCount() {
         return queues.size();
     }
 
     /**
-     * Reads the next part.
+     * Reads the next chunk.
      *
-     * @param catalog of the log
-     * @param from all before that position was read; at most the committed position
-     * @param taker gets each message, those of a queue in their order; the record is valid only during the call
-     * @return where to go on: all wanted messages before that position were read
+     * @param from the position to resume from; at most the committed position
+     * @param taker receives each message, in order within a queue; the record is valid only during the call
+     * @return the position to resume from next
      */
     public long read(CommitLog log, Catalog catalog, long from, Consumer<MessageRecord> taker, ReadScratch scratch) {
         long committed =
-                log.committedPosition(); // before the topics are looked at, so that none of a message is missing
+                log.committedPosition(); // read before the catalog, so that every committed message's topic is known
         findQueues(log, catalog, from);
         long first = Math.max(from, firstPosition(log.queues()));
         long end = first >= committed ? committed : Math.min(committed, first + PART_BYTES);
@@ -86,7 +83,7 @@ public final class LogTail {
         return end;
     }
 
-    /** A topic may have been made anew with the same queues, so what is known of them holds only until topics change. */
+    /** A topic may be recreated with the same queues, so the cached queues are valid only until topics change. */
     private void findQueues(CommitLog log, Catalog catalog, long from) {
         long topicsNow = catalog.version();
         long wantedNow = wanted.version();
@@ -112,7 +109,7 @@ public final class LogTail {
         seenWanted = wantedNow;
     }
 
-    /** @return where the first message lies that was not read; {@link Long#MAX_VALUE} when there is none */
+    /** Returns the position of the first unread message, or {@link Long#MAX_VALUE} if there is none. */
     private long firstPosition(QueueIndex index) {
         long first = Long.MAX_VALUE;
         for (Queue queue : queues) {
@@ -138,7 +135,7 @@ public final class LogTail {
             ReadLimits limits = new ReadLimits(count, 2 * PART_BYTES, count);
             ReadResult result = log.reader().read(queue.number, queue.next, limits, TagFilter.ALL, sink, scratch);
             long next = result.end() == ReadResult.End.BEFORE_MIN
-                    ? log.queues().minOffset(queue.number) // retention has taken what was before
+                    ? log.queues().minOffset(queue.number) // retention deleted the earlier messages
                     : result.nextOffset();
             goesOn = next > queue.next;
             queue.next = next;

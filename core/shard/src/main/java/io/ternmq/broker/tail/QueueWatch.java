@@ -4,8 +4,8 @@ import java.util.BitSet;
 import org.agrona.collections.IntArrayList;
 
 /**
- * Reports which of many queues have new committed messages. It costs two bits for each queue, where a waiting read
- * would cost a kilobyte. Queues are named by their numbers in the shard. Thread-safe.
+ * Reports which of many queues have new committed messages. It costs two bits per queue, whereas a long poll costs a
+ * kilobyte. Queues are identified by shard-wide number. Thread-safe.
  */
 public final class QueueWatch implements AutoCloseable {
     private final Runnable signal;
@@ -14,22 +14,20 @@ public final class QueueWatch implements AutoCloseable {
     private IntArrayList changedInOrder = new IntArrayList();
     private volatile boolean isClosed;
 
-    /** @param signal run on the shard thread when there is something to {@link #drain}, once; must not block */
+    /** @param signal runs once on the shard thread when there is something to {@link #drain}; must not block */
     public QueueWatch(Runnable signal) {
         this.signal = signal;
     }
 
-    /** Watches the queue. Messages committed before this call may or may not be reported. */
     public synchronized void add(int queueNo) {
         watched.set(queueNo);
     }
 
-    /** Stops watching the queue. */
     public synchronized void remove(int queueNo) {
         watched.clear(queueNo);
     }
 
-    /** @return the watched queues that got messages since the last call, each once */
+    /** Returns the distinct watched queues that received messages since the last call. */
     public synchronized int[] drain() {
         int[] queueNos = changedInOrder.toIntArray();
         changedInOrder = new IntArrayList();
@@ -39,7 +37,7 @@ public final class QueueWatch implements AutoCloseable {
         return queueNos;
     }
 
-    /** Shard thread only: messages in these queues were committed and can be read. */
+    /** Reports that messages in these queues are committed and readable. Shard thread only. */
     public void committed(IntArrayList queueNos) {
         if (markChanged(queueNos)) {
             signal.run();
@@ -58,7 +56,6 @@ public final class QueueWatch implements AutoCloseable {
         return wasEmpty && !changedInOrder.isEmpty();
     }
 
-    /** @return whether the shard may forget this watch */
     public boolean isClosed() {
         return isClosed;
     }

@@ -2,14 +2,13 @@ package io.ternmq.broker.tail;
 
 import java.util.Set;
 
-/** Topics whose messages somebody wants. Any thread reads it. */
+/** Selects the topics to tail. Thread-safe for reading. */
 public interface WantedTopics {
-    /** @return whether its messages are wanted */
     boolean include(String topic);
 
-    /** @return the topics, or more than those; empty when there are too many to name, or all are wanted */
+    /** Returns the selected topics or a superset; empty if all are selected or there are too many to list. */
     Set<String> names();
 
-    /** @return another number after each change */
+    /** Returns a counter that changes with the selection. */
     long version();
 }

@@ -1,5 +1,5 @@
 /**
- * Reads what comes into a shard's log, for who follows some of its topics from outside: another shard's server, on this node or on another one. Start at
+ * Tails selected topics of a shard's log for another shard's server, on this or another node. Start at
  * {@link io.ternmq.broker.tail.LogTail}.
  */
 @NullMarked

@@ -10,26 +10,25 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import org.agrona.collections.LongArrayList;
 
-/** Says of timers that do not wait whether they were delivered. Any thread of ours. */
+/** Checks whether a timer that is no longer pending was delivered. Usable from any broker thread. */
 public final class DeliveredTimers {
     private static final int CANDIDATES_MAX = 256;
 
     private final KeyIndex keys;
     private final LogReader reader;
 
-    /** Looks in the index of messages' keys. */
     public DeliveredTimers(KeyIndex keys, LogReader reader) {
         this.keys = keys;
         this.reader = reader;
     }
 
-    /** @return whether the log has a delivered message of that key and time */
+    /** Returns whether the log has a delivered message with this key and due time. */
     public boolean contains(TimerKey key, ReadScratch scratch) {
         LongArrayList positions = new LongArrayList();
         try {
             keys.find(KeyHash.of(key.topic(), key.uniqueKey()), 0, Long.MAX_VALUE, CANDIDATES_MAX, positions);
         } catch (IOException e) {
-            throw new UncheckedIOException("key index: a query failed", e);
+            throw new UncheckedIOException("key index: query failed", e);
         }
         MessageRecord record = new MessageRecord();
         boolean[] found = {false};

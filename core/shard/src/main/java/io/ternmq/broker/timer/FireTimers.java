@@ -15,7 +15,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import org.agrona.DirectBuffer;
 
-/** Delivers the current second's timers that are due, in their order, and notes how far it has come: both or neither. */
+/** Delivers the current second's due timers in order, and atomically records the progress. */
 final class FireTimers extends Command {
     private final TimedDelivery delivery;
     private final int slot;
@@ -83,7 +83,7 @@ final class FireTimers extends Command {
     @Override
     protected void committed() {}
 
-    /** Only when the shard stops: the next start has the timers as they were. */
+    /** Nothing to undo: the timer state is unchanged. */
     @Override
     protected void refused(Refusal reason, String detail) {}
 }

@@ -4,7 +4,7 @@ import io.ternmq.broker.command.Command;
 import io.ternmq.broker.command.Decision;
 import io.ternmq.broker.command.Refusal;
 
-/** Leaves the current second, of which everything has fired, for a later one. */
+/** Advances the timing wheel's hand once all timers of the current second have fired. */
 final class MoveHand extends Command {
     private final long second;
 
@@ -20,7 +20,6 @@ final class MoveHand extends Command {
     @Override
     protected void committed() {}
 
-    /** Only when the shard stops. */
     @Override
     protected void refused(Refusal reason, String detail) {}
 }

@@ -11,9 +11,9 @@ import io.ternmq.protocol.message.MessageRecord;
 import org.agrona.DirectBuffer;
 
 /**
- * Copies the first timers of a slot to where they belong now, and notes that they are there: both or neither. From a
- * coarse slot they go to finer ones; what is carried before retention takes it goes to the end of its own slot. Cancelled
- * ones are left behind.
+ * Atomically copies a slot's first timers to the slots where they now belong and advances its cursor. Timers move from
+ * a coarse slot to finer ones, or to the end of their own slot when copied ahead of retention. Cancelled timers are
+ * dropped.
  */
 final class MoveTimers extends Command {
     private final TimedDelivery delivery;
@@ -43,7 +43,7 @@ final class MoveTimers extends Command {
         }
     }
 
-    /** One that cannot be copied, as when messages may be less large since a restart, is kept for an operator. */
+    /** A timer that cannot be copied, for example after the size limit was lowered, is set aside for operators. */
     private void move(Decision decision, DirectBuffer buffer, int index, int length, long offset) {
         record.wrap(buffer, index, length);
         TimerKey key = TimerKey.of(record);
@@ -64,7 +64,7 @@ final class MoveTimers extends Command {
     @Override
     protected void committed() {}
 
-    /** Only when the shard stops: the next start has the timers as they were. */
+    /** Nothing to undo: the timer state is unchanged. */
     @Override
     protected void refused(Refusal reason, String detail) {}
 }

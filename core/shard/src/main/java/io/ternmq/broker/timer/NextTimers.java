@@ -24,17 +24,17 @@ import java.util.Objects;
 import java.util.TreeSet;
 
 /**
- * Finds the delayed messages that come due next: the timers, and those with a delay level. Looks through the slots from the hand on, the fine ones first, and ends where no later slot can hold
- * an earlier timer than those it has. When a slot is spilled meanwhile it begins anew.
+ * Lists the timed and delay-level messages that are due next. Scans the slots from the hand on, finest level first,
+ * until no later slot can hold an earlier timer. Restarts if a slot is spilled during the scan.
  */
 public final class NextTimers extends Command {
-    /** So many timers can be asked for at once. */
+    /** The maximum number of results per query. */
     public static final int COUNT_MAX = 1_000;
 
-    /** So many messages are read at most for one answer; what is found by then is the answer. */
+    /** The read limit per query; the result is incomplete once it is reached. */
     static final int READS_MAX = 50_000;
 
-    /** As many as when a slot is spilled: they may have to come from the disk. */
+    /** The same limit as for a spill, because the reads may hit the disk. */
     private static final int READS_A_ROUND = SlotMessages.COUNT_MAX;
 
     private static final int ENTRIES_A_ROUND = 16_384;
@@ -64,21 +64,20 @@ public final class NextTimers extends Command {
     private long delayOffset;
 
     /**
-     * Which timers are wanted.
+     * Selects timers.
      *
-     * @param topic where they will be delivered; empty for any topic
-     * @param uniqueKey of the one that is wanted, together with its topic; empty for any
+     * @param topic the destination topic; empty for any
+     * @param uniqueKey a message's unique key, used together with the topic; empty for any
      * @param countMax 1 to {@link #COUNT_MAX}
      */
     public record Wanted(String topic, String uniqueKey, int countMax) {}
 
     /**
-     * A timer that waits.
+     * A pending timer.
      *
-     * @param key names it
-     * @param offsetId names the place where it lies
-     * @param bytes how large its record is
-     * @param isTimer false for one with a delay level, which cannot be taken back
+     * @param offsetId the offset message id of its current position
+     * @param bytes the record size
+     * @param isTimer false for a delay-level message, which cannot be recalled
      */
     public record Waiting(TimerKey key, String offsetId, int bytes, boolean isTimer) {
         long dueMs() {
@@ -87,14 +86,13 @@ public final class NextTimers extends Command {
     }
 
     /**
-     * What was found.
+     * The query result.
      *
-     * @param timers in the order in which they are due
-     * @param complete false when there were so many that not all of them were looked at
+     * @param timers in due order
+     * @param complete false if the scan stopped at a limit
      */
     public record Found(List<Waiting> timers, boolean complete) {}
 
-    /** @param outcome hears what was found */
     public NextTimers(LogReader reader, QueueIndex queues, Wanted wanted, Outcome<Found> outcome) {
         this.reader = reader;
         this.queues = queues;
@@ -131,7 +129,7 @@ public final class NextTimers extends Command {
         }
     }
 
-    /** Timers go from coarse slots to fine ones: one that does so now may be missed, or seen twice. */
+    /** Restarts the scan after a spill, which could make it miss a timer or see one twice. */
     private void beginWhereNeeded(Timers timers) {
         long now = 0;
         for (int slot = TimerSlots.queueId(1, 0); slot < TimerSlots.COUNT; slot++) {
@@ -180,11 +178,11 @@ public final class NextTimers extends Command {
         return true;
     }
 
-    /** Looks at the next entries of a slot, or goes on to the next slot. @return how much was looked at */
+    /** Scans the slot's next entries or moves to the next slot. Returns the number of entries scanned. */
     private int lookOn(Decision decision, Timers timers, ReadScratch scratch) {
         int slot = TimerSlots.queueId(level, slotNumber);
         int queueNo = PlaceTimer.topic(decision).queueNo(slot);
-        // with a key to look for hardly any of them is read
+        // a key filter avoids reading almost all messages
         int countMax = wanted.uniqueKey().isEmpty() ? READS_A_ROUND : COPIED_COUNT;
         int count = queues.copy(queueNo, offset, countMax, entries);
         if (count == 0) {
@@ -228,7 +226,7 @@ public final class NextTimers extends Command {
                 scratch);
     }
 
-    /** Messages of a level are due in the order in which they were stored. */
+    /** A level's messages are due in store order. */
     private void lookAtLevel(Decision decision, ReadScratch scratch) {
         Topic levels = Objects.requireNonNull(decision.state().topics().get(Names.SCHEDULE_TOPIC));
         long from = Math.max(delayOffset, decision.state().delayCursors().next(delayLevel));

@@ -14,8 +14,8 @@ import io.ternmq.broker.state.Timers;
 import java.util.Objects;
 
 /**
- * Puts a timed message into the slot where it waits. The message is one for {@link Names#TIMER_TOPIC} with what {@link
- * TimerRule#note} noted.
+ * Places a timed message in its slot. The message must be addressed to {@link Names#TIMER_TOPIC} and have the
+ * properties set by {@link TimerRule#note}.
  */
 public record PlaceTimer(TimerKey key) implements AppendRule {
     @Override
@@ -29,7 +29,7 @@ public record PlaceTimer(TimerKey key) implements AppendRule {
         long second = decision.nowMs() / TimerSlots.SECOND_MS;
         EncodedMessage placed;
         if (timers.pendingCount() == 0 && second > timers.hand()) {
-            moveHand(decision, second); // it rests while nothing waits
+            moveHand(decision, second); // the hand does not advance while no timer is pending
             placed = place(decision, message, key, second, second * TimerSlots.SECOND_MS);
         } else {
             placed = place(decision, message, key);
@@ -43,7 +43,10 @@ public record PlaceTimer(TimerKey key) implements AppendRule {
         decision.append(new TimersAdded(key.topic(), 1));
     }
 
-    /** Appends a timer to the finest slot there is for it. What is late already comes next. @return what was appended */
+    /**
+     * Appends a timer to the finest slot that covers it, and returns the appended message. An overdue timer fires
+     * next.
+     */
     static EncodedMessage place(Decision decision, EncodedMessage message, TimerKey key) {
         Timers timers = decision.state().timers();
         return place(decision, message, key, timers.hand(), timers.firedMs());
@@ -59,7 +62,7 @@ public record PlaceTimer(TimerKey key) implements AppendRule {
         return placed;
     }
 
-    /** Goes on to a later second; whatever the current one held has fired or was cancelled. */
+    /** Advances the hand. All timers of the current second must have fired or been cancelled. */
     static void moveHand(Decision decision, long second) {
         Timers timers = decision.state().timers();
         int slot = TimerSlots.queueId(0, timers.hand());

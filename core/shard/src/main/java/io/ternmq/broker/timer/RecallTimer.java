@@ -20,12 +20,12 @@ import io.ternmq.log.index.QueueIndex;
 import io.ternmq.protocol.message.MessageRecord;
 
 /**
- * Cancels the timers that a key names, all of them where there are several. They are looked for in the slots that their
- * time allows: by a part of their key's hash in the index first, so that few messages are read. Answers how many are
- * cancelled now, those included that were cancelled before and whose time has not come.
+ * Cancels all timers with a given key. Searches the slots that cover their due time, matching a partial key hash in
+ * the index first so that few messages are read. The result is the number of cancelled timers, including those
+ * cancelled earlier and not yet due.
  */
 public final class RecallTimer extends Command {
-    /** So many index entries are looked at in one round of the shard; then others have their turn. */
+    /** The index entries scanned per iteration before yielding. */
     static final int SCAN_COUNT_MAX = 16_384;
 
     private static final int COPIED_COUNT = 1_024;
@@ -42,7 +42,7 @@ public final class RecallTimer extends Command {
     private long scannedOffset;
     private int cancelledCount;
 
-    /** @param outcome hears how many there are; 0 says that none waits: delivered already, or never sent */
+    /** @param outcome receives the count; 0 if the message was already delivered or never sent */
     public RecallTimer(LogReader reader, QueueIndex queues, TimerKey key, Outcome<Integer> outcome) {
         this.reader = reader;
         this.queues = queues;
@@ -63,7 +63,7 @@ public final class RecallTimer extends Command {
         }
     }
 
-    /** @return whether everything was looked at; from the coarse slots to the fine ones, since that is how timers move */
+    /** Returns whether the scan is complete. Scans from coarse to fine slots, the direction in which timers move. */
     private boolean isFound(Decision decision, ReadScratch scratch) {
         Timers timers = decision.state().timers();
         long second = key.dueMs() / TimerSlots.SECOND_MS;
@@ -78,14 +78,14 @@ public final class RecallTimer extends Command {
             }
             scannedOffset = 0;
         }
-        if (key.dueMs() < timers.firedMs()) { // sent at the last moment: it comes next
+        if (key.dueMs() < timers.firedMs()) { // a timer that was overdue when sent is in the current slot
             scannedOffset = 0;
             int unused = cancelIn(decision, TimerSlots.queueId(0, timers.hand()), Integer.MAX_VALUE, scratch);
         }
         return true;
     }
 
-    /** @return how many were looked at; as many as wanted when there may be more */
+    /** Returns the number of entries scanned; at least {@code countMax} if more may remain. */
     private int cancelIn(Decision decision, int slot, int countMax, ReadScratch scratch) {
         int queueNo = PlaceTimer.topic(decision).queueNo(slot);
         long offset = Math.max(scannedOffset, decision.state().timers().cursor(slot));
@@ -132,7 +132,7 @@ public final class RecallTimer extends Command {
                 scratch);
     }
 
-    /** A message that was taken back may be sent again. */
+    /** Removes the deduplication entry, so that a recalled message may be sent again. */
     private void forgetId(Decision decision) {
         Topic topic = decision.state().topics().get(key.topic());
         if (topic != null && topic.deduplicationMs() > 0) {

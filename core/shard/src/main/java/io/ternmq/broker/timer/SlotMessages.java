@@ -7,12 +7,12 @@ import io.ternmq.log.ReadScratch;
 import io.ternmq.log.RecordSink;
 import io.ternmq.log.TagFilter;
 
-/** Reads the messages of slots. Shard thread only. */
+/** Reads messages from timer slots. Shard thread only. */
 final class SlotMessages {
-    /** What one command takes at most. */
+    /** The message limit per command. */
     static final int COUNT_MAX = 64;
 
-    /** What one command takes at most, but for its first message. */
+    /** The byte limit per command; ignored for the first message. */
     static final int BYTES_MAX = 256 * 1024;
 
     private static final ReadLimits ONE = new ReadLimits(1, 1, 1);
@@ -25,12 +25,12 @@ final class SlotMessages {
         this.log = log;
     }
 
-    /** Reads the message at an offset, unless it is damaged. */
+    /** Reads the message at an offset, unless it is corrupt. */
     void readOne(int queueNo, long offset, RecordSink sink) {
         ReadResult unused = log.reader().read(queueNo, offset, ONE, TagFilter.ALL, sink, scratch);
     }
 
-    /** Reads from an offset on. @return the offset behind what was read or is gone */
+    /** Reads from an offset, and returns the offset after the messages read or deleted. */
     long readSome(int queueNo, long fromOffset, RecordSink sink) {
         ReadResult result = log.reader().read(queueNo, fromOffset, SOME, TagFilter.ALL, sink, scratch);
         return result.end() == ReadResult.End.BEFORE_MIN ? log.queues().minOffset(queueNo) : result.nextOffset();

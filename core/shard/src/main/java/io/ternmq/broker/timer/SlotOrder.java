@@ -7,14 +7,14 @@ import io.ternmq.log.index.QueueIndex;
 import java.util.Arrays;
 
 /**
- * The timers of the current second in the order in which they come due. Made of the index alone, no message is read. Of a
- * second with very many timers it holds the first ones, and looks for the next ones when those are gone. Shard thread only.
+ * Sorts the current second's timers by due time, using only the index. If there are too many, it holds the earliest
+ * and rescans once those have fired. Shard thread only.
  */
 final class SlotOrder {
-    /** So many at a time: half a MiB. */
+    /** The maximum keys held at once: 0.5 MiB. */
     static final int COUNT_MAX = 65_536;
 
-    /** A key is the millisecond, and the offset in these bits; so keys are in order of both. */
+    /** A key is the millisecond followed by this many offset bits, so keys sort by both. */
     private static final int OFFSET_BITS = 50;
 
     private static final long OFFSET_MASK = (1L << OFFSET_BITS) - 1;
@@ -30,11 +30,14 @@ final class SlotOrder {
     private long second = -1;
     private long cursor;
     private long scannedTo;
-    /** Greater keys were left for later. */
+    /** Greater keys are left for a later pass. */
     private long lastKey = Long.MAX_VALUE;
-    /** Nothing is known of what lies before it, before it was looked at: it was not committed when the second began. */
+    /**
+     * No timer may fire until the scan reaches this offset, because earlier entries may have been uncommitted when the
+     * second began.
+     */
     private long blindTo;
-    /** The least key of what was appended since and is not committed, and the offset behind that. */
+    /** The smallest key among later, uncommitted appends, and the offset after the last of them. */
     private long appendedKey = Long.MAX_VALUE;
 
     private long appendedTo;
@@ -43,7 +46,7 @@ final class SlotOrder {
         this.queues = queues;
     }
 
-    /** Follows the hand, the slot's cursor, and what was committed since. */
+    /** Catches up with the hand, the slot's cursor and newly committed timers. */
     void refresh(Timers timers, int handQueueNo) {
         int slot = TimerSlots.queueId(0, timers.hand());
         if (second != timers.hand() || cursor != timers.cursor(slot)) {
@@ -64,7 +67,7 @@ final class SlotOrder {
         }
     }
 
-    /** What was passed has not fired: the next {@link #refresh} begins anew. */
+    /** Makes the next {@link #refresh} start over, because timers already passed did not fire. */
     void forget() {
         second = -1;
     }
@@ -76,38 +79,36 @@ final class SlotOrder {
         lastKey = Long.MAX_VALUE;
     }
 
-    /** A timer was appended to the second's queue. Until it is committed, what comes behind it in the order waits, too. */
+    /** Registers a timer appended to the current slot. Later timers wait until it is committed. */
     void appended(int tagHash, long offset) {
         appendedKey = Math.min(appendedKey, key(TimerKey.millisOf(tagHash), offset));
         appendedTo = offset + 1;
     }
 
-    /** @return whether nothing that is committed, and nothing up to {@code nextOffset}, is left */
+    /** Returns whether no timers remain up to {@code nextOffset}. */
     boolean isDone(long nextOffset) {
         return begin == end && lastKey == Long.MAX_VALUE && isScanned(nextOffset);
     }
 
-    /** @return whether everything before the offset was looked at; what was appended a moment ago is not committed yet */
+    /** Returns whether everything before the offset was scanned, which requires it to be committed. */
     boolean isScanned(long nextOffset) {
         return scannedTo >= nextOffset;
     }
 
-    /** @return whether there is a next timer, and none that is not committed yet could come before it */
+    /** Returns whether there is a next timer that no uncommitted timer could precede. */
     boolean hasNext() {
         return begin < end && scannedTo >= blindTo && keys[begin] < appendedKey;
     }
 
-    /** @return when the next one is due, in milliseconds since 1970 */
+    /** Returns the next timer's due time, in epoch milliseconds. */
     long nextMs() {
         return second * TimerSlots.SECOND_MS + (keys[begin] >>> OFFSET_BITS);
     }
 
-    /** @return the next one's offset in the second's queue */
     long nextOffset() {
         return keys[begin] & OFFSET_MASK;
     }
 
-    /** Goes on behind the next one. */
     void pass() {
         begin++;
     }

@@ -20,21 +20,21 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Watches the timers: delivers those of the current second as they come due, moves the hand to the next second that has
- * some, and spills the coarse slot behind the hand's into finer ones. What it keeps beside the state can be made of state
- * and index at any time. Shard thread only.
+ * Drives the timing wheel: fires the current second's timers, advances the hand to the next occupied second, and
+ * spills the next coarse slot into finer ones. Its own fields can always be rebuilt from the shard state and the
+ * index. Shard thread only.
  */
 public final class TimedDelivery implements Carrier {
-    /** Nothing waits. */
+    /** No timer is pending. */
     static final long NONE = Long.MAX_VALUE;
 
-    /** Before it carries, retention asks that at most this part of what it would free has to be copied. */
+    /** Retention pauses if more than this fraction of the range would have to be copied. */
     private static final double CARRIED_SHARE_MAX = 0.75;
-    /** One round does so many commands at most, so that clients' requests get their turn. */
+    /** The command limit per iteration, so that client requests are not starved. */
     private static final int COMMANDS_MAX = 16;
-    /** A spill has a quarter of an hour; it takes fewer commands of a round unless the hand waits for it. */
+    /** A spill has about 15 minutes to finish, so it gets fewer commands per iteration unless it blocks the hand. */
     private static final int SPILLS_MAX = 4;
-    /** The hand follows the time at least that closely while something waits: half of what a ring holds ahead. */
+    /** The hand's maximum lag while timers are pending: half of the finest level's look-ahead. */
     private static final int LAG_SECONDS_MAX = 512;
 
     private final CommitLog log;
@@ -50,8 +50,8 @@ public final class TimedDelivery implements Carrier {
     private long dueMs = NONE;
 
     /**
-     * @param dropped hears of messages whose topic or queue is no more
-     * @param undelivered keeps those at which delivery fails
+     * @param dropped notified of messages whose topic or queue no longer exists
+     * @param undelivered keeps messages whose delivery fails
      */
     public TimedDelivery(CommitLog log, ShardState state, DroppedMessage dropped, UndeliveredMessages undelivered) {
         this.log = log;
@@ -62,17 +62,17 @@ public final class TimedDelivery implements Carrier {
         this.order = new SlotOrder(log.queues());
     }
 
-    /** Looks at what waits already; to be called once the timers' topic exists. */
+    /** Picks up the timers that are already pending. Call once the timer topic exists. */
     public void begin() {
         Topic topic = Objects.requireNonNull(state.topics().get(Names.TIMER_TOPIC));
-        firstQueueNo = topic.queueNo(0); // the others follow: they were made together
+        firstQueueNo = topic.queueNo(0); // the queues were created together, so their numbers are consecutive
         for (int slot = 0; slot < TimerSlots.COUNT; slot++) {
             occupied.set(slot, log.queues().nextOffset(queueNo(slot)) > timers().cursor(slot));
         }
-        dueMs = 0; // have a look
+        dueMs = 0; // check immediately
     }
 
-    /** A message was appended; if it is a timer, its slot has one to watch now. */
+    /** Marks a slot as occupied if the message was appended to its queue. */
     public void messageAppended(int queueNo, int tagHash, long offset) {
         int slot = queueNo - firstQueueNo;
         if (slot >= 0 && slot < TimerSlots.COUNT) {
@@ -84,19 +84,19 @@ public final class TimedDelivery implements Carrier {
         }
     }
 
-    /** State has changed: of a slot whose timers were moved some may be left, or none. */
+    /** Updates a slot's occupancy after its timers were moved. */
     public void applied(ControlRecord record) {
         if (record instanceof TimersMoved moved) {
             moved(moved.slot());
         }
     }
 
-    /** @return when there is something to do, in milliseconds since 1970; {@link Long#MAX_VALUE} while nothing waits */
+    /** Returns when work is next due, in epoch milliseconds, or {@link Long#MAX_VALUE} if no timer is pending. */
     public long nextDueMs() {
         return dueMs;
     }
 
-    /** Hands over commands for what is to be done by now. @return how many */
+    /** Submits commands for the work that is due, and returns their count. */
     public int deliver(long nowMs, Consumer<Command> executor) {
         if (dueMs > nowMs) {
             return 0;
@@ -123,12 +123,12 @@ public final class TimedDelivery implements Carrier {
         return count;
     }
 
-    /** Whether there is room for what any command writes. */
+    /** Returns whether there is disk space for the largest command. */
     private boolean hasRoom() {
         return log.hasRoom(2L * SlotMessages.BYTES_MAX + log.recordBytesMax(), true);
     }
 
-    /** @return the next thing to do, or null when nothing is to be done now */
+    /** Returns the next command, or null if nothing is due. */
     private @Nullable Command next(long nowMs) {
         followHand();
         order.refresh(timers(), queueNo(watchedSlot));
@@ -148,7 +148,7 @@ public final class TimedDelivery implements Carrier {
         return null;
     }
 
-    /** Whoever moved the hand, the slot it has left is empty. */
+    /** Tracks the hand, which other commands may also move. The slot it left is empty. */
     private void followHand() {
         if (watchedSlot != handSlot()) {
             moved(watchedSlot);
@@ -156,7 +156,7 @@ public final class TimedDelivery implements Carrier {
         }
     }
 
-    /** @return where the hand goes now; where it is when it stays */
+    /** Returns the second to advance the hand to, or the current one if it stays. */
     private long nextSecond(long nowMs) {
         long hand = timers().hand();
         long nowSecond = nowMs / TimerSlots.SECOND_MS;
@@ -171,14 +171,16 @@ public final class TimedDelivery implements Carrier {
         return busy <= last || nowSecond - hand >= LAG_SECONDS_MAX ? Math.min(busy, last) : hand;
     }
 
-    /** @return the last second before the level's next slot that has timers: it is spilled before the hand enters it */
+    /**
+     * Returns the last second before the level's next occupied slot, which must be spilled before the hand enters it.
+     */
     private long lastBeforeBusy(int level, long hand) {
         long end = TimerSlots.windowEnd(level, hand);
         long slot = nextBusySlot(level, hand, end);
         return slot == Long.MAX_VALUE ? slot : TimerSlots.firstSecond(level, slot) - 1;
     }
 
-    /** @return the level's first slot behind the hand's and before {@code end} that has timers; else a later one */
+    /** Returns the level's first occupied slot after the hand's and before {@code end}, or {@link Long#MAX_VALUE}. */
     private long nextBusySlot(int level, long hand, long end) {
         long slot = TimerSlots.slotOf(level, hand) + 1;
         while (slot < end && !occupied.get(TimerSlots.queueId(level, slot))) {
@@ -198,7 +200,7 @@ public final class TimedDelivery implements Carrier {
         long hand = timers().hand();
         boolean spills = occupied.get(TimerSlots.spilling(1, hand)) || occupied.get(TimerSlots.spilling(2, hand));
         if (spills || !order.isScanned(nextOffset(watchedSlot))) {
-            return nowMs; // again in the next round: what was just appended is committed then
+            return nowMs; // retry in the next iteration, when the latest appends are committed
         }
         if (order.hasNext()) {
             return order.nextMs();
@@ -223,8 +225,8 @@ public final class TimedDelivery implements Carrier {
     }
 
     /**
-     * Says whether retention should free what is before a position: not when most of it are waiting timers, which would
-     * only be copied to and fro.
+     * Returns whether retention should free the range; false if most of it is pending timers, which would only be
+     * copied.
      */
     public boolean isWorthCarrying(long startPosition, long position) {
         double bytesMax = CARRIED_SHARE_MAX * (position - startPosition);
@@ -250,7 +252,7 @@ public final class TimedDelivery implements Carrier {
         return bytes;
     }
 
-    /** @return the moment at which a timer of the current second is in its order; -1 when there is none at the offset */
+    /** Returns the time by which a timer of the current second is sorted, or -1 if there is none at the offset. */
     long placedMs(long offset) {
         int count = log.queues().copy(queueNo(handSlot()), offset, 1, entries);
         return count == 0 || entries.firstOffset() != offset

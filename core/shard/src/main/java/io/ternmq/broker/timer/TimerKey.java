@@ -7,19 +7,21 @@ import io.ternmq.protocol.message.PropertyNames;
 import java.util.Objects;
 
 /**
- * What names a timer for its sender.
+ * Identifies a timer to its producer.
  *
- * @param topic where it will be delivered
- * @param uniqueKey given by its producer; empty where it gave none
- * @param dueMs when it is due, in milliseconds since 1970
+ * @param topic the destination topic
+ * @param uniqueKey assigned by the producer; empty if there is none
+ * @param dueMs in epoch milliseconds
  */
 public record TimerKey(String topic, String uniqueKey, long dueMs) {
-    /** The queue index keeps 32 bits about a message. Of a timer: ten for the millisecond in its second, the rest for its key. */
+    /**
+     * The queue index stores 32 bits per message. For a timer, 10 hold the millisecond within its second and the rest
+     * a key hash.
+     */
     private static final int HASH_BITS = 22;
 
     private static final int HASH_MASK = (1 << HASH_BITS) - 1;
 
-    /** @return the key of a stored timer */
     static TimerKey of(MessageRecord record) {
         return new TimerKey(
                 Objects.requireNonNullElse(record.property(PropertyNames.REAL_TOPIC), ""),
@@ -27,22 +29,21 @@ public record TimerKey(String topic, String uniqueKey, long dueMs) {
                 TimerRule.stored(record.property(PropertyNames.TIMER_OUT_MS), 0));
     }
 
-    /** @return the same with another time */
     TimerKey due(long newDueMs) {
         return new TimerKey(topic, uniqueKey, newDueMs);
     }
 
-    /** @return what the index keeps about it */
+    /** Returns the 32 bits stored in the queue index. */
     int tagHash(long placedMs) {
         return (int) (placedMs % TimerSlots.SECOND_MS) << HASH_BITS | hash();
     }
 
-    /** @return whether both may be of one key, whatever their milliseconds */
+    /** Returns whether the key hashes match, ignoring the milliseconds. */
     static boolean isSameKey(int tagHash, int otherTagHash) {
         return ((tagHash ^ otherTagHash) & HASH_MASK) == 0;
     }
 
-    /** @return the millisecond in its second */
+    /** Returns the millisecond within the second. */
     static int millisOf(int tagHash) {
         return tagHash >>> HASH_BITS;
     }

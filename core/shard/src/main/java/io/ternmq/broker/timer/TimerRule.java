@@ -7,24 +7,24 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** What a message's properties say about when it is due, as RocketMQ's clients mean it. */
+/** Interprets RocketMQ's timer properties. */
 public final class TimerRule {
-    /** A message can wait so long at most: ten years. */
+    /** The maximum delay: ten years. */
     public static final long DELAY_MS_MAX = TimeUnit.DAYS.toMillis(3_653);
 
-    /** The message asks for no time. */
+    /** The message has no delivery time. */
     public static final long NOT_TIMED = Long.MIN_VALUE;
 
     private TimerRule() {}
 
     /**
-     * Reads the time that a message asks for. A delay in seconds comes before one in milliseconds, and that before a
-     * moment; a message that was delivered by a timer once is not timed again.
+     * Reads a message's requested delivery time. A delay in seconds takes precedence over one in milliseconds, and
+     * both over a timestamp. A message already delivered by a timer is not timed again.
      *
-     * @param nowMs the shard's time
-     * @param timeAt what the shard's time is at a moment of the clock
-     * @return when it is due by the shard's time, in milliseconds since 1970, or {@link #NOT_TIMED}; not behind {@code nowMs} when it is due already
-     * @throws MalformedMessageException when it is no number or too far away; names the property
+     * @param nowMs the shard time
+     * @param timeAt converts wall-clock time to shard time
+     * @return the due time in shard time, at most {@code nowMs} if already due; or {@link #NOT_TIMED}
+     * @throws MalformedMessageException if the property is not a number or is too far ahead
      */
     public static long dueMs(Map<String, String> properties, long nowMs, LongUnaryOperator timeAt) {
         if (properties.containsKey(PropertyNames.TIMER_OUT_MS)) {
@@ -45,7 +45,7 @@ public final class TimerRule {
                 : timeAt.applyAsLong(number(PropertyNames.TIMER_DELIVER_MS, moment, nowMs + DELAY_MS_MAX));
     }
 
-    /** @return the number; 0 for a negative one, which is due already */
+    /** Returns the parsed value, or 0 if it is negative and so already due. */
     private static long number(String name, String text, long max) {
         long value;
         try {
@@ -59,27 +59,27 @@ public final class TimerRule {
         return Math.max(0, value);
     }
 
-    /** Notes in the properties when the message is due and where it goes then. */
+    /** Adds the due time and destination to the properties. */
     public static void note(Map<String, String> properties, String topic, int queueId, long dueMs) {
         properties.put(PropertyNames.TIMER_OUT_MS, Long.toString(dueMs));
         properties.put(PropertyNames.REAL_TOPIC, topic);
         properties.put(PropertyNames.REAL_QUEUE_ID, Integer.toString(queueId));
     }
 
-    /** Takes out what only the way to its own queue needed; that it was timed stays. */
+    /** Removes the destination properties but keeps the due time. */
     static void unnote(Map<String, String> properties) {
         properties.remove(PropertyNames.REAL_TOPIC);
         properties.remove(PropertyNames.REAL_QUEUE_ID);
     }
 
-    /** A message with a delay level waits for that, and for no time. */
+    /** Removes the timer properties, because a delay level takes precedence. */
     public static void forget(Map<String, String> properties) {
         properties.remove(PropertyNames.TIMER_DELAY_SECONDS);
         properties.remove(PropertyNames.TIMER_DELAY_MS);
         properties.remove(PropertyNames.TIMER_DELIVER_MS);
     }
 
-    /** @return a whole number of a stored message's property; {@code otherwise} when it is missing or nonsense */
+    /** Parses a stored numeric property; returns {@code otherwise} if it is missing or invalid. */
     static long stored(@Nullable String text, long otherwise) {
         try {
             return text == null ? otherwise : Long.parseLong(text);

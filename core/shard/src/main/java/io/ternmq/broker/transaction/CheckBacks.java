@@ -6,14 +6,13 @@ import io.ternmq.broker.state.ShardState;
 import java.util.function.Consumer;
 
 /**
- * Watches which half messages are due to be asked about. When many are, it takes them a few at a time: clients, the
- * threads that read for them and the requests of others shall all keep up. After a start it gives producers time to come
- * back before it asks. Shard thread only.
+ * Schedules transaction checks, in small batches so that clients, reader threads and other requests keep up. After
+ * startup, producers get time to reconnect before the first check. Shard thread only.
  */
 final class CheckBacks {
-    /** What one command takes at most. */
+    /** The half message limit per command. */
     static final int COUNT_MAX = 64;
-    /** Between two commands: so some 6,400 questions a second are asked at most. */
+    /** The pause between commands, which limits checks to about 6,400 per second. */
     private static final long PAUSE_MS = 10;
 
     private final TransactionSettings settings;

@@ -10,9 +10,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Has producers asked about half messages that are due, and gives up those that they were asked about often enough. A
- * question is counted before it is asked: after a crash in between it was asked in vain, as if the producer had not
- * answered.
+ * Sends the transaction checks that are due, and discards half messages that reached the check limit. A check is
+ * counted before it is sent, so a crash in between looks like a check without a response.
  */
 final class CheckDue extends Command {
     private final TransactionSettings settings;
@@ -49,7 +48,7 @@ final class CheckDue extends Command {
         asked.forEach(question::ask);
     }
 
-    /** Only when the shard stops: the next start asks. */
+    /** Nothing to undo: the checks remain due. */
     @Override
     protected void refused(Refusal reason, String detail) {}
 }

@@ -16,8 +16,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Does what a producer decided: the first decision counts. The same one again succeeds and changes nothing, as where the first
- * answer was lost or the producer had been asked meanwhile; another one is refused with what was decided.
+ * Commits or rolls back a transaction; the first decision wins. Repeating it, for example after a lost response or a
+ * concurrent check, succeeds without effect. A conflicting decision is rejected with the original outcome.
  */
 final class EndTransaction extends Command {
     private final TransactionEnd end;
@@ -45,7 +45,7 @@ final class EndTransaction extends Command {
         if (half == null) {
             checkDecided(decision.state().halfMessages().fate(end.id()));
         } else if (isForbidden(half)) {
-            refuse(Refusal.NOT_PERMITTED, "transaction: of a topic to which the user may not send");
+            refuse(Refusal.NOT_PERMITTED, "transaction: the user may not send to its topic");
         } else if (end.verdict() == TransactionEnd.Verdict.COMMIT) {
             commit(half, decision);
         } else if (decision.admitsRecords(this, Decision.RECORDS_BYTES)) {
@@ -62,22 +62,22 @@ final class EndTransaction extends Command {
         return mayDecide != null && copy != null && !mayDecide.test(copy.topic());
     }
 
-    /** Nothing is undecided: was it decided in this way before? */
+    /** Checks a request for a transaction that is not pending against the recorded outcome. */
     private void checkDecided(HalfDecided.@Nullable Fate fate) {
         HalfDecided.Fate meant = switch (end.verdict()) {
             case COMMIT -> HalfDecided.Fate.COMMITTED;
             case ROLL_BACK -> HalfDecided.Fate.ROLLED_BACK;
-            case WORKING -> fate; // whoever is at work learns of it when it decides
+            case WORKING -> fate; // a producer that is still working learns the outcome when it commits or rolls back
         };
         if (fate == null) {
             refuse(
                     Refusal.UNKNOWN_TRANSACTION,
                     "transaction: position " + end.id() + ", offset " + end.offset() + " of group '"
-                            + end.producerGroup() + "' (expected: a half message that is not decided yet)");
+                            + end.producerGroup() + "' (expected: a pending half message)");
         } else if (fate != meant) {
             refuse(
                     Refusal.DECIDED_OTHERWISE,
-                    "transaction: " + words(fate) + " (expected: one that is not decided yet)");
+                    "transaction: " + words(fate) + " (expected: a pending transaction)");
         }
     }
 
@@ -85,8 +85,8 @@ final class EndTransaction extends Command {
         return switch (fate) {
             case COMMITTED -> "committed before";
             case ROLLED_BACK -> "rolled back before";
-            case GIVEN_UP -> "given up, since its producers were asked often enough and said nothing";
-            case LOST -> "lost, since its message could not be read any more";
+            case GIVEN_UP -> "discarded after the last transaction check got no decision";
+            case LOST -> "lost, because its message was no longer readable";
         };
     }
 
@@ -113,7 +113,7 @@ final class EndTransaction extends Command {
         return meant ? half : null;
     }
 
-    /** Where it cannot be committed now it stays undecided, and its producers are asked about it again. */
+    /** If the commit is not possible now, the transaction stays pending and is checked again. */
     private void commit(HalfMessage half, Decision decision) {
         HalfMessageCopier.Copy copy = copier.committed(half);
         if (copy == null) {

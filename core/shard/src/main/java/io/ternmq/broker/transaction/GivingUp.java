@@ -15,9 +15,9 @@ import java.util.Map;
 import java.util.Objects;
 import org.agrona.collections.LongHashSet;
 
-/** Puts half messages that nobody decided on where an operator finds them. Shard thread only. */
+/** Moves half messages that reached the check limit to a topic for operators. Shard thread only. */
 final class GivingUp {
-    /** What one command copies at most, but for the last copy's overhang. */
+    /** The byte limit per command; the last copy may exceed it. */
     private static final long COPIED_BYTES_MAX = 256 * 1024;
 
     private static final int UNCOPIED_MAX = 4_096;
@@ -27,7 +27,7 @@ final class GivingUp {
 
     private final CommitLog log;
     private final HalfMessageCopier copier;
-    /** Those that cannot be copied, as far as they are remembered. */
+    /** A bounded set of the ids that could not be copied. */
     private final LongHashSet uncopied = new LongHashSet();
 
     private long copiedBytes;
@@ -37,20 +37,22 @@ final class GivingUp {
         this.copier = copier;
     }
 
-    /** @return whether there is room for what a command notes beside the copies */
+    /** Returns whether there is disk space for a command's control records. */
     boolean hasRoom() {
         return log.hasRoom(Decision.RECORDS_BYTES, true);
     }
 
-    /** A command begins. */
+    /** Resets the byte count for a new command. */
     void begin() {
         copiedBytes = 0;
     }
 
     /**
-     * Gives one up. A command that fails at one writes nothing; when it is run again, that one stays undecided and holds up no others.
+     * Discards one half message. If copying throws, the command writes nothing; later runs leave that message pending,
+     * so it blocks no others.
      *
-     * @return false when it is to be tried again: enough was copied, the disk is full, or it cannot be read or copied now
+     * @return false to retry later: the byte limit is reached, the disk is full, or the message cannot be read or
+     *     copied
      */
     boolean giveUp(HalfMessage half, Decision decision) {
         if (uncopied.contains(half.id())) {
@@ -59,7 +61,7 @@ final class GivingUp {
         try {
             return copy(half, decision);
         } catch (LogFailedException | UncheckedIOException e) {
-            throw e; // not the message's fault
+            throw e; // not caused by the message
         } catch (RuntimeException e) {
             if (uncopied.size() >= UNCOPIED_MAX) {
                 uncopied.clear();

@@ -14,13 +14,13 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import org.agrona.collections.LongArrayList;
 
-/** Carries undecided half messages along with the log. Shard thread only. */
+/** Copies pending half messages forward ahead of retention. Shard thread only. */
 final class HalfMessageCarrier implements Carrier {
-    /** What one command carries at most; by bytes, but for the last copy's overhang. */
+    /** Limits per command; the last copy may exceed the byte limit. */
     private static final int COUNT_MAX = 64;
 
     private static final long BYTES_MAX = 256 * 1024;
-    /** What the disk does not give is tried again as often, and as long; then it is lost. */
+    /** Retry interval and timeout for read errors; after the timeout the message is lost. */
     private static final long TRY_AGAIN_MS = 1_000;
 
     private static final long TRIED_MS_MAX = 60_000;
@@ -28,12 +28,14 @@ final class HalfMessageCarrier implements Carrier {
     private final ShardState state;
     private final HalfMessageCopier copier;
     private final LostHalfMessage lost;
-    /** Those that lay before {@link #scannedBefore} when it was looked; since then none came, but some may have gone. */
+    /**
+     * The ids stored before {@link #scannedBefore} at the last scan. Some may have ended since, but none can be added.
+     */
     private LongArrayList waiting = new LongArrayList();
 
     private int next;
     private long scannedBefore = -1;
-    /** When to try again what the disk did not give, and until when; 0 while it gives everything. */
+    /** The next retry time and the retry deadline after a read error; 0 if there was none. */
     private long tryAgainMs;
 
     private long triedUntilMs;
@@ -58,7 +60,7 @@ final class HalfMessageCarrier implements Carrier {
         Command carries = new InternalCommand(this::decide);
         executor.accept(carries);
         if (carries.isRefused()) {
-            next = first; // nothing of it was written
+            next = first; // nothing was written
         }
         return false;
     }
@@ -79,7 +81,7 @@ final class HalfMessageCarrier implements Carrier {
         }
     }
 
-    /** @return bytes copied; -1 when it is to be tried again: there is no room for it, or the disk did not give it */
+    /** Returns the bytes copied, or -1 to retry later (disk full or read error). */
     private long carry(HalfMessage half, Decision decision) {
         EncodedMessage copy = copier.carried(half);
         if (copy == null && copier.isUnreadable() && isTriedAgain(decision.nowMs())) {

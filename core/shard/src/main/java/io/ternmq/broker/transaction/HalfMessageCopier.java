@@ -16,7 +16,7 @@ import java.util.function.IntSupplier;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** Reads half messages and makes of them what they become. One a thread. */
+/** Reads half messages and creates their committed, discarded, relocated and check copies. Not thread-safe. */
 public final class HalfMessageCopier {
     private final LogReader reader;
     private final IntSupplier queueNo;
@@ -26,37 +26,33 @@ public final class HalfMessageCopier {
     private boolean unreadable;
 
     /**
-     * A copy, and the queue it is for.
+     * A copy and its destination.
      *
-     * @param topic a topic's name; empty when the half message does not say
-     * @param queueId a queue of it; -1 when the half message does not say
-     * @param message the copy, in a buffer of its own
+     * @param topic empty if the half message names none
+     * @param queueId -1 if the half message names none
+     * @param message the copy, in its own buffer
      */
     record Copy(String topic, int queueId, EncodedMessage message) {}
 
     /**
-     * What a producer is asked about.
+     * The content of a transaction check.
      *
      * @param message the whole record
-     * @param preparedBy what its preparer calls itself; empty when that is not known
+     * @param preparedBy the client id of the original producer; empty if unknown
      */
     public record Question(MessageRecord message, String preparedBy) {
-        /** @return the record's bytes, and no others; not to be changed */
+        /** Returns exactly the record's bytes. Do not modify the array. */
         public byte[] bytes() {
             return message.buffer().byteArray();
         }
     }
 
-    /**
-     * Reads on the thread that uses it.
-     *
-     * @param scratch is used while a message is read, and stays the caller's
-     */
+    /** @param scratch the read buffer, owned by the caller */
     public HalfMessageCopier(LogReader reader, ReadScratch scratch) {
         this(reader, () -> -1, scratch);
     }
 
-    /** @param queueNo the queue of half messages, asked at each read, which is quicker with it; -1 while it is not known */
+    /** @param queueNo supplies the half message queue's number, which speeds up reads; -1 while unknown */
     HalfMessageCopier(LogReader reader, IntSupplier queueNo, ReadScratch scratch) {
         this.reader = reader;
         this.queueNo = queueNo;
@@ -64,9 +60,7 @@ public final class HalfMessageCopier {
     }
 
     /**
-     * The message as its producers are asked about it: in its real topic, and with the id that they know.
-     *
-     * @return null when it cannot be read
+     * Returns the message for a transaction check, with its real topic and original id, or null if it is unreadable.
      */
     public @Nullable Question question(HalfMessage half) {
         return read(half, source -> {
@@ -86,7 +80,7 @@ public final class HalfMessageCopier {
         });
     }
 
-    /** @return what consumers see once it is committed, or null when it cannot be read */
+    /** Returns the committed copy, or null if the message is unreadable. */
     @Nullable
     Copy committed(HalfMessage half) {
         return read(half, source -> {
@@ -97,13 +91,13 @@ public final class HalfMessageCopier {
         });
     }
 
-    /** @return what an operator sees, with all of its properties, or null when it cannot be read */
+    /** Returns the copy for operators, with all properties, or null if the message is unreadable. */
     @Nullable
     EncodedMessage givenUp(HalfMessage half) {
         return as(Names.GIVEN_UP_TOPIC, half);
     }
 
-    /** @return the same half message for another place, or null when it cannot be read */
+    /** Returns a copy for relocation, or null if the message is unreadable. */
     @Nullable
     EncodedMessage carried(HalfMessage half) {
         return as(Names.HALF_TOPIC, half);
@@ -118,13 +112,13 @@ public final class HalfMessageCopier {
                                 topic, 0, source.reconsumeTimes(), MessageCopier.properties(source))));
     }
 
-    /** Where it belongs; shares the properties. */
+    /** Returns the destination. The result shares the properties map. */
     private static MessageCopier.Changes home(MessageRecord source, Map<String, String> properties) {
         String topic = properties.getOrDefault(PropertyNames.REAL_TOPIC, "");
         return new MessageCopier.Changes(topic, HalfRule.queueId(properties), source.reconsumeTimes(), properties);
     }
 
-    /** @return whether the disk did not give the message that was asked for last, which may be there all the same */
+    /** Returns whether the last read hit an I/O error, in which case the message may still exist. */
     boolean isUnreadable() {
         return unreadable;
     }

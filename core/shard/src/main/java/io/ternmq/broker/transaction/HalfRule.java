@@ -4,9 +4,9 @@ import io.ternmq.protocol.message.PropertyNames;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** How a half message remembers where it belongs, and what of that its consumers see. */
+/** Manages the properties that store a half message's destination and transaction state. */
 public final class HalfRule {
-    /** A producer may ask to be left alone for so long at most. */
+    /** The maximum delay before the first check that a producer may request. */
     static final long IMMUNITY_MS_MAX = 7L * 24 * 60 * 60 * 1_000;
 
     private static final int CLIENT_ID_LENGTH_MAX = 255;
@@ -14,7 +14,7 @@ public final class HalfRule {
     private HalfRule() {}
 
     /**
-     * Notes in the properties where the message goes once it is committed.
+     * Adds the destination to the properties.
      *
      * @param producerGroup the sender's group, unless the properties name one
      */
@@ -29,8 +29,8 @@ public final class HalfRule {
     }
 
     /**
-     * Notes in the properties who prepared the message, so that it is asked before others of its group; nothing when that is not
-     * known, or no name that a property holds.
+     * Adds the producer's client id, so that checks go to that producer first. Does nothing if the id is empty or not
+     * a valid property value.
      */
     public static void preparedBy(Map<String, String> properties, String clientId) {
         boolean isName = !clientId.isEmpty()
@@ -41,7 +41,7 @@ public final class HalfRule {
         }
     }
 
-    /** Takes out what only mattered while it was undecided. */
+    /** Removes the properties needed only while the transaction was pending. */
     static void commit(Map<String, String> properties) {
         properties.remove(PropertyNames.TRANSACTION_PREPARED);
         properties.remove(PropertyNames.REAL_TOPIC);
@@ -49,12 +49,12 @@ public final class HalfRule {
         properties.remove(PropertyNames.PREPARED_BY);
     }
 
-    /** @return the queue of its topic that it goes to; -1 when it does not say */
+    /** Returns the destination queue, or -1 if there is none. */
     static int queueId(Map<String, String> properties) {
         return (int) number(properties.get(PropertyNames.REAL_QUEUE_ID), -1);
     }
 
-    /** @return how long after it was stored it is asked about first: what it asks for, but the timeout at least */
+    /** Returns the delay before the first check: the requested immunity time, but at least the timeout. */
     static long immunityMs(Map<String, String> properties, long timeoutMs) {
         long seconds = number(properties.get(PropertyNames.CHECK_IMMUNITY_SECONDS), 0);
         long askedMs = seconds >= IMMUNITY_MS_MAX / 1_000 ? IMMUNITY_MS_MAX : seconds * 1_000;
@@ -65,7 +65,7 @@ public final class HalfRule {
         try {
             return text == null ? otherwise : Integer.parseInt(text.strip());
         } catch (NumberFormatException e) {
-            return otherwise; // as RocketMQ's brokers take it: not said
+            return otherwise; // treated as unset, as in RocketMQ
         }
     }
 }

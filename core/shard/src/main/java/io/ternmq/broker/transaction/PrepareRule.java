@@ -10,7 +10,7 @@ import io.ternmq.broker.record.HalfMessage;
 import io.ternmq.broker.record.HalfPrepared;
 import io.ternmq.broker.state.HeapBytes;
 
-/** Makes an appended message an undecided one. */
+/** Registers an appended half message as a pending transaction. */
 final class PrepareRule implements AppendRule {
     private final String producerGroup;
     private final long immunityMs;
@@ -28,7 +28,7 @@ final class PrepareRule implements AppendRule {
         int count = decision.state().halfMessages().count();
         if (count >= undecidedMax) {
             command.refuse(
-                    Refusal.BUSY, "transactions: " + count + " undecided (expected: fewer than " + undecidedMax + ")");
+                    Refusal.BUSY, "transactions: " + count + " pending (expected: fewer than " + undecidedMax + ")");
         }
         return count < undecidedMax;
     }

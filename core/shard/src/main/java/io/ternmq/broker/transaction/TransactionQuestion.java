@@ -2,15 +2,15 @@ package io.ternmq.broker.transaction;
 
 import io.ternmq.broker.record.HalfMessage;
 
-/** Asks producers what became of their transactions. They answer, if at all, by ending it. */
+/** Sends transaction checks to producers, which respond, if at all, by ending the transaction. */
 @FunctionalInterface
 public interface TransactionQuestion {
-    /** Asks nobody: the question counts, and the next one comes after the interval. */
+    /** Sends nothing. The check still counts, and the next follows after the interval. */
     TransactionQuestion UNASKED = half -> {};
 
     /**
-     * Asks one producer of the half message's group, another one each time where there are several.
-     * Called on the shard thread; must return at once and must not throw.
+     * Sends a check to one producer of the half message's group, rotating among them. Called on the shard thread; must
+     * not block or throw.
      */
     void ask(HalfMessage half);
 }

@@ -15,7 +15,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** The transactions of a shard. The shard thread's, but for what says that any thread may call it. */
+/** A shard's transactions. Shard thread only, except for methods marked thread-safe. */
 public final class Transactions {
     private final TransactionSettings settings;
     private final HalfMessageCopier copier;
@@ -24,8 +24,8 @@ public final class Transactions {
     private volatile TransactionQuestion question = TransactionQuestion.UNASKED;
 
     /**
-     * @param lost hears of half messages that cannot be read any more
-     * @param startedMs the time of the start, in milliseconds since 1970
+     * @param lost notified of half messages that are no longer readable
+     * @param startedMs the startup time, in epoch milliseconds
      */
     public Transactions(
             TransactionSettings settings, CommitLog log, ShardState state, LostHalfMessage lost, long startedMs) {
@@ -42,9 +42,9 @@ public final class Transactions {
     }
 
     /**
-     * What comes with a half message that is appended to the queue of {@link Names#HALF_TOPIC}. Any thread.
+     * Returns the rule for appending a half message to {@link Names#HALF_TOPIC}. Thread-safe.
      *
-     * @param properties of the half message, {@link HalfRule#prepare prepared}
+     * @param properties the message's {@link HalfRule#prepare prepared} properties
      */
     public AppendRule prepare(Map<String, String> properties) {
         return new PrepareRule(
@@ -53,36 +53,35 @@ public final class Transactions {
                 settings.undecidedMax());
     }
 
-    /** Any thread: does what a producer decided. */
+    /** Returns a command that ends a transaction. Thread-safe. */
     public Command end(TransactionEnd end, Outcome<TransactionEnd> outcome) {
         return end(end, null, outcome);
     }
 
     /**
-     * The same for who may not decide about everything.
+     * Returns a command that ends a transaction after an authorization check. Thread-safe.
      *
-     * @param mayDecide says so of the topic that the message is for; null for who may
+     * @param mayDecide tests the message's destination topic; null to allow all
      */
     public Command end(TransactionEnd end, @Nullable Predicate<String> mayDecide, Outcome<TransactionEnd> outcome) {
         return new EndTransaction(end, mayDecide, copier, settings.checkIntervalMs(), outcome);
     }
 
-    /** Any thread: from now on producers are asked in that way. */
+    /** Sets how checks are sent to producers. Thread-safe. */
     public void askThrough(TransactionQuestion newQuestion) {
         question = newQuestion;
     }
 
-    /** @return when producers are to be asked next, in milliseconds since 1970; {@link Long#MAX_VALUE} for never */
+    /** Returns when the next check is due, in epoch milliseconds, or {@link Long#MAX_VALUE} if none is. */
     public long nextDueMs() {
         return checkBacks.nextDueMs();
     }
 
-    /** Hands over a command for what has come due. @return how many */
+    /** Submits a command for the checks that are due, and returns the number of commands. */
     public int check(long nowMs, Consumer<Command> executor) {
         return checkBacks.check(nowMs, executor);
     }
 
-    /** @return carries undecided half messages along with the log */
     public Carrier carrier() {
         return carrier;
     }

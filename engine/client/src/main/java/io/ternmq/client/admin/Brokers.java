@@ -17,35 +17,24 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** All brokers that can be written, as the name servers know them. Thread-safe. */
+/** The master brokers registered with the name servers. Thread-safe. */
 public final class Brokers {
 
     private static final String WHAT = "list the brokers";
-    /** RocketMQ numbers a broker that can be written 0, and its copies from 1. */
+    /** RocketMQ's broker id of a master; replicas are numbered from 1. */
     private static final String MASTER = "0";
 
     private final NameServers nameServers;
     private final Connections connections;
     private final long timeoutMs;
 
-    /**
-     * Asks nothing yet.
-     *
-     * @param nameServers know them
-     * @param connections the ways to them
-     * @param timeoutMs   for an answer
-     */
     public Brokers(NameServers nameServers, Connections connections, long timeoutMs) {
         this.nameServers = nameServers;
         this.connections = connections;
         this.timeoutMs = timeoutMs;
     }
 
-    /**
-     * Finds them.
-     *
-     * @return names and addresses; at least one
-     */
+    /** Returns the addresses by broker name; never empty. */
     public CompletableFuture<Map<String, HostPort>> find() {
         return nameServers.ask(() -> new Call(RequestCode.GET_BROKER_CLUSTER_INFO, WHAT, timeoutMs), answer -> {
             if (answer.code() != ResponseCode.SUCCESS) {
@@ -69,13 +58,7 @@ public final class Brokers {
         return masters;
     }
 
-    /**
-     * Does something with each, all at a time.
-     *
-     * @param action what
-     * @param <T>    what comes of it
-     * @return completes when all are done; fails when one fails
-     */
+    /** Runs an action on all brokers concurrently. Fails if any of them fails. */
     public <T> CompletableFuture<List<T>> each(Function<Connection, CompletableFuture<T>> action) {
         return find().thenCompose(masters -> {
             List<CompletableFuture<T>> results =

@@ -3,10 +3,10 @@ package io.ternmq.client.admin;
 import java.util.Locale;
 import java.util.Set;
 
-/** Names that brokers made for themselves; operators are not shown them. */
+/** System topics and groups, which are hidden from listings. */
 public final class OwnNames {
 
-    /** Where it is noted what operators did. */
+    /** The topic of the audit log. */
     public static final String AUDIT_TOPIC = "TERN_AUDIT";
 
     private static final Set<String> TOPICS = Set.of(
@@ -33,12 +33,7 @@ public final class OwnNames {
 
     private OwnNames() {}
 
-    /**
-     * Whether a topic is a broker's own.
-     *
-     * @param name of the topic
-     * @return also for topics of retries and of dead letters
-     */
+    /** Returns whether a topic is a system, retry or dead-letter topic. */
     public static boolean isTopic(String name) {
         return TOPICS.contains(name)
                 || name.startsWith("%")
@@ -46,12 +41,7 @@ public final class OwnNames {
                 || name.endsWith("_REPLY_TOPIC");
     }
 
-    /**
-     * Whether a group is of a broker or of RocketMQ's tools.
-     *
-     * @param name of the group
-     * @return false for groups of users
-     */
+    /** Returns whether a group belongs to a broker or to RocketMQ's tools. */
     public static boolean isGroup(String name) {
         return GROUPS.contains(name)
                 || name.startsWith("CID_RMQ_SYS_")

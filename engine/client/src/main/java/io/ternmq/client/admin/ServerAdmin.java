@@ -33,12 +33,12 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** What operators do with a server. Thread-safe. */
+/** Admin operations on a remote server. Thread-safe. */
 public final class ServerAdmin implements EngineAdmin {
 
     private static final int READ_AND_WRITE = 6;
     private static final int PARTITIONS_MAX = 1_024;
-    /** Name servers hear of a new topic a moment after its brokers. */
+    /** Name servers learn of a new topic shortly after its brokers do. */
     private static final Duration LOOK_AGAIN = Duration.ofMillis(50);
 
     private static final int LOOKS_MAX = 100;
@@ -51,15 +51,6 @@ public final class ServerAdmin implements EngineAdmin {
     private final Offsets offsets;
     private final long timeoutMs;
 
-    /**
-     * Does nothing yet.
-     *
-     * @param nameServers know brokers and topics
-     * @param connections the ways to brokers
-     * @param routes      where partitions are
-     * @param offsets     what they hold
-     * @param timeoutMs   for an answer
-     */
     public ServerAdmin(
             NameServers nameServers, Connections connections, Routes routes, Offsets offsets, long timeoutMs) {
         this.nameServers = nameServers;
@@ -89,7 +80,7 @@ public final class ServerAdmin implements EngineAdmin {
                         .toList());
     }
 
-    /** Brokers and clusters have topics of their own names. */
+    /** Each broker and cluster has a system topic with its name. */
     private CompletableFuture<Set<String>> namesOfBrokers() {
         String what = "list the clusters";
         return nameServers.ask(() -> new Call(RequestCode.GET_BROKER_CLUSTER_INFO, what, timeoutMs), answer -> {
@@ -124,14 +115,9 @@ public final class ServerAdmin implements EngineAdmin {
         return range.end() - range.begin();
     }
 
-    /**
-     * Counts messages that wait for their time.
-     *
-     * @param topic where they will be
-     * @return how many; brokers that do not tell count as having none
-     */
+    /** Counts a topic's pending delayed messages. Brokers that do not support this count as zero. */
     public CompletableFuture<Long> waiting(String topic) {
-        return brokers.each(broker -> new Call(RequestCode.GET_TIMER_METRICS, "count what waits", timeoutMs)
+        return brokers.each(broker -> new Call(RequestCode.GET_TIMER_METRICS, "count delayed messages", timeoutMs)
                         .to(
                                 broker,
                                 answer -> answer.code() == ResponseCode.SUCCESS
@@ -153,7 +139,7 @@ public final class ServerAdmin implements EngineAdmin {
                 .thenCompose(before -> {
                     int readable = Math.max(partitions, highest(before.readable()));
                     return brokers.each(
-                            broker -> new Call(RequestCode.UPDATE_AND_CREATE_TOPIC, "make the topic " + name, timeoutMs)
+                            broker -> new Call(RequestCode.UPDATE_AND_CREATE_TOPIC, "create the topic " + name, timeoutMs)
                                     .field("topic", name)
                                     .field("defaultTopic", Routes.TEMPLATE_TOPIC)
                                     .field("readQueueNums", readable)
@@ -168,7 +154,7 @@ public final class ServerAdmin implements EngineAdmin {
                 .thenCompose(made -> seen(name, partitions, LOOKS_MAX));
     }
 
-    /** In the notation of RocketMQ's tools. */
+    /** Formats attribute changes in the notation of RocketMQ's tools. */
     private static String changes(Map<String, String> attributes) {
         return attributes.entrySet().stream()
                 .map(attribute -> attribute.getValue().isEmpty()
@@ -188,7 +174,7 @@ public final class ServerAdmin implements EngineAdmin {
                 return CompletableFuture.completedFuture(null);
             }
             if (looks == 0) {
-                throw new UnavailableException("topic " + name + ": made, but the name servers do not show it yet");
+                throw new UnavailableException("topic " + name + ": created, but not yet visible on the name servers");
             }
             CompletableFuture<Void> later = new CompletableFuture<>();
             Runnable unused = connections.schedule(LOOK_AGAIN, () -> later.complete(null));
@@ -259,7 +245,7 @@ public final class ServerAdmin implements EngineAdmin {
         return health.ask();
     }
 
-    /** By the first broker: a schedule on each would send its message more than once. */
+    /** Uses only the first broker, because a schedule on each would send duplicates. */
     @Override
     public CompletableFuture<List<Map<String, String>>> schedules(
             String action, String name, Map<String, String> fields) {
@@ -304,7 +290,9 @@ public final class ServerAdmin implements EngineAdmin {
         });
     }
 
-    /** Brokers that leave it to consumers do nothing when none is there. */
+    /**
+     * Commits the offsets directly, because brokers that delegate a reset to consumers do nothing when none is online.
+     */
     private CompletableFuture<Void> resetHere(String group, List<Partition> partitions, Instant time) {
         return CompletableFuture.allOf(partitions.stream()
                 .map(partition -> offsets.at(partition, time)

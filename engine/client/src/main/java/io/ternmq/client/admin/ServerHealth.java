@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** Asks all brokers how they are. Thread-safe. */
+/** Checks the health of all brokers. Thread-safe. */
 final class ServerHealth {
 
     private final Brokers brokers;
@@ -24,7 +24,7 @@ final class ServerHealth {
         this.timeoutMs = timeoutMs;
     }
 
-    /** Down when no broker answers; where only some do, their partitions still work. */
+    /** Reports down if no broker works, and degraded if only some do, since their partitions remain usable. */
     CompletableFuture<Health> ask() {
         return brokers.find().thenCompose(found -> {
             List<CompletableFuture<Condition>> conditions = found.entrySet().stream()
@@ -36,7 +36,7 @@ final class ServerHealth {
         });
     }
 
-    /** What is wrong with a broker, and whether it works all the same. */
+    /** Whether a broker is working, and its problems. */
     private record Condition(boolean works, List<String> reasons) {}
 
     private static Health health(List<Condition> conditions) {
@@ -48,7 +48,7 @@ final class ServerHealth {
     }
 
     private CompletableFuture<Condition> condition(String name, Connection broker) {
-        return new Call(RequestCode.GET_BROKER_RUNTIME_INFO, "ask broker " + name + " how it is", timeoutMs)
+        return new Call(RequestCode.GET_BROKER_RUNTIME_INFO, "check the health of broker " + name, timeoutMs)
                 .expect(
                         broker,
                         answer -> condition(name, JsonObject.read(answer.body()).object("table")))
@@ -56,7 +56,7 @@ final class ServerHealth {
                         false, List.of(String.valueOf(Awaiting.cause(failure).getMessage()))));
     }
 
-    /** RocketMQ's servers tell less of themselves: what they do not say is well. */
+    /** RocketMQ servers report fewer fields; a missing field counts as healthy. */
     private static Condition condition(String name, JsonObject table) {
         List<String> reasons = new ArrayList<>();
         boolean works = !table.text("brokerActive", "true").equals("false");
@@ -70,7 +70,7 @@ final class ServerHealth {
         long damage = Long.parseLong(table.text("logDamageCount", "0"));
         if (damage > 0) {
             reasons.add("broker " + name + ": " + damage
-                    + " places of the log cannot be read; the server's log names them");
+                    + " corrupt regions in the log; see the server log for their positions");
         }
         return new Condition(works, reasons);
     }

@@ -1,4 +1,4 @@
-/** What operators do, asked of all brokers of the cluster. Start at {@link io.ternmq.client.admin.ServerAdmin}. */
+/** Admin operations across all brokers of a cluster. Start at {@link io.ternmq.client.admin.ServerAdmin}. */
 @NullMarked
 package io.ternmq.client.admin;
 

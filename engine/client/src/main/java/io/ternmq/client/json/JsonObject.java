@@ -19,8 +19,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A JSON object that is looked at without fear: what is missing or of another type counts as empty. Keys may be bare words or numbers, as RocketMQ writes
- * them.
+ * A lenient JSON object: members that are missing or of another type read as empty. Keys may be unquoted words or
+ * numbers, as RocketMQ writes them.
  */
 public final class JsonObject {
 
@@ -39,11 +39,9 @@ public final class JsonObject {
     }
 
     /**
-     * Reads a body.
+     * Parses a UTF-8 body; an empty body is an empty object.
      *
-     * @param body UTF-8; nothing at all counts as an empty object
-     * @return the object in it
-     * @throws UnavailableException when there is something else
+     * @throws UnavailableException if the body is malformed
      */
     public static JsonObject read(ByteBuf body) {
         if (!body.isReadable()) {
@@ -58,22 +56,17 @@ public final class JsonObject {
     }
 
     /**
-     * Reads a body with maps whose keys are objects: such a key becomes a text, to be read by itself.
-     *
-     * @param body UTF-8; nothing at all counts as an empty object
-     * @return the object in it
-     * @throws UnavailableException when there is something else
+     * Like {@link #read(ByteBuf)}, for maps whose keys are objects. Each such key becomes a string that can be parsed
+     * separately.
      */
     public static JsonObject readWithObjectKeys(ByteBuf body) {
         return body.isReadable() ? read(ObjectKeys.toTexts(body.toString(StandardCharsets.UTF_8))) : EMPTY;
     }
 
     /**
-     * Reads a text.
+     * Parses a string.
      *
-     * @param text JSON
-     * @return the object in it
-     * @throws UnavailableException when there is something else
+     * @throws UnavailableException if it is malformed
      */
     public static JsonObject read(String text) {
         try (JsonParser json = FACTORY.createParser(text)) {
@@ -88,7 +81,7 @@ public final class JsonObject {
     }
 
     private static UnavailableException unreadable(IOException why) {
-        return new UnavailableException("an answer's body cannot be read (expected: a JSON object)", why);
+        return new UnavailableException("malformed response body (expected: a JSON object)", why);
     }
 
     private static @Nullable Object value(JsonParser json) throws IOException {
@@ -126,20 +119,11 @@ public final class JsonObject {
         return elements;
     }
 
-    /**
-     * The names of the members.
-     *
-     * @return in their order
-     */
     public Set<String> names() {
         return members.keySet();
     }
 
-    /**
-     * The members, to be changed and written again.
-     *
-     * @return a copy, with maps for objects, in their order
-     */
+    /** Returns an ordered, mutable copy with nested objects as maps. */
     public Map<String, Object> toMap() {
         Map<String, Object> copy = new LinkedHashMap<>();
         members.forEach((name, value) -> copy.put(name, plain(value)));
@@ -153,57 +137,29 @@ public final class JsonObject {
         return value instanceof JsonObject object ? object.toMap() : value;
     }
 
-    /**
-     * A text.
-     *
-     * @param name    of the member
-     * @param missing what to return when there is none
-     * @return the member's text, numbers as they are written
-     */
+    /** Returns a member as a string; numbers are converted. */
     public String text(String name, String missing) {
         Object value = members.get(name);
         return value == null ? missing : value.toString();
     }
 
-    /**
-     * A whole number.
-     *
-     * @param name    of the member
-     * @param missing what to return when there is none
-     * @return the number
-     */
     public long number(String name, long missing) {
         return members.get(name) instanceof Long number ? number : missing;
     }
 
-    /**
-     * An object.
-     *
-     * @param name of the member
-     * @return the object, an empty one when there is none
-     */
+    /** Returns a nested object, or an empty one. */
     public JsonObject object(String name) {
         return members.get(name) instanceof JsonObject object ? object : EMPTY;
     }
 
-    /**
-     * An array of texts.
-     *
-     * @param name of the member
-     * @return its elements as texts, none when there is no such array
-     */
+    /** Returns the elements of an array as strings, or an empty list. */
     public List<String> texts(String name) {
         return members.get(name) instanceof List<?> list
                 ? list.stream().map(Object::toString).toList()
                 : List.of();
     }
 
-    /**
-     * An array of objects.
-     *
-     * @param name of the member
-     * @return those of its elements that are objects
-     */
+    /** Returns the elements of an array that are objects. */
     public List<JsonObject> objects(String name) {
         return members.get(name) instanceof List<?> list
                 ? list.stream()

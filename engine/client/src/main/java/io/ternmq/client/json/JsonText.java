@@ -9,32 +9,20 @@ import java.io.UncheckedIOException;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Writes JSON: bodies of requests, and lines that programs read. */
+/** Writes JSON for request bodies and machine-readable output. */
 public final class JsonText {
 
     private static final JsonFactory FACTORY = new JsonFactory();
 
     private JsonText() {}
 
-    /** Writes one value. */
     @FunctionalInterface
     public interface Content {
 
-        /**
-         * Writes it.
-         *
-         * @param json where to
-         * @throws IOException never, as all goes to memory
-         */
         void writeTo(JsonGenerator json) throws IOException;
     }
 
-    /**
-     * Makes bytes of it.
-     *
-     * @param content one value
-     * @return UTF-8
-     */
+    /** Serialises one value as UTF-8. */
     public static byte[] of(Content content) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream(512);
         try (JsonGenerator json = FACTORY.createGenerator(bytes)) {
@@ -46,10 +34,7 @@ public final class JsonText {
     }
 
     /**
-     * Writes a value on one line.
-     *
-     * @param value a map, an iterable, a text, a number, a truth value or null; anything else is written as its text
-     * @return JSON
+     * Serialises a map, iterable, string, number, boolean or null on one line. Any other value is written as a string.
      */
     public static String line(@Nullable Object value) {
         StringWriter line = new StringWriter();

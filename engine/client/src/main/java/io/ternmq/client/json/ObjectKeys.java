@@ -1,14 +1,14 @@
 package io.ternmq.client.json;
 
 /**
- * RocketMQ's maps may have objects for keys, <code>{{"queueId":1}:5}</code>, which is no JSON. Here each such key becomes a text that holds the
- * object: <code>{"{\"queueId\":1}":5}</code>. What else is wrong is left for the parser to find. One text, one thread.
+ * Repairs RocketMQ's maps with object keys, <code>{{"queueId":1}:5}</code>, by quoting each key:
+ * <code>{"{\"queueId\":1}":5}</code>. Other syntax errors are left to the parser. Single-use and not thread-safe.
  */
 final class ObjectKeys {
 
     private final String json;
     private final StringBuilder out;
-    /** A letter for each object or array that is open: its closing bracket. */
+    /** The stack of closing brackets for the open objects and arrays. */
     private final StringBuilder open = new StringBuilder();
 
     private int at;
@@ -68,7 +68,10 @@ final class ObjectKeys {
         return json.substring(from, at);
     }
 
-    /** Behind the quotation mark that ends the text which begins there; at the end when none does. */
+    /**
+     * Returns the index after the closing quote of the string that starts at {@code from}, or the input length if it
+     * is unterminated.
+     */
     private int endOfText(int from) {
         for (int i = from + 1; i < json.length(); i++) {
             char c = json.charAt(i);

@@ -1,4 +1,4 @@
-/** The bodies of answers, which are JSON or RocketMQ's dialect of it. */
+/** Request and response bodies in JSON or RocketMQ's JSON dialect. */
 @NullMarked
 package io.ternmq.client.json;
 

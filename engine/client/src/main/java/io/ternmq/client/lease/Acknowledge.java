@@ -14,7 +14,7 @@ import io.ternmq.protocol.remoting.ResponseCode;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Says that one message is done. */
+/** The request that acknowledges one message. */
 final class Acknowledge extends Request {
 
     private static final int HELD_BYTES = 256;
@@ -45,7 +45,7 @@ final class Acknowledge extends Request {
         this.alone = alone;
     }
 
-    /** Bundles are of one group. */
+    /** A batch contains acknowledgements of one group only. */
     private record Key(String group) {}
 
     LeaseTerms terms() {
@@ -64,12 +64,12 @@ final class Acknowledge extends Request {
         return result;
     }
 
-    /** What a bundle was refused is asked again one by one, since only some of them may be too late. */
+    /** Retries individually after a batch was rejected, since only some of its leases may have expired. */
     void submitAlone() {
         connection.submit(new Acknowledge(terms, topic, handle, connection, result, true));
     }
 
-    @SuppressWarnings("NullAway") // the one value of Void
+    @SuppressWarnings("NullAway") // null is the only value of Void
     void done() {
         result.complete(null);
     }

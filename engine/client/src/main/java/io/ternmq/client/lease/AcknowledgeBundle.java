@@ -5,11 +5,11 @@ import io.ternmq.client.wire.Request;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Acknowledgements of one group that wait for the event loop together, and so go out as one. */
+/** Merges the acknowledgements of one group that are queued for the event loop together into one request. */
 final class AcknowledgeBundle implements Bundle {
 
     private static final int COUNT_MAX = 1_024;
-    /** A bit for each offset between the first of a hand-out and the acknowledged one has to fit. */
+    /** The bitmap needs one bit per offset from the start of the POP response to the acknowledged message. */
     private static final int BITS_MAX = 8_192;
 
     private final List<Acknowledge> all = new ArrayList<>();

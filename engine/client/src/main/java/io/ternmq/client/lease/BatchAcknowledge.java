@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Says that several messages of one group are done. */
+/** The request that acknowledges several messages of one group. */
 final class BatchAcknowledge extends Request {
 
     private final List<Acknowledge> all;
@@ -27,7 +27,7 @@ final class BatchAcknowledge extends Request {
         this.first = all.get(0);
     }
 
-    /** What one hand-out gave of one queue. */
+    /** The messages of one queue in one POP response. */
     private record HandOut(
             String topic,
             char mark,
@@ -49,7 +49,7 @@ final class BatchAcknowledge extends Request {
                     handle.invisibleMs());
         }
 
-        /** Without making another one. */
+        /** Compares without allocating a key. */
         boolean isOf(Acknowledge one) {
             ReceiptHandle handle = one.handle();
             return popTimeMs == handle.popTimeMs()
@@ -110,7 +110,7 @@ final class BatchAcknowledge extends Request {
         json.writeEndObject();
     }
 
-    /** Those of one hand-out come one behind the other as a rule. */
+    /** Groups offsets by POP response. Acknowledgements of the same response are usually adjacent. */
     private Map<HandOut, BitSet> offsets() {
         Map<HandOut, BitSet> offsets = new LinkedHashMap<>();
         HandOut last = HandOut.of(first);

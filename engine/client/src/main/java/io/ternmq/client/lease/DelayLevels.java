@@ -2,7 +2,7 @@ package io.ternmq.client.lease;
 
 import java.time.Duration;
 
-/** The delays that RocketMQ has numbers for, from 1 on. */
+/** RocketMQ's classic delay levels, numbered from 1. */
 final class DelayLevels {
 
     private static final long[] SECONDS = {
@@ -11,7 +11,10 @@ final class DelayLevels {
 
     private DelayLevels() {}
 
-    /** @return the number of the shortest delay that is not shorter than this, or of the longest; negative for a negative delay, which means never */
+    /**
+     * Returns the lowest level that is at least this delay, or the highest level; -1 (dead-letter) for a negative
+     * delay.
+     */
     static int of(Duration delay) {
         if (delay.isNegative()) {
             return -1;

@@ -11,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Which brokers are TernMQ's, and so can do what is its own. Thread-safe. */
+/** Detects which brokers are TernMQ and so support its protocol extensions. Thread-safe. */
 public final class KnownServers {
 
     private static final String PRODUCT = "TernMQ";
@@ -19,16 +19,11 @@ public final class KnownServers {
     private final Map<HostPort, CompletableFuture<Boolean>> areTern = new ConcurrentHashMap<>();
     private final long timeoutMs;
 
-    /**
-     * Knows none yet.
-     *
-     * @param timeoutMs for an answer
-     */
     public KnownServers(long timeoutMs) {
         this.timeoutMs = timeoutMs;
     }
 
-    /** Asks once, and again when that failed. */
+    /** Probes a broker and caches the result; a failed probe is repeated. */
     CompletableFuture<Boolean> isTern(Connection connection) {
         CompletableFuture<Boolean> known = areTern.get(connection.address());
         if (known != null && !known.isCompletedExceptionally()) {
@@ -39,7 +34,10 @@ public final class KnownServers {
                 (address, now) -> now == null || now.isCompletedExceptionally() ? ask(connection) : now);
     }
 
-    /** Whether it is TernMQ's as far as is known by now. The first call asks, for later ones; who refuses to say is not asked again. */
+    /**
+     * Returns the cached result without waiting. The first call starts the probe; a broker that rejects it is not
+     * probed again.
+     */
     boolean isKnownAsTern(Connection connection) {
         CompletableFuture<Boolean> known = areTern.get(connection.address());
         if (known == null) {
@@ -49,19 +47,19 @@ public final class KnownServers {
             return known.getNow(false);
         } catch (CompletionException failed) {
             if (failed.getCause() instanceof UnavailableException) {
-                areTern.remove(connection.address(), known); // it was not there to be asked
+                areTern.remove(connection.address(), known); // the broker was unreachable, so probe again later
             }
             return false;
         }
     }
 
-    /** It does not do what was expected of it: it may be another one by now. */
+    /** Drops the cached result after unexpected behaviour, since the server may have been replaced. */
     void forget(Connection connection) {
         areTern.remove(connection.address());
     }
 
     private CompletableFuture<Boolean> ask(Connection connection) {
-        return new Call(RequestCode.GET_BROKER_RUNTIME_INFO, "ask " + connection.address() + " what it is", timeoutMs)
+        return new Call(RequestCode.GET_BROKER_RUNTIME_INFO, "identify the server at " + connection.address(), timeoutMs)
                 .expect(connection, answer -> {
                     String product =
                             JsonObject.read(answer.body()).object("table").text("product", "");

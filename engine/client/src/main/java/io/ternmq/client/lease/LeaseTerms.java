@@ -7,15 +7,10 @@ import org.agrona.concurrent.EpochClock;
 import org.agrona.concurrent.NanoClock;
 
 /**
- * What all that one member does by lease has in common.
+ * The dependencies shared by all lease operations of one member.
  *
- * @param member      how it consumes
- * @param routes      where partitions are
- * @param connections does things later
- * @param servers     tells TernMQ from others
- * @param clock       tells the time
- * @param nanoClock   measures waits
- * @param timeoutMs   for an answer
+ * @param connections also schedules timers
+ * @param timeoutMs the request timeout
  */
 public record LeaseTerms(
         MemberTerms member,

@@ -25,12 +25,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
-/** What one member takes, and what becomes of it. Thread-safe. */
+/** Receives and settles the leases of one member. Thread-safe. */
 public final class Leasing {
 
-    /** At once, or nearly so. */
+    /** The shortest invisible time. */
     private static final Duration NOW = Duration.ofMillis(1);
-    /** Straight to the dead letters. */
+    /** The delay level that dead-letters a message. */
     private static final int NEVER_AGAIN = -1;
 
     private final LeaseTerms terms;
@@ -38,19 +38,13 @@ public final class Leasing {
     private final Map<String, Queue<LeasedMessage>> kept = new ConcurrentHashMap<>();
     private volatile boolean closed;
 
-    /**
-     * Takes nothing yet.
-     *
-     * @param terms of the member
-     */
     public Leasing(LeaseTerms terms) {
         this.terms = terms;
     }
 
     /**
-     * Opens the member's lane for those of its topics that exist, so that what is sent from now on waits for it. What goes wrong here, taking says.
-     *
-     * @return completes when the servers know, or do not answer; at once in the base
+     * Registers the member's lane on its existing topics, so that messages sent from now on are held for it. Errors
+     * are left for the next receive to report. Completes immediately for a member without a lane.
      */
     public CompletableFuture<Void> enterLane() {
         return terms.member().lane().isEmpty()
@@ -64,12 +58,7 @@ public final class Leasing {
         return topics.computeIfAbsent(topic, name -> new TopicTaking(terms, name));
     }
 
-    /**
-     * Takes messages.
-     *
-     * @param request what
-     * @return completes with none when none came in time
-     */
+    /** Receives messages; the list is empty if none arrives in time. */
     public CompletableFuture<List<LeasedMessage>> take(TakeRequest request) {
         if (closed) {
             return CompletableFuture.failedFuture(new ClosedException("the member of " + terms.group() + " has left"));
@@ -102,7 +91,7 @@ public final class Leasing {
             }
         }
 
-        /** What has less than half of its time left goes back to others. */
+        /** Returns buffered messages, and releases those with less than half of their lease left. */
         @Override
         public List<LeasedMessage> kept(TakeRequest request) {
             Queue<LeasedMessage> queue = kept.get(topic);
@@ -138,12 +127,7 @@ public final class Leasing {
         }
     }
 
-    /**
-     * It is done.
-     *
-     * @param lease what was taken
-     * @return fails with {@link LeaseLostException} when it is too late
-     */
+    /** Acknowledges a message. Fails with {@link LeaseLostException} if the lease has expired. */
     public CompletableFuture<Void> ack(LeasedMessage lease) {
         try {
             ReceiptHandle handle = handle(lease);
@@ -156,13 +140,7 @@ public final class Leasing {
         }
     }
 
-    /**
-     * Gives it another deadline.
-     *
-     * @param lease     what was taken
-     * @param invisible from now
-     * @return what it is known by from now on
-     */
+    /** Extends a lease, counted from now, and returns the lease that replaces it. */
     public CompletableFuture<LeasedMessage> extend(LeasedMessage lease, Duration invisible) {
         long invisibleMs = Math.max(NOW.toMillis(), invisible.toMillis());
         return change(lease, "keep", call -> call.field("invisibleTime", invisibleMs), answer -> {
@@ -201,64 +179,56 @@ public final class Leasing {
         });
     }
 
-    /** Says how often a message is tried in all, where its group's settings do not: RocketMQ's field counts from the second time on. */
+    /** Overrides the group's attempt limit. RocketMQ's field counts retries, not attempts. */
     private static Call allowing(int attemptsMax, Call call) {
         return attemptsMax > 0 ? call.field("maxReconsumeTimes", attemptsMax - 1) : call;
     }
 
     /**
-     * Has it tried again.
+     * Schedules a redelivery.
      *
-     * @param lease       what was taken
-     * @param delay       after how long
-     * @param attemptsMax how often it is tried in all, where that is more than its group says; 0: as often as that says
-     * @return completes when it is so
+     * @param attemptsMax the total number of attempts, used if it exceeds the group's limit; 0 for the group's limit
      */
-    @SuppressWarnings("NullAway") // the one value of Void
+    @SuppressWarnings("NullAway") // null is the only value of Void
     public CompletableFuture<Void> retry(LeasedMessage lease, Duration delay, int attemptsMax) {
         long delayMs = Math.max(NOW.toMillis(), delay.toMillis());
         return change(
                 lease,
-                "give back",
+                "nack",
                 call -> call.field("invisibleTime", delayMs)
-                        .field("maxReconsumeTimes", Math.max(0, attemptsMax - 1)), // tells it from an extension, too
+                        .field("maxReconsumeTimes", Math.max(0, attemptsMax - 1)), // also distinguishes a nack from an extension
                 answer -> null);
     }
 
     /**
-     * Gives it back at once. TernMQ's server knows by a field of its own that it was never begun; with any other it counts as an attempt.
-     *
-     * @param lease what was taken
-     * @return completes when it is so
+     * Releases a message immediately. An extension field tells a TernMQ server that its handler never started; other
+     * servers count an attempt.
      */
-    @SuppressWarnings("NullAway") // the one value of Void
+    @SuppressWarnings("NullAway") // null is the only value of Void
     public CompletableFuture<Void> putBack(LeasedMessage lease) {
         return change(
                 lease,
-                "give back",
+                "release",
                 call -> call.field("invisibleTime", NOW.toMillis()).field("notBegun", true),
                 answer -> null);
     }
 
     /**
-     * Moves it to the dead letters: a copy goes there, then it is done here.
+     * Copies a message to the dead-letter topic, then acknowledges it.
      *
-     * @param lease  what was taken, extended just before
-     * @param reason why, in one line; may be empty
-     * @return completes when it is so
+     * @param lease must have just been extended
+     * @param reason one line; may be empty
      */
     public CompletableFuture<Void> deadLetter(LeasedMessage lease, String reason) {
         return sendBack(lease.message(), NEVER_AGAIN, 0, reason).thenCompose(copied -> ack(lease));
     }
 
     /**
-     * Has a message tried again that was read and not leased.
+     * Schedules a redelivery of a message that was read by offset rather than leased.
      *
-     * @param message     what was read
-     * @param delay       after how long, about: the nearest of RocketMQ's classic delays that is not shorter
-     * @param attemptsMax as of {@link #retry}
-     * @param reason      why, in one line; may be empty
-     * @return completes when it is so
+     * @param delay rounded up to a RocketMQ delay level
+     * @param attemptsMax see {@link #retry}
+     * @param reason one line; may be empty
      */
     public CompletableFuture<Void> sendBack(StoredMessage message, Duration delay, int attemptsMax, String reason) {
         return sendBack(message, DelayLevels.of(delay), attemptsMax, reason);
@@ -283,14 +253,14 @@ public final class Leasing {
                 .field("originTopic", topic)
                 .field("unitMode", false)
                 .field("bname", origin.broker())
-                .field("retries", message.attempt() - 1); // TernMQ's own, as what follows: others do not look at it
+                .field("retries", message.attempt() - 1); // this field and the next are TernMQ extensions, which other servers ignore
         if (!reason.isEmpty()) {
             call.field("failure", reason);
         }
         return allowing(attemptsMax > message.attempt() ? attemptsMax : 0, call).expect(connection);
     }
 
-    /** Gives back what was taken and nobody asked for. */
+    /** Releases buffered messages that were never delivered to the application. */
     public void close() {
         closed = true;
         kept.forEach((topic, queue) -> {
@@ -305,7 +275,10 @@ public final class Leasing {
         return (ReceiptHandle) lease.handle();
     }
 
-    /** A dead letter tells where it was sent to first, and is acknowledged where it lies. */
+    /**
+     * Returns the topic to acknowledge on. A dead letter reports its original topic, but is acknowledged on the topic
+     * that stores it.
+     */
     private static String topic(LeasedMessage lease) {
         return handle(lease).mark() == ReceiptHandle.OF_TOPIC
                 ? ((Origin) lease.message().origin()).topic()

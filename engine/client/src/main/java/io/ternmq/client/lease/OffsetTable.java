@@ -6,14 +6,14 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A field of an answer that says something of several queues or messages: {@code mark name number} with {@code ;} between them, where the name
- * is a queue's number, or {@code qo‹queue›%‹offset›} for one message.
+ * Parses a POP response field with values per queue or message: {@code mark name number} entries separated by
+ * {@code ;}, where the name is a queue id, or {@code qo‹queue›%‹offset›} for one message.
  */
 final class OffsetTable {
 
     private final Map<String, Long> numbers = new HashMap<>();
 
-    /** @throws IllegalArgumentException when the text is none */
+    /** @throws IllegalArgumentException if the text is malformed */
     static OffsetTable parse(@Nullable String text) {
         OffsetTable table = new OffsetTable();
         if (text != null && !text.isEmpty()) {

@@ -9,24 +9,27 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** The requests of one topic that wait at several brokers: one at each at most, so that no more can come than one of them brings. Thread-safe. */
+/**
+ * The pending long polls of one topic, at most one per broker, which bounds the number of surplus messages.
+ * Thread-safe.
+ */
 final class Polls {
 
     private final Map<String, CompletableFuture<Boolean>> byBroker = new ConcurrentHashMap<>();
 
     /**
-     * A request that waits.
+     * A pending long poll.
      *
-     * @param brought  completes with whether it brought some, when they have been kept
-     * @param isJoined whether somebody else began it
+     * @param brought completes, after buffering, with whether it returned messages
+     * @param isJoined whether another receive started it
      */
     record Poll(CompletableFuture<Boolean> brought, boolean isJoined) {}
 
     /**
-     * Joins the one that waits there, or begins one.
+     * Joins the broker's pending poll, or starts one.
      *
-     * @param begin asks the broker
-     * @param keep  takes what it brings
+     * @param begin sends the request
+     * @param keep buffers the messages
      */
     Poll join(
             String broker, Supplier<CompletableFuture<List<LeasedMessage>>> begin, Consumer<List<LeasedMessage>> keep) {

@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
 
-/** Makes leased messages of the answer to a POP. For one answer. */
+/** Decodes one POP response into leased messages. */
 final class PopAnswer {
 
     private final String broker;
@@ -36,7 +36,7 @@ final class PopAnswer {
         this.deadline = Instant.ofEpochMilli(nowMs + invisibleMs);
     }
 
-    /** @param nowMs when it came */
+    /** @param nowMs when the response arrived */
     static List<LeasedMessage> read(String topic, String broker, RemotingFrame answer, long nowMs) {
         PopAnswer header = new PopAnswer(broker, answer, nowMs);
         List<StoredMessage> messages = new RecordReader(topic, broker).read(answer.body());
@@ -75,7 +75,7 @@ final class PopAnswer {
                 message.offset());
     }
 
-    /** Messages of one queue come one behind the other. */
+    /** Caches the last lookup, because messages of one queue are adjacent. */
     private OptionalLong start(char mark, int queueId) {
         if (mark != startMark || queueId != startQueueId) {
             startMark = mark;
@@ -85,7 +85,7 @@ final class PopAnswer {
         return start;
     }
 
-    /** Messages that are consumed in order stay where they are, so their attempts are counted beside them. */
+    /** Ordered messages are retried in place, so their attempt counts come from the response header. */
     private StoredMessage counted(StoredMessage message, ReceiptHandle handle) {
         long before = attempts.ofMessage(handle.mark(), handle.queueId(), handle.offset())
                 .orElse(attempts.ofQueue(handle.mark(), handle.queueId()).orElse(0));

@@ -15,13 +15,13 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One request of a member for messages, until it is answered. With one broker it waits there. With several each is asked whether it has some at once,
- * one after the other; when none has, all are asked to wait, the first one to have some wins, and what the others still bring is kept for the next
- * request. No broker is asked to wait while it waits for an earlier request: that one's answer is waited for.
+ * One receive of a member. With one broker it long-polls that broker. With several it first polls each in turn without
+ * waiting; if none has messages it long-polls all of them, returns the first result and buffers later ones for the
+ * next receive. A broker's pending long poll is reused rather than duplicated.
  */
 final class Take {
 
-    /** A topic that is not there is looked for again after so long. */
+    /** The retry delay for a missing topic or a failed broker. */
     private static final Duration LOOK_AGAIN = Duration.ofMillis(500);
 
     private final LeaseTerms terms;
@@ -32,19 +32,19 @@ final class Take {
     private final AtomicBoolean answered = new AtomicBoolean();
     private final CompletableFuture<List<LeasedMessage>> result = new CompletableFuture<>();
 
-    /** What becomes of messages that a take cannot use. */
+    /** Handles messages that a receive does not return. */
     interface Leftovers {
 
-        /** They are for the next take. */
+        /** Buffers messages for the next receive. */
         void keep(List<LeasedMessage> messages);
 
-        /** What was kept. */
+        /** Removes and returns buffered messages. */
         List<LeasedMessage> kept(TakeRequest request);
 
-        /** They go back to the server. */
+        /** Releases messages to the server. */
         void putBack(List<LeasedMessage> messages);
 
-        /** They are not for this consumer, and so done. */
+        /** Acknowledges messages that do not match the consumer's filter. */
         void done(List<LeasedMessage> messages);
     }
 
@@ -92,13 +92,13 @@ final class Take {
             again();
             return;
         }
-        later(Duration.ofMillis(remainingMs), this::timeIsUp); // an earlier request's answer may come later
+        later(Duration.ofMillis(remainingMs), this::timeIsUp); // a joined poll may outlast our timeout
         Listening listening = new Listening(brokers.size());
         brokers.forEach(broker -> listening.to(broker, true));
-        listening.deliver(); // what came between the last look and now
+        listening.deliver(); // messages may have been buffered since the last check
     }
 
-    /** To several brokers at a time. One that cannot be reached does not keep the others from being heard. */
+    /** Long-polls several brokers concurrently. An unreachable broker does not affect the others. */
     private final class Listening {
 
         private final AtomicInteger missing;
@@ -108,7 +108,7 @@ final class Take {
             this.missing = new AtomicInteger(brokers);
         }
 
-        /** @param isAwaited false for a retry after a failure, which was counted as that broker's end */
+        /** @param isAwaited false for a retry after a failure, which already counted as this broker's result */
         void to(String broker, boolean isAwaited) {
             Polls.Poll poll = topic.polls()
                     .join(broker, () -> topic.take(broker, request, Math.max(0, remainingMs())), this::keep);
@@ -122,7 +122,7 @@ final class Take {
                     return;
                 }
                 if (failure != null && remainingMs() > LOOK_AGAIN.toMillis()) {
-                    // After an election it has messages again, while the others may wait for their whole time.
+                    // The broker may be back after a leader election, long before the other polls time out.
                     later(LOOK_AGAIN, () -> to(broker, false));
                 }
                 if (isAwaited) {
@@ -152,7 +152,7 @@ final class Take {
             }
         }
 
-        /** @return false when there is nothing */
+        /** Completes the receive from the buffer. Returns false if the buffer is empty. */
         boolean deliver() {
             if (answered.get()) {
                 return true;
@@ -179,7 +179,7 @@ final class Take {
                 });
     }
 
-    /** @return false when there was nothing for this consumer */
+    /** Completes the receive. Returns false if no message matches the filter. */
     private boolean deliver(List<LeasedMessage> taken) {
         List<LeasedMessage> wanted = wanted(taken);
         if (wanted.isEmpty()) {

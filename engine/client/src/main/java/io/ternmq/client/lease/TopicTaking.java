@@ -18,18 +18,21 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Asks the brokers of one topic for messages. Thread-safe. */
+/** Sends POP requests to the brokers of one topic. Thread-safe. */
 final class TopicTaking {
 
-    /** A server is not asked to wait any longer at a time. */
+    /** The maximum timeout of one long poll. */
     private static final long POLL_MS_MAX = 20_000;
 
-    /** RocketMQ refuses who asks for more at a time. */
+    /** RocketMQ rejects larger batches. */
     private static final int COUNT_MAX = 32;
 
     private static final int ANY_QUEUE = -1;
 
-    /** RocketMQ's number for where a group begins of which the server knows nothing. Who wants to begin elsewhere has said so by then. */
+    /**
+     * RocketMQ's init mode that starts a new group at the first offset. A member that starts elsewhere has already
+     * committed its offsets.
+     */
     private static final int FROM_FIRST = 0;
 
     private final LeaseTerms terms;
@@ -55,12 +58,15 @@ final class TopicTaking {
         return polls;
     }
 
-    /** Whether the topic was not there when it was asked for last, be it that its route leads to a broker that has deleted it. */
+    /**
+     * Returns whether the last request found the topic missing, including through a stale route to a broker that has
+     * deleted it.
+     */
     boolean isMissing() {
         return missing;
     }
 
-    /** The brokers that have partitions to read, another one first each time. */
+    /** Returns the brokers with readable partitions, rotated on each call. */
     CompletableFuture<List<String>> brokers() {
         return terms.routes().readable(topic).thenApply(partitions -> {
             List<String> brokers =
@@ -76,7 +82,7 @@ final class TopicTaking {
         });
     }
 
-    /** Asks each broker once whether there is something, which makes the member known in its lane. @return does not fail */
+    /** Sends each broker a notification request, which registers the member in its lane. The future never fails. */
     CompletableFuture<Boolean> enterLane() {
         return brokers()
                 .thenCompose(names -> CompletableFuture.allOf(
@@ -97,7 +103,7 @@ final class TopicTaking {
         });
     }
 
-    /** Takes from one broker, which waits for so long at most until it has some. */
+    /** Long-polls one broker for up to {@code waitMs}. */
     CompletableFuture<List<LeasedMessage>> take(String broker, TakeRequest request, long waitMs) {
         Connection connection;
         try {
@@ -110,12 +116,12 @@ final class TopicTaking {
                 : knowingLanes(connection).thenCompose(known -> pop(connection, broker, request, waitMs));
     }
 
-    /** Any other server would give what is the base's. */
+    /** Requires a TernMQ server; any other would ignore the lane and deliver base messages. */
     private CompletableFuture<Connection> knowingLanes(Connection connection) {
         return terms.servers().isTern(connection).thenApply(isTern -> {
             if (!isTern) {
                 throw new UnsupportedException("lane: '" + terms.member().lane().orElse("") + "' (expected: none, as "
-                        + connection.address() + " is no TernMQ server)");
+                        + connection.address() + " is not a TernMQ server)");
             }
             return connection;
         });
@@ -129,7 +135,7 @@ final class TopicTaking {
     private CompletableFuture<List<LeasedMessage>> pop(
             Connection connection, String broker, TakeRequest request, long waitMs) {
         long pollMs = Math.min(waitMs, POLL_MS_MAX);
-        String what = "take messages of " + topic;
+        String what = "receive messages of " + topic;
         Call call = new Call(RequestCode.POP_MESSAGE, what, terms.timeoutMs())
                 .waiting(pollMs)
                 .field("consumerGroup", terms.group())
@@ -146,7 +152,7 @@ final class TopicTaking {
         return inLane(call).to(connection, answer -> read(what, broker, connection, answer));
     }
 
-    /** As many as are wanted where that is allowed. */
+    /** Returns the requested batch size, capped unless the server is known to be TernMQ. */
     private int count(Connection connection, TakeRequest request) {
         boolean isMore = request.countMax() > COUNT_MAX;
         return isMore && !terms.servers().isKnownAsTern(connection) ? COUNT_MAX : request.countMax();

@@ -1,12 +1,11 @@
 /**
- * Consuming by lease, RocketMQ's POP: messages are taken for a time, and acknowledged, renewed or given back one by one.
- *
+ * Consuming by lease (RocketMQ's POP): messages are received for an invisible time, then acknowledged, renewed or
+ * nacked individually.
  * <pre>
- *   Leasing.take ──► TopicTaking ──► POP_MESSAGE at each broker of the topic ──► PopAnswer ──► LeasedMessage with a ReceiptHandle
- *   ack          ──► Acknowledge, those that wait together: AcknowledgeBundle
- *   extend, retry, putBack ──► CHANGE_MESSAGE_INVISIBLETIME
+ *   receive ──► POP_MESSAGE to each broker of the topic ──► LeasedMessage with a ReceiptHandle
+ *   ack     ──► ACK_MESSAGE, or BATCH_ACK_MESSAGE for those queued together
+ *   extend, retry, release ──► CHANGE_MESSAGE_INVISIBLETIME
  * </pre>
- *
  * Start at {@link io.ternmq.client.lease.Leasing}.
  */
 @NullMarked

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/** Asks what every broker knows: one after the other, until one of them answers. Thread-safe. */
+/** Sends a request that any broker can serve, failing over until one responds. Thread-safe. */
 final class AnyBroker {
 
     private final Connections connections;
@@ -21,7 +21,7 @@ final class AnyBroker {
         this.routes = routes;
     }
 
-    /** @return fails when none of them answers, or one refuses */
+    /** Fails if no broker responds, or if one rejects the request. */
     <T> CompletableFuture<T> ask(Function<Connection, CompletableFuture<T>> question) {
         List<HostPort> brokers = List.copyOf(routes.brokers());
         return brokers.isEmpty()

@@ -7,7 +7,7 @@ import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Does something at regular times while there is a reason to. What goes wrong once does not end it. Thread-safe. */
+/** Runs a task periodically while a condition holds. A failure does not stop it. Thread-safe. */
 final class Heartbeat {
 
     private static final Logger LOG = LoggerFactory.getLogger(Heartbeat.class);
@@ -18,13 +18,13 @@ final class Heartbeat {
     private final Runnable beat;
     private final AtomicBoolean beating = new AtomicBoolean();
 
-    /** Does things later. */
     @FunctionalInterface
     interface Later {
 
         /**
-         * @return cancels it
-         * @throws ClosedException when nothing is done any more
+         * Schedules a task and returns an action that cancels it.
+         *
+         * @throws ClosedException if the client is closed
          */
         Runnable schedule(Duration delay, Runnable task);
     }
@@ -36,7 +36,7 @@ final class Heartbeat {
         this.beat = beat;
     }
 
-    /** Once there is a reason. Again: nothing. */
+    /** Starts the heartbeat once the condition holds. Idempotent. */
     void start() {
         if (beating.compareAndSet(false, true)) {
             Runnable unused = later.schedule(interval, this::next);
@@ -52,13 +52,13 @@ final class Heartbeat {
         try {
             beat.run();
         } catch (RuntimeException once) {
-            LOG.warn("A heartbeat failed, the next one comes in {}", interval, once);
+            LOG.warn("Heartbeat failed, retrying in {}", interval, once);
         } finally {
             again();
         }
     }
 
-    /** Its {@link #start} may have come while the heart was still beating. */
+    /** A {@link #start} call may have been ignored just before the heartbeat stopped. */
     private void startForWhoCameMeanwhile() {
         if (hasReason.getAsBoolean() && beating.compareAndSet(false, true)) {
             again();
@@ -69,7 +69,7 @@ final class Heartbeat {
         try {
             Runnable unused = later.schedule(interval, this::next);
         } catch (ClosedException ended) {
-            LOG.debug("No more heartbeats", ended);
+            LOG.debug("Heartbeats stopped because the client is closed", ended);
         }
     }
 }

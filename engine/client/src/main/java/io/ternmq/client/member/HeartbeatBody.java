@@ -14,12 +14,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What a client tells brokers of itself.
+ * The body of a client's heartbeat.
  *
- * @param clientId       its name
- * @param producerGroups the groups in which it produces
- * @param consumers      how it consumes, for each group
- * @param version        of the subscriptions; rises when they change
+ * @param consumers the subscriptions of its consumer groups
+ * @param version the subscription version, which increases on each change
  */
 record HeartbeatBody(
         String clientId, Collection<String> producerGroups, Collection<MemberTerms> consumers, long version) {
@@ -28,7 +26,7 @@ record HeartbeatBody(
         return JsonText.of(this::write);
     }
 
-    /** What a broker is asked to check before a member begins. */
+    /** Returns the body of the request that validates a filter before a member starts. */
     byte[] subscription(String group, String topic, Filter filter) {
         return JsonText.of(json -> {
             json.writeStartObject();
@@ -41,8 +39,8 @@ record HeartbeatBody(
     }
 
     /**
-     * What an operator is shown who looks at a consumer. Tools compare the topics of a group's members, so what comes back to the group is named as
-     * RocketMQ's clients do.
+     * Returns the consumer running info for admin tools. They compare the topics of a group's members, so the retry
+     * topic is listed as RocketMQ's clients list it.
      */
     byte[] running(long sinceMs, String threads) {
         return JsonText.of(json -> {

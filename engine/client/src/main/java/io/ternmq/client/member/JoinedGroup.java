@@ -13,7 +13,10 @@ import java.util.TreeSet;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 
-/** A consumer group in which this client has members. Brokers see one, so what its members want is added up. Thread-safe. */
+/**
+ * A consumer group in which this client has members. Brokers see one member per client, so the local subscriptions are
+ * merged. Thread-safe.
+ */
 final class JoinedGroup {
 
     private final String name;
@@ -21,7 +24,6 @@ final class JoinedGroup {
     private final List<Joined> joined = new CopyOnWriteArrayList<>();
     private volatile List<String> clients;
 
-    /** One member. */
     record Joined(MemberTerms terms, Runnable events) {}
 
     JoinedGroup(String name, String clientId, long sinceMs) {
@@ -34,20 +36,20 @@ final class JoinedGroup {
         return name;
     }
 
-    /** When its first member here joined. */
+    /** Returns when the first local member joined. */
     long sinceMs() {
         return sinceMs;
     }
 
-    /** @throws InvalidRequestException when it wants other messages of a topic than the others, and shares them */
+    /** @throws InvalidRequestException if the member's filter conflicts with that of another local member */
     void add(Joined member) {
         joined.forEach(other -> requireSameFilters(member.terms(), other.terms()));
         joined.add(member);
     }
 
     /**
-     * What one member does not want counts as consumed for the whole group, so members with different filters would take messages from one
-     * another. Those of different lanes get different messages anyway.
+     * A message that one member filters out counts as consumed for the whole group, so members with different filters
+     * would lose messages. Members of different lanes receive different messages anyway.
      */
     private static void requireSameFilters(MemberTerms mine, MemberTerms others) {
         if (mine.mode() == MemberTerms.Mode.BROADCAST || !mine.lane().equals(others.lane())) {
@@ -58,7 +60,7 @@ final class JoinedGroup {
             if (other != null && !isSame(filter, other)) {
                 throw new InvalidRequestException("filter of topic '" + topic + "' in group '" + mine.group() + "': "
                         + filter.expression() + " (expected: " + other.expression()
-                        + ", as its other consumers; use a group for each filter, or one consumer that takes both)");
+                        + ", like the group's other consumers; use one group per filter, or one filter that matches" + " both)");
             }
         });
     }
@@ -74,13 +76,15 @@ final class JoinedGroup {
                 .collect(Collectors.toSet());
     }
 
-    /** @return false when there are others left */
+    /** Removes a member and returns whether it was the last. */
     boolean removeLast(Joined member) {
         joined.remove(member);
         return joined.isEmpty();
     }
 
-    /** The topics for which nobody here is in the member's lane any more, once it has left; none where it was in no lane. */
+    /**
+     * Returns the topics for which the departed member was the last local one in its lane; empty if it had no lane.
+     */
     Set<String> lastInLane(Joined left) {
         Optional<String> lane = left.terms().lane();
         Set<String> topics = new TreeSet<>();
@@ -94,7 +98,7 @@ final class JoinedGroup {
         return topics;
     }
 
-    /** Who is in the group, in order. */
+    /** Returns the client ids of the group, sorted. */
     List<String> clients() {
         return clients;
     }
@@ -106,7 +110,7 @@ final class JoinedGroup {
         }
     }
 
-    /** What its members want together; empty when the last one has just left. */
+    /** Returns the merged subscription; empty if the last member has just left. */
     Optional<MemberTerms> terms() {
         List<Joined> members = List.copyOf(joined);
         if (members.isEmpty()) {

@@ -4,20 +4,22 @@ import io.ternmq.InvalidRequestException;
 import io.ternmq.engine.MemberTerms;
 import java.util.regex.Pattern;
 
-/** Which names a member may give. Brokers would refuse others only when messages are taken, each time anew. */
+/**
+ * Validates group and topic names on joining. Otherwise brokers would reject invalid names only later, on every
+ * receive.
+ */
 final class JoinedNames {
 
     private static final Pattern ALLOWED = Pattern.compile("[a-zA-Z0-9%|_-]+");
-    /** What comes back to a group lies in a topic of this name and the group's. */
+    /** The prefix of a group's retry topic. */
     static final String RETRY_PREFIX = "%RETRY%";
 
     private static final int TOPIC_CHARS_MAX = 255;
-    /** Its retry topic bears the name, too. */
+    /** Leaves space for the retry topic's prefix. */
     private static final int GROUP_CHARS_MAX = TOPIC_CHARS_MAX - RETRY_PREFIX.length();
 
     private JoinedNames() {}
 
-    /** @throws InvalidRequestException when no group or no topic can have such a name */
     static void check(MemberTerms terms) {
         check("group", terms.group(), GROUP_CHARS_MAX);
         terms.topics().keySet().forEach(topic -> check("topic", topic, TOPIC_CHARS_MAX));

@@ -35,13 +35,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells brokers who this client is: when it joins or leaves a group, every {@link #HEARTBEAT}, and as soon as a lost connection is there again. A
- * client that neither consumes nor can be asked anything tells nothing. Thread-safe.
+ * Registers this client with brokers: when it joins or leaves a group, every {@link #HEARTBEAT}, and after a
+ * reconnect. A client without consumer or producer groups sends no heartbeats. Thread-safe.
  */
 public final class Presence implements ConnectionListener {
 
     private static final Logger LOG = LoggerFactory.getLogger(Presence.class);
-    /** Brokers forget a client that is silent for two minutes. */
+    /** Brokers expire a client after two minutes without a heartbeat. */
     private static final Duration HEARTBEAT = Duration.ofSeconds(30);
 
     private static final Duration RECONNECT = Duration.ofSeconds(1);
@@ -55,27 +55,14 @@ public final class Presence implements ConnectionListener {
     private final Heartbeat heartbeat;
     private final Map<String, JoinedGroup> groups = new ConcurrentHashMap<>();
     private final Set<String> producerGroups = ConcurrentHashMap.newKeySet();
-    /** Of producer groups: under way, or come to a good end. */
+    /** Producer group registrations that are in flight or have succeeded. */
     private final Map<String, CompletableFuture<Void>> announced = new ConcurrentHashMap<>();
 
     private final AtomicLong version = new AtomicLong();
 
-    /**
-     * What it works with.
-     *
-     * @param clientId    its name
-     * @param connections the ways to brokers
-     * @param routes      knows which brokers there are
-     * @param clock       tells the time
-     * @param timeoutMs   for an answer
-     */
+    /** The dependencies; {@code timeoutMs} is the request timeout. */
     public record Parts(String clientId, Connections connections, Routes routes, EpochClock clock, long timeoutMs) {}
 
-    /**
-     * Is nowhere yet.
-     *
-     * @param parts what it works with
-     */
     public Presence(Parts parts) {
         this(parts, parts.connections()::schedule);
     }
@@ -94,21 +81,13 @@ public final class Presence implements ConnectionListener {
         connections.on(RequestCode.GET_CONSUMER_RUNNING_INFO, this::describe);
     }
 
-    /**
-     * This client's name.
-     *
-     * @return among those of its groups
-     */
     public String clientId() {
         return clientId;
     }
 
     /**
-     * Becomes one of a producer group, which brokers may ask things. Once this was asked for, every heartbeat says it, also when the first
-     * announcement failed.
-     *
-     * @param group which
-     * @return completes when a broker knows
+     * Joins a producer group, so that brokers can send requests to this client. Every later heartbeat includes the
+     * group, even if the first registration fails. The future completes when one broker has confirmed.
      */
     public CompletableFuture<Void> joinProducers(String group) {
         producerGroups.add(group);
@@ -131,12 +110,10 @@ public final class Presence implements ConnectionListener {
     }
 
     /**
-     * Becomes a member of a consumer group.
+     * Joins a consumer group. The future completes when one broker has confirmed.
      *
-     * @param terms  which, and how
-     * @param events told when its members change
-     * @return completes when a broker knows; its {@link Seat#leave} ends it
-     * @throws InvalidRequestException when its group or a topic cannot have the name that is given
+     * @param events called when the group's membership changes
+     * @throws InvalidRequestException if the group name or a topic name is invalid
      */
     public CompletableFuture<Seat> join(MemberTerms terms, Runnable events) {
         JoinedNames.check(terms);
@@ -160,7 +137,10 @@ public final class Presence implements ConnectionListener {
                 });
     }
 
-    /** A broker that takes an expression only when it is used would otherwise leave a consumer waiting for ever. */
+    /**
+     * Validates SQL filters up front. A broker that parses them lazily would otherwise leave the consumer waiting
+     * forever.
+     */
     private CompletableFuture<Void> checkFilters(MemberTerms terms) {
         HeartbeatBody body = new HeartbeatBody(clientId, List.of(), List.of(), version.get());
         return CompletableFuture.allOf(terms.topics().entrySet().stream()
@@ -175,7 +155,7 @@ public final class Presence implements ConnectionListener {
                 .toArray(CompletableFuture<?>[]::new));
     }
 
-    /** A place in a group. */
+    /** One member's registration in a group. */
     public final class Seat {
 
         private final JoinedGroup group;
@@ -187,19 +167,14 @@ public final class Presence implements ConnectionListener {
             this.member = member;
         }
 
-        /**
-         * Who is in the group, as far as is known here.
-         *
-         * @return in order
-         */
+        /** Returns the last known client ids of the group, sorted. */
         public List<String> clients() {
             return group.clients();
         }
 
         /**
-         * Gives the place up. Again: nothing.
-         *
-         * @return completes when all brokers know; fails when one was not told, and finds out by itself
+         * Leaves the group. Idempotent. The future fails if a broker could not be notified; that broker expires the
+         * member later.
          */
         public CompletableFuture<Void> leave() {
             if (!left.compareAndSet(false, true)) {
@@ -211,12 +186,12 @@ public final class Presence implements ConnectionListener {
             }
             CompletableFuture<Void> told = unregister("consumerGroup", group.name());
             if (groups.containsKey(group.name())) {
-                tellAll(); // who has joined in the meantime must not be taken for the one who left
+                tellAll(); // re-register a member that joined concurrently, which the broker may just have removed
             }
             return told;
         }
 
-        /** Others of the group are left here: brokers hear of a lane only, where it has nobody here any more. */
+        /** Other local members remain, so only unregister the lane for topics on which it has no local member left. */
         private CompletableFuture<Void> leaveLane() {
             String lane = member.terms().lane().orElse("");
             return CompletableFuture.allOf(group.lastInLane(member).stream()
@@ -248,20 +223,26 @@ public final class Presence implements ConnectionListener {
                 what.forEach(leaving::field);
                 told.add(leaving.expect(connections.to(broker)));
             } catch (ClosedException tooLate) {
-                LOG.debug("Cannot tell {} that this client has left {}", broker, group, tooLate);
+                LOG.debug("Cannot notify {} that this client has left group {}", broker, group, tooLate);
             }
         }
         return CompletableFuture.allOf(told.toArray(CompletableFuture<?>[]::new));
     }
 
-    /** Tells all brokers that are known once these topics are. The heart beats at once: it tells them when this fails. */
+    /**
+     * Resolves the topics' routes and registers with their brokers. The heartbeat starts first, so that it retries on
+     * failure.
+     */
     private CompletableFuture<Void> announce(Stream<String> topics) {
         heartbeat.start();
         CompletableFuture<?>[] found = topics.map(routes::route).toArray(CompletableFuture<?>[]::new);
         return CompletableFuture.allOf(found).thenCompose(known -> tellAny());
     }
 
-    /** Which brokers there are now is what the routes say. None is known as long as no name server has answered. */
+    /**
+     * Refreshes the routes, which determine the current brokers, and sends heartbeats. No broker is known until a name
+     * server has responded.
+     */
     private void beat() {
         Stream<String> topics = groups.values().stream()
                 .flatMap(group -> group.terms().stream())
@@ -284,7 +265,7 @@ public final class Presence implements ConnectionListener {
         }
     }
 
-    /** Completes when one broker knows; the others are told as well. */
+    /** Sends a heartbeat to all brokers and completes on the first success. */
     private CompletableFuture<Void> tellAny() {
         List<CompletableFuture<Void>> told =
                 routes.brokers().stream().map(connections::to).map(this::tell).toList();
@@ -303,7 +284,7 @@ public final class Presence implements ConnectionListener {
         Throwable cause = failure == null ? null : Failures.cause(failure);
         return cause instanceof ClosedException || cause instanceof InvalidRequestException
                 ? (TernMQException) cause
-                : new UnavailableException("cannot join a group: no broker answers", failure);
+                : new UnavailableException("cannot join a group: no broker responds", failure);
     }
 
     private static void completeWith(CompletableFuture<Void> one, CompletableFuture<Void> result) {
@@ -318,7 +299,7 @@ public final class Presence implements ConnectionListener {
                         .flatMap(group -> group.terms().stream())
                         .toList(),
                 version.get());
-        return new Call(RequestCode.HEART_BEAT, "tell " + broker.address() + " of this client", timeoutMs)
+        return new Call(RequestCode.HEART_BEAT, "send a heartbeat to " + broker.address(), timeoutMs)
                 .body(body.toBytes())
                 .expect(broker);
     }
@@ -336,7 +317,7 @@ public final class Presence implements ConnectionListener {
         return PushAnswer.DONE;
     }
 
-    /** An operator looks at this consumer. */
+    /** Serves an admin tool's request for the consumer running info. */
     private PushAnswer describe(Connection from, RemotingFrame request) {
         String name = request.getRequired("consumerGroup");
         JoinedGroup group = groups.get(name);
@@ -349,7 +330,7 @@ public final class Presence implements ConnectionListener {
                         .running(group.sinceMs(), threads));
     }
 
-    /** Each broker is told of all members, so any of them can be asked. */
+    /** Fetches the member list from any broker, since all members register with every broker. */
     private CompletableFuture<Void> findMembers(JoinedGroup group) {
         return anyBroker
                 .ask(broker -> new Call(
@@ -380,7 +361,7 @@ public final class Presence implements ConnectionListener {
         }
     }
 
-    /** Asking something of it makes it connect, and {@link #opened} tells the rest. */
+    /** Sending a heartbeat reopens the connection. */
     private void reconnect(Connection connection) {
         CompletableFuture<Void> unused = tell(connection);
     }

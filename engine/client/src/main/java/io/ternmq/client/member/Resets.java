@@ -14,26 +14,19 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 
-/** Hears from brokers where an operator has set a group to, and tells those of its members here that read partitions. Thread-safe. */
+/** Receives offset resets from brokers and forwards them to the local members that read partitions. Thread-safe. */
 public final class Resets {
 
     private final Map<String, List<Consumer<Map<Partition, Long>>>> listeners = new ConcurrentHashMap<>();
 
-    /**
-     * Hears of them from now on.
-     *
-     * @param connections where they come from
-     */
     public Resets(Connections connections) {
         connections.on(RequestCode.RESET_CONSUMER_CLIENT_OFFSET, this::asked);
     }
 
     /**
-     * Has a member told.
+     * Registers a listener and returns an action that removes it.
      *
-     * @param group    whose
-     * @param listener takes what is to be read next of some partitions; on an event loop, so it must not block
-     * @return ends it
+     * @param listener receives the new offsets on an event loop; must not block
      */
     public Runnable listen(String group, Consumer<Map<Partition, Long>> listener) {
         listeners.computeIfAbsent(group, name -> new CopyOnWriteArrayList<>()).add(listener);
@@ -49,12 +42,7 @@ public final class Resets {
         return PushAnswer.DONE;
     }
 
-    /**
-     * What such a request says.
-     *
-     * @param request from a broker
-     * @return what is to be read next
-     */
+    /** Decodes a broker's reset request into the next offset of each partition. */
     public static Map<Partition, Long> offsets(RemotingFrame request) {
         JsonObject table = JsonObject.readWithObjectKeys(request.body()).object("offsetTable");
         Map<Partition, Long> offsets = new HashMap<>();

@@ -2,7 +2,7 @@ package io.ternmq.client.member;
 
 import java.util.Map;
 
-/** What the threads of this process are doing, for people. */
+/** Formats a thread dump of this process. */
 final class ThreadStacks {
 
     private ThreadStacks() {}

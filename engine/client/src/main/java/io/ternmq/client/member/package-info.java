@@ -1,4 +1,7 @@
-/** Being a member of consumer groups: telling brokers of it every so often, and hearing who else is. Start at {@link io.ternmq.client.member.Presence}. */
+/**
+ * Group membership: heartbeats to brokers, and notifications of membership changes. Start at
+ * {@link io.ternmq.client.member.Presence}.
+ */
 @NullMarked
 package io.ternmq.client.member;
 

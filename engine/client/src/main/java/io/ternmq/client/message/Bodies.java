@@ -11,40 +11,32 @@ import java.io.InputStream;
 import java.util.zip.Deflater;
 import net.jpountz.lz4.LZ4FrameInputStream;
 
-/** Makes long bodies shorter, and whole again. Thread-safe. */
+/** Compresses and decompresses message bodies. Thread-safe. */
 public final class Bodies {
 
-    /** As RocketMQ's clients do it. */
+    /** The zlib level that RocketMQ's clients use. */
     private static final int LEVEL = 5;
 
     private static final int CHUNK_BYTES = 8 * 1024;
 
     private final int thresholdBytes;
 
-    /**
-     * Decides nothing else.
-     *
-     * @param thresholdBytes bodies of so many bytes or more are compressed
-     */
     public Bodies(int thresholdBytes) {
         this.thresholdBytes = thresholdBytes;
     }
 
     /**
-     * A body as it is sent.
+     * A body in wire format.
      *
-     * @param bytes   compressed or not
-     * @param sysFlag bits of {@link SysFlag} that say which
+     * @param sysFlag the {@link SysFlag} bits that describe its compression
      */
-    @SuppressWarnings("ArrayRecordComponent") // handed over once, never compared
+    @SuppressWarnings("ArrayRecordComponent") // instances are never compared
     public record Sent(byte[] bytes, int sysFlag) {}
 
     /**
-     * Compresses, where that pays.
+     * Compresses a body if it reaches the threshold and becomes smaller.
      *
-     * @param body whole
-     * @return what to send
-     * @throws InvalidRequestException when it is too large
+     * @throws InvalidRequestException if it is too large
      */
     public Sent forSending(byte[] body) {
         if (body.length >= thresholdBytes) {
@@ -81,11 +73,8 @@ public final class Bodies {
     }
 
     /**
-     * Makes a body whole.
-     *
-     * @param body    as it came
-     * @param sysFlag says whether and how it is compressed
-     * @return as it was before it was sent; as it came, when it is damaged or the library that it needs is not there
+     * Decompresses a body according to its flags. Returns it unchanged if it is corrupt or the codec library is
+     * missing.
      */
     public static byte[] whole(byte[] body, int sysFlag) {
         return BodyDecompression.decompress(sysFlag, body, Bodies::decompressing);
@@ -99,7 +88,7 @@ public final class Bodies {
         };
     }
 
-    /** A class of its own, so that only who opens such a body needs the library. */
+    /** A separate class, so that the optional library is loaded only when needed. */
     private static final class Lz4 {
 
         static InputStream open(InputStream in) throws IOException {
@@ -107,7 +96,7 @@ public final class Bodies {
         }
     }
 
-    /** As with {@link Lz4}. */
+    /** Separate for the same reason as {@link Lz4}. */
     private static final class Zstd {
 
         static InputStream open(InputStream in) throws IOException {

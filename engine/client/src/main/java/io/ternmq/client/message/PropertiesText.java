@@ -11,26 +11,25 @@ import io.ternmq.protocol.message.ReservedProperties;
 import io.ternmq.runtime.message.Moments;
 import java.util.Map;
 
-/** Writes the properties of a message that is to be sent, as {@link io.ternmq.protocol.message.MessageProperties} describes them. */
+/**
+ * Encodes the properties of an outgoing message in the format of {@link io.ternmq.protocol.message.MessageProperties}.
+ */
 public final class PropertiesText {
 
     private static final char NAME_END = 1;
     private static final char VALUE_END = 2;
     private static final int CHARS_USUAL = 160;
-    /** Brokers add some of their own to what waits or is tried again. */
+    /** Leaves space for the properties that brokers add to delayed and retried messages. */
     private static final int BYTES_MAX = MessageRecordLayout.PROPERTIES_BYTES_MAX - 1024;
 
     private final StringBuilder text = new StringBuilder(CHARS_USUAL);
 
-    /** Begins with nothing. */
     public PropertiesText() {}
 
     /**
-     * Adds all that the message says.
+     * Adds the message's system and user properties.
      *
-     * @param outgoing the message
-     * @return this
-     * @throws InvalidRequestException when a property cannot be sent
+     * @throws InvalidRequestException if a property is invalid
      */
     public PropertiesText add(OutgoingMessage outgoing) {
         Message message = outgoing.message();
@@ -55,7 +54,7 @@ public final class PropertiesText {
     private void putOfApplication(String name, String value) {
         if (ReservedProperties.contains(name)) {
             throw new InvalidRequestException(
-                    "property: '" + name + "' (expected: a name that has no meaning of its own to the queue)");
+                    "property: '" + name + "' (expected: a name that is not reserved)");
         }
         if (name.indexOf(NAME_END) >= 0) {
             throw new InvalidRequestException("property: '" + name + "' (expected: a name without separators)");
@@ -64,12 +63,9 @@ public final class PropertiesText {
     }
 
     /**
-     * Adds one.
+     * Adds a property.
      *
-     * @param name  not empty
-     * @param value not empty
-     * @return this
-     * @throws InvalidRequestException when it cannot be sent
+     * @throws InvalidRequestException if the value is empty or either contains a separator
      */
     public PropertiesText put(String name, String value) {
         if (value.isEmpty() || value.indexOf(VALUE_END) >= 0 || name.indexOf(VALUE_END) >= 0) {
@@ -81,10 +77,9 @@ public final class PropertiesText {
     }
 
     /**
-     * Ends them.
+     * Returns the properties as UTF-8.
      *
-     * @return UTF-8
-     * @throws InvalidRequestException when they are too long
+     * @throws InvalidRequestException if they are too long
      */
     public byte[] toBytes() {
         byte[] bytes = text.toString().getBytes(UTF_8);

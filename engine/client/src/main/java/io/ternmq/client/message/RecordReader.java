@@ -25,14 +25,14 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes messages of the records in answers' bodies. It keeps what repeats from message to message, so it is for one reader of one topic and broker, and for one thread
- * at a time.
+ * Decodes the records in response bodies. It caches values that repeat between messages, so an instance serves one
+ * topic and broker. Not thread-safe.
  */
 public final class RecordReader {
 
-    /** Retry topics and topics of dead letters begin so; others may not. */
+    /** The prefix reserved for retry and dead-letter topics. */
     private static final String GROUPS_OWN = "%";
-    /** The first so many properties of a message have the names of those before, as a rule. */
+    /** The number of leading property names to cache; they usually repeat between messages. */
     private static final int REPEATED_NAMES = 8;
 
     private final PropertyScanner scanner = new PropertyScanner();
@@ -42,12 +42,7 @@ public final class RecordReader {
     private final String broker;
     private @Nullable Partition partition;
 
-    /**
-     * Reads nothing yet.
-     *
-     * @param topic  what was asked for: retries come under another name
-     * @param broker who answers
-     */
+    /** @param topic the requested topic; records of retries carry a different name */
     public RecordReader(String topic, String broker) {
         this.topic = topic;
         this.broker = broker;
@@ -55,25 +50,19 @@ public final class RecordReader {
     }
 
     /**
-     * Reads all records.
+     * Decodes all records of a body, in order.
      *
-     * @param body one record behind the other
-     * @return in their order
-     * @throws UnavailableException when they are damaged
+     * @throws UnavailableException if a record is corrupt
      */
     public List<StoredMessage> read(ByteBuf body) {
         return each(topic, body, this::message);
     }
 
     /**
-     * Makes something else of records.
+     * Maps all records of a body, in order.
      *
-     * @param topic where they are from
-     * @param body  one record behind the other
-     * @param form  makes it of a record that is sound, and that is another one when it returns
-     * @param <T>   what is made
-     * @return in their order
-     * @throws UnavailableException when they are damaged
+     * @param form receives a validated flyweight, which is reused after it returns
+     * @throws UnavailableException if a record is corrupt
      */
     public static <T> List<T> each(String topic, ByteBuf body, Function<MessageRecord, T> form) {
         UnsafeBuffer view = new UnsafeBuffer(0, 0);
@@ -86,7 +75,7 @@ public final class RecordReader {
             record.wrap(view, at, length);
             String wrong = record.validate();
             if (wrong != null) {
-                throw new UnavailableException("a message of " + topic + " is damaged: " + wrong);
+                throw new UnavailableException("a message of " + topic + " is corrupt: " + wrong);
             }
             all.add(form.apply(record));
             at += length;
@@ -98,7 +87,7 @@ public final class RecordReader {
         int room = view.capacity() - at;
         int length = room < Integer.BYTES ? 0 : view.getInt(at, ByteOrder.BIG_ENDIAN);
         if (length < MessageRecordLayout.RECORD_BYTES_MIN || length > room) {
-            throw new UnavailableException("a message of " + topic + " is damaged: length " + length + " (expected: "
+            throw new UnavailableException("a message of " + topic + " is corrupt: length " + length + " (expected: "
                     + MessageRecordLayout.RECORD_BYTES_MIN + ".." + room + ")");
         }
         return length;
@@ -138,7 +127,7 @@ public final class RecordReader {
                 : scanner.name();
     }
 
-    /** Messages of one partition come one behind the other. */
+    /** Caches the last partition, because its messages are adjacent. */
     private Partition partition(String home, int queueId) {
         Partition last = partition;
         if (last == null || last.id() != queueId || !last.topic().equals(home)) {
@@ -148,7 +137,7 @@ public final class RecordReader {
         return last;
     }
 
-    /** What came back to its group, or is a dead letter, is of the topic that it was sent to. */
+    /** Returns the original topic, which retries and dead letters report as their topic. */
     private String home(Map<String, String> reserved) {
         return topic.startsWith(GROUPS_OWN) ? reserved.getOrDefault(PropertyNames.RETRY_TOPIC, topic) : topic;
     }
@@ -158,12 +147,7 @@ public final class RecordReader {
         return unique != null ? unique : new OffsetMessageId(record.storeHost(), record.position()).encode();
     }
 
-    /**
-     * What a sender said, in the properties' words.
-     *
-     * @param reserved by name
-     * @return the same in the API's words
-     */
+    /** Extracts the sender's standard headers from the system properties. */
     public static StoredMessage.Marks marks(Map<String, String> reserved) {
         String keys = reserved.get(PropertyNames.KEYS);
         return new StoredMessage.Marks(

@@ -2,12 +2,11 @@ package io.ternmq.client.message;
 
 import org.agrona.DirectBuffer;
 
-/** A text that is the same in message after message as a rule, so that it need not be made again. For one thread. */
+/** Caches a string that usually repeats between messages, to avoid allocating it again. Not thread-safe. */
 final class RepeatedText {
 
     private String text = "";
 
-    /** @return what stands there in UTF-8 */
     String read(DirectBuffer buffer, int index, int length) {
         if (!isThere(buffer, index, length)) {
             text = buffer.getStringWithoutLengthUtf8(index, length);
@@ -15,7 +14,7 @@ final class RepeatedText {
         return text;
     }
 
-    /** A text that is not ASCII is not recognized: its bytes are no characters. */
+    /** Compares bytes with chars, so non-ASCII text never matches. */
     private boolean isThere(DirectBuffer buffer, int index, int length) {
         if (length != text.length()) {
             return false;

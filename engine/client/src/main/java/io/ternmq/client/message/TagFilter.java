@@ -8,7 +8,10 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** Lets messages of wrong tags out that a broker let in because their hashes are equal. */
+/**
+ * Drops messages that passed the broker's filter only because of a tag hash collision. Filters that are not by tag
+ * match everything.
+ */
 public final class TagFilter implements Predicate<StoredMessage> {
 
     private static final String ALL = "*";
@@ -19,12 +22,6 @@ public final class TagFilter implements Predicate<StoredMessage> {
         this.tags = tags;
     }
 
-    /**
-     * Makes one.
-     *
-     * @param filter what the consumer wants
-     * @return lets everything in where the filter is not about tags
-     */
     public static TagFilter of(Filter filter) {
         String expression = filter.expression().trim();
         if (filter.kind() != Filter.Kind.TAG || expression.equals(ALL) || expression.isEmpty()) {
@@ -41,22 +38,12 @@ public final class TagFilter implements Predicate<StoredMessage> {
         return wants(message.marks().tag());
     }
 
-    /**
-     * Whether a message of that tag is let in.
-     *
-     * @param tag empty when it has none
-     * @return true for all where the filter is not about tags
-     */
+    /** Returns whether a message with this tag, or without one, matches. */
     public boolean wants(Optional<String> tag) {
         return tags.isEmpty() || (tag.isPresent() && tags.contains(tag.get()));
     }
 
-    /**
-     * RocketMQ's word for the language of a filter.
-     *
-     * @param filter any
-     * @return TAG or SQL92
-     */
+    /** Returns RocketMQ's expression type of a filter: TAG or SQL92. */
     public static String language(Filter filter) {
         return filter.kind() == Filter.Kind.TAG ? "TAG" : "SQL92";
     }

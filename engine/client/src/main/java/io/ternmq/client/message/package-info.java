@@ -1,6 +1,5 @@
 /**
- * Messages between the API and RocketMQ's form of them: names of properties, compressed bodies, records.
- *
+ * Converts messages between the API and RocketMQ's wire format: properties, body compression and records.
  * <pre>
  *   OutgoingMessage ──► PropertiesText, Bodies ──► a send request
  *   a record        ──► RecordReader           ──► StoredMessage, with an Origin

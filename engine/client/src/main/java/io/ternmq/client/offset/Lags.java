@@ -17,7 +17,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import org.agrona.concurrent.EpochClock;
 
-/** How far groups are behind. Thread-safe. */
+/** Computes consumer lag. Thread-safe. */
 public final class Lags {
 
     private final Routes routes;
@@ -26,15 +26,6 @@ public final class Lags {
     private final EpochClock clock;
     private final long timeoutMs;
 
-    /**
-     * Asks nothing yet.
-     *
-     * @param routes    where partitions are
-     * @param offsets   where groups are
-     * @param reading   reads what waits longest
-     * @param clock     tells how old that is
-     * @param timeoutMs for an answer
-     */
     public Lags(Routes routes, Offsets offsets, Reading reading, EpochClock clock, long timeoutMs) {
         this.routes = routes;
         this.offsets = offsets;
@@ -43,13 +34,7 @@ public final class Lags {
         this.timeoutMs = timeoutMs;
     }
 
-    /**
-     * How far a group is behind.
-     *
-     * @param group which group
-     * @param topic in which topic
-     * @return nothing when one of them does not exist
-     */
+    /** Returns a group's lag on a topic; zero if either does not exist. */
     public CompletableFuture<Lag> find(String group, String topic) {
         return routes.readable(topic)
                 .thenCompose(partitions -> sum(partitions.stream()

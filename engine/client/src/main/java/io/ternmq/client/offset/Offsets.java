@@ -13,57 +13,33 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 
-/** Where partitions begin and end, and where groups are in them. Thread-safe. */
+/** Queries the offset ranges of partitions, and reads and commits group offsets. Thread-safe. */
 public final class Offsets {
 
     private final Routes routes;
     private final long timeoutMs;
 
-    /**
-     * Asks nothing yet.
-     *
-     * @param routes    where partitions are
-     * @param timeoutMs for an answer
-     */
     public Offsets(Routes routes, long timeoutMs) {
         this.routes = routes;
         this.timeoutMs = timeoutMs;
     }
 
-    /**
-     * What a partition has.
-     *
-     * @param partition which
-     * @return its offsets
-     */
     public CompletableFuture<OffsetRange> range(Partition partition) {
         CompletableFuture<Long> begin = ask(call(RequestCode.GET_MIN_OFFSET, partition), partition);
         CompletableFuture<Long> end = ask(call(RequestCode.GET_MAX_OFFSET, partition), partition);
         return begin.thenCombine(end, (first, behind) -> new OffsetRange(Math.max(0, first), Math.max(first, behind)));
     }
 
-    /**
-     * Where a time is.
-     *
-     * @param partition which
-     * @param time      when
-     * @return the offset of the first message that was stored then or later
-     */
+    /** Returns the offset of the first message stored at or after the given time. */
     public CompletableFuture<Long> at(Partition partition, Instant time) {
         return ask(
                 call(RequestCode.SEARCH_OFFSET_BY_TIMESTAMP, partition).field("timestamp", Moments.ms(time)),
                 partition);
     }
 
-    /**
-     * How far a group has come.
-     *
-     * @param group     which group
-     * @param partition in which partition
-     * @return empty when it never consumed it
-     */
+    /** Returns a group's committed offset, or empty if it has none. */
     public CompletableFuture<OptionalLong> committed(String group, Partition partition) {
-        String what = "find where " + group + " is in " + partition;
+        String what = "fetch the offset of " + group + " in " + partition;
         Call call = call(RequestCode.QUERY_CONSUMER_OFFSET, partition)
                 .field("consumerGroup", group)
                 .field("setZeroIfNotFound", false);
@@ -75,13 +51,7 @@ public final class Offsets {
                 }));
     }
 
-    /**
-     * Keeps how far a group has come.
-     *
-     * @param group   which group
-     * @param offsets what it consumes next
-     * @return completes when all of it is kept
-     */
+    /** Commits the next offset to consume for each partition. */
     public CompletableFuture<Void> commit(String group, Map<Partition, Long> offsets) {
         return CompletableFuture.allOf(offsets.entrySet().stream()
                 .map(entry -> commit(group, entry.getKey(), entry.getValue()))
@@ -96,7 +66,7 @@ public final class Offsets {
     }
 
     private Call call(int code, Partition partition) {
-        return new Call(code, "ask for offsets of " + partition, timeoutMs)
+        return new Call(code, "query the offsets of " + partition, timeoutMs)
                 .field("topic", partition.topic())
                 .field("queueId", partition.id())
                 .field("bname", partition.broker());

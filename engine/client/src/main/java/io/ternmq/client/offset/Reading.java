@@ -19,12 +19,15 @@ import java.util.concurrent.TimeUnit;
 import org.agrona.concurrent.EpochClock;
 import org.agrona.concurrent.NanoClock;
 
-/** Reads messages from where the caller says. Thread-safe. */
+/** Pulls messages by offset. Thread-safe. */
 public final class Reading {
 
-    /** A server is not asked to wait any longer at a time. */
+    /** The maximum timeout of one long poll. */
     private static final long WAIT_MS_MAX = 20_000;
-    /** RocketMQ looks every five seconds for who has waited long enough. What it says then, such as a reset, it says only once. */
+    /**
+     * Extra response time for a long poll. RocketMQ checks for expired polls only every five seconds, and that
+     * response may carry a reset, which is sent only once.
+     */
     private static final long LATE_MS_MAX = 10_000;
 
     private final Routes routes;
@@ -32,14 +35,6 @@ public final class Reading {
     private final NanoClock nanoClock;
     private final long timeoutMs;
 
-    /**
-     * Reads nothing yet.
-     *
-     * @param routes    where partitions are
-     * @param clock     tells the time
-     * @param nanoClock measures waits
-     * @param timeoutMs for an answer
-     */
     public Reading(Routes routes, EpochClock clock, NanoClock nanoClock, long timeoutMs) {
         this.routes = routes;
         this.clock = clock;
@@ -48,33 +43,19 @@ public final class Reading {
     }
 
     /**
-     * What was read.
+     * The messages of a pull, in order, and the offset for the next one.
      *
-     * @param messages   in their order
-     * @param nextOffset where to go on
-     * @param <M>        a form of messages
+     * @param <M> the message type
      */
     public record Found<M>(List<M> messages, long nextOffset) {}
 
-    /** Makes messages of the records in an answer's body. */
     @FunctionalInterface
     public interface Records<M> {
 
-        /**
-         * Reads.
-         *
-         * @param body one record behind the other; valid until the method returns
-         * @return those that are wanted, in their order
-         */
+        /** Decodes the matching records of a response body, in order. The body is valid only during the call. */
         List<M> read(ByteBuf body);
     }
 
-    /**
-     * Reads.
-     *
-     * @param request what
-     * @return what was there, after waiting for it
-     */
     public CompletableFuture<ReadAnswer> read(ReadRequest request) {
         TagFilter tags = TagFilter.of(request.filter());
         RecordReader records = new RecordReader(
@@ -83,14 +64,7 @@ public final class Reading {
                 .thenApply(found -> new ReadAnswer(found.messages(), found.nextOffset()));
     }
 
-    /**
-     * Reads messages in the form that the caller makes of them.
-     *
-     * @param request what
-     * @param records makes them
-     * @param <M>     the form
-     * @return what was there, after waiting for it
-     */
+    /** Long-polls for messages and decodes them with the given decoder. */
     public <M> CompletableFuture<Found<M>> read(ReadRequest request, Records<M> records) {
         return read(
                 request, records, nanoClock.nanoTime() + request.waitAtMost().toNanos());
@@ -104,7 +78,8 @@ public final class Reading {
                     if (!answer.messages().isEmpty() || isOver) {
                         return CompletableFuture.completedFuture(answer);
                     }
-                    // What was there was filtered out, or lies elsewhere: go on from where the server says.
+                    // Everything was filtered out, or the offset moved: continue from the offset that the server
+                    // returned.
                     return read(at(request, answer.nextOffset()), records, untilNs);
                 });
     }

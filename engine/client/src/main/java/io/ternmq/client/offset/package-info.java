@@ -1,4 +1,7 @@
-/** Reading from positions, and where groups are. Start at {@link io.ternmq.client.offset.Reading} and {@link io.ternmq.client.offset.Offsets}. */
+/**
+ * Reads by offset, and committed offsets. Start at {@link io.ternmq.client.offset.Reading} and
+ * {@link io.ternmq.client.offset.Offsets}.
+ */
 @NullMarked
 package io.ternmq.client.offset;
 

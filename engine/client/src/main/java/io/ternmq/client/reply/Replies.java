@@ -42,7 +42,7 @@ import org.agrona.concurrent.EpochClock;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** Sends requests and gives answers to them. Thread-safe. */
+/** Sends requests and replies. Thread-safe. */
 public final class Replies {
 
     private static final String REPLY_TOPIC_SUFFIX = "_REPLY_TOPIC";
@@ -51,7 +51,7 @@ public final class Replies {
     /** Marks the correlation ids of callers that understand {@link #FAILED}. */
     private static final String ACCEPTS_FAILURES = "tern-";
 
-    /** The property of a response whose body is the reason of a failure. */
+    /** The property that marks a response whose body is a failure reason. */
     private static final String FAILED = "TERN_REQUEST_FAILED";
 
     private final Map<String, CompletableFuture<StoredMessage>> waiting = new ConcurrentHashMap<>();
@@ -64,15 +64,10 @@ public final class Replies {
     private final long timeoutMs;
 
     /**
-     * What it works with.
+     * The dependencies.
      *
-     * @param sender        sends requests
-     * @param presence      makes this client known to brokers, so that answers find it
-     * @param connections   where answers come from
-     * @param routes        where brokers are
-     * @param clock         tells the time
-     * @param producerGroup in whose name
-     * @param timeoutMs     for a broker's answer
+     * @param presence registers this client with brokers, so that they can route replies to it
+     * @param timeoutMs the timeout of a request to a broker
      */
     public record Parts(
             Sender sender,
@@ -83,11 +78,6 @@ public final class Replies {
             String producerGroup,
             long timeoutMs) {}
 
-    /**
-     * Begins to take answers.
-     *
-     * @param parts what it works with
-     */
     public Replies(Parts parts) {
         this.sender = parts.sender();
         this.presence = parts.presence();
@@ -99,14 +89,7 @@ public final class Replies {
         connections.on(RequestCode.PUSH_REPLY_MESSAGE_TO_CLIENT, this::arrived);
     }
 
-    /**
-     * Sends a request and waits for the answer.
-     *
-     * @param partition where
-     * @param message   the request
-     * @param timeout   how long to wait for the answer
-     * @return completes with the answer
-     */
+    /** Sends a request. The future completes with the reply. */
     public CompletableFuture<StoredMessage> request(Partition partition, OutgoingMessage message, Duration timeout) {
         String correlationId = ACCEPTS_FAILURES + UUID.randomUUID();
         CompletableFuture<StoredMessage> answer = new CompletableFuture<>();
@@ -114,7 +97,7 @@ public final class Replies {
         Runnable cancelTimeout = connections.schedule(
                 timeout,
                 () -> answer.completeExceptionally(new OutcomeUnknownException(
-                        "request to " + partition + ": no answer within " + timeout.toMillis() + " ms")));
+                        "request to " + partition + ": no response within " + timeout.toMillis() + " ms")));
         whenDone(answer, () -> {
             waiting.remove(correlationId);
             cancelTimeout.run();
@@ -140,13 +123,7 @@ public final class Replies {
         CompletableFuture<?> unused = answer.whenComplete((reply, failure) -> action.run());
     }
 
-    /**
-     * Answers a request.
-     *
-     * @param request what was received
-     * @param body    the answer
-     * @return completes when who asked has it
-     */
+    /** Replies to a request. The future completes when the caller has received the reply. */
     public CompletableFuture<Void> reply(StoredMessage request, byte[] body) {
         return send(request, body, new PropertiesText());
     }
@@ -175,7 +152,7 @@ public final class Replies {
         String cluster = origin.reserved().get(PropertyNames.CLUSTER);
         if (client == null || correlationId == null || cluster == null) {
             return CompletableFuture.failedFuture(new InvalidRequestException(
-                    "message " + request.id() + ": not a request (expected: one that waits for an answer)"));
+                    "message " + request.id() + ": not a request (expected: a message sent with request())"));
         }
         byte[] properties = text.put(PropertyNames.MESSAGE_TYPE, REPLY)
                 .put(PropertyNames.CORRELATION_ID, correlationId)
@@ -189,7 +166,7 @@ public final class Replies {
         } catch (UnavailableException unknown) {
             return CompletableFuture.failedFuture(unknown);
         }
-        return new Call(RequestCode.SEND_REPLY_MESSAGE_V2, "answer the request " + request.id(), timeoutMs)
+        return new Call(RequestCode.SEND_REPLY_MESSAGE_V2, "reply to the request " + request.id(), timeoutMs)
                 .once()
                 .field("a", producerGroup)
                 .field("b", cluster + REPLY_TOPIC_SUFFIX)
@@ -226,9 +203,9 @@ public final class Replies {
             return PushAnswer.DONE;
         } catch (BadFieldException unreadable) {
             answer.completeExceptionally(
-                    new OutcomeUnknownException("the answer to a request cannot be read", unreadable));
+                    new OutcomeUnknownException("malformed reply to a request", unreadable));
             return PushAnswer.refused(
-                    ResponseCode.SYSTEM_ERROR, "the answer cannot be read: " + unreadable.getMessage());
+                    ResponseCode.SYSTEM_ERROR, "malformed reply: " + unreadable.getMessage());
         }
     }
 
@@ -256,7 +233,7 @@ public final class Replies {
         return text == null ? new byte[0] : text.getBytes(StandardCharsets.UTF_8);
     }
 
-    /** Who still waits for an answer gets none. */
+    /** Fails all pending requests. */
     public void close() {
         waiting.values().forEach(answer -> answer.completeExceptionally(new ClosedException("the queue is closed")));
     }

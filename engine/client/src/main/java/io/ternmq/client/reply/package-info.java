@@ -1,4 +1,4 @@
-/** Requests that wait for an answer from who consumes them: the answer comes back through the broker, and is not stored. */
+/** Request-reply messaging. The consumer's reply is routed back through the broker and is not stored. */
 @NullMarked
 package io.ternmq.client.reply;
 

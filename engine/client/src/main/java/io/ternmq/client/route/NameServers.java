@@ -11,41 +11,30 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** The servers that know where topics are. When one does not answer the next one is asked, and kept. Thread-safe. */
+/**
+ * Sends requests to the name servers. If one does not respond, it fails over to the next and stays there. Thread-safe.
+ */
 public final class NameServers {
 
     private final Connections connections;
     private final ServerList servers;
     private volatile int current;
 
-    /**
-     * Asks nothing yet.
-     *
-     * @param connections the ways to them
-     * @param servers     where they are; closed by who made it
-     */
+    /** @param servers the addresses; the caller remains responsible for closing the list */
     public NameServers(Connections connections, ServerList servers) {
         this.connections = connections;
         this.servers = servers;
     }
 
-    /**
-     * Asks nothing yet.
-     *
-     * @param connections the ways to them
-     * @param addresses   at least one
-     */
     public NameServers(Connections connections, List<HostPort> addresses) {
         this(connections, ServerList.of(addresses));
     }
 
     /**
-     * Asks.
+     * Sends a request, failing over between servers. Fails if none responds.
      *
-     * @param newCall makes the request, once for each server that is asked
-     * @param reader  makes the result of any answer
-     * @param <T>     the result
-     * @return fails when none of them answers
+     * @param newCall creates the request, once per server tried
+     * @param reader decodes any response, including errors
      */
     public <T> CompletableFuture<T> ask(Supplier<Call> newCall, Call.AnswerReader<T> reader) {
         CompletableFuture<T> result = new CompletableFuture<>();
@@ -60,7 +49,7 @@ public final class NameServers {
         return result;
     }
 
-    /** They would cost the time of an answer each; when all are silent, each has its turn. */
+    /** Skips unresponsive servers, each of which would cost a timeout. If all are unresponsive, all are tried. */
     private void passOverSilentOnes(List<HostPort> addresses) {
         int first = current;
         for (int i = 0; i < addresses.size(); i++) {
@@ -78,7 +67,7 @@ public final class NameServers {
             List<HostPort> addresses,
             int tries,
             CompletableFuture<T> result) {
-        int asked = current % addresses.size(); // there may be fewer than before
+        int asked = current % addresses.size(); // the list may have shrunk
         Connection connection;
         try {
             connection = connections.to(addresses.get(asked));
@@ -98,11 +87,6 @@ public final class NameServers {
         });
     }
 
-    /**
-     * The servers' addresses.
-     *
-     * @return the best first; fails while none is known
-     */
     public CompletableFuture<List<HostPort>> addresses() {
         return servers.addresses();
     }

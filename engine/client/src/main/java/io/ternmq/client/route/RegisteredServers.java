@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-/** Servers that a registry such as Consul names. */
+/** A server list from a service registry such as Consul. */
 public final class RegisteredServers implements ServerList {
 
     private final Discovery discovery;
@@ -20,12 +20,11 @@ public final class RegisteredServers implements ServerList {
     }
 
     /**
-     * Asks nothing yet.
+     * Creates a list without contacting the registry. The caller must close it.
      *
-     * @param address  such as {@code consul://localhost:8500/ternmq}
-     * @param settings those of {@link RegistryAccess}
-     * @return to be closed
-     * @throws IllegalArgumentException when one of them is wrong
+     * @param address such as {@code consul://localhost:8500/ternmq}
+     * @param settings see {@link RegistryAccess}
+     * @throws IllegalArgumentException if an argument is invalid
      */
     public static RegisteredServers of(String address, Map<String, String> settings) {
         return new RegisteredServers(new Discovery(ServiceAddress.parse(address), RegistryAccess.read(settings)));

@@ -24,27 +24,27 @@ import org.agrona.concurrent.NanoClock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The routes of topics, remembered. One that is used is asked for again when it is {@link #REFRESH_MS} old, while the old one goes on being
- * used; one that proved wrong is asked for at once. What nobody uses any more is forgotten. Thread-safe.
+ * Caches topic routes. A route in use is refreshed in the background after {@link #REFRESH_MS}; an invalidated one is
+ * fetched on its next use. The cache is cleared when it is full. Thread-safe.
  */
 public final class Routes {
 
-    /** The topic whose route says how topics are made by the first message sent to them. */
+    /** The topic whose route is the template for auto-created topics. */
     public static final String TEMPLATE_TOPIC = "TBW102";
 
-    /** So many partitions has a topic, at each broker, that is made by sending to it. */
+    /** The number of partitions per broker of an auto-created topic. */
     public static final int NEW_TOPIC_PARTITIONS = 4;
 
-    /** So old is a route at most that is used again and again. */
+    /** The age at which a route in use is refreshed. */
     public static final long REFRESH_MS = 30_000;
 
-    /** A topic that does not exist yet is looked for again after so long. */
+    /** The refresh interval for a topic that does not exist yet. */
     private static final long ASSUMED_MS = 500;
 
     /** While a broker is unreachable, its routes are looked up at most this often. */
     private static final long FAILOVER_REFRESH_MS = 200;
 
-    /** Lookups after one use of an unreachable broker: enough for an election. */
+    /** The number of lookups triggered by one use of an unreachable broker; enough to cover a leader election. */
     private static final int RELOCATIONS_MAX = 10;
 
     private static final int ROUTES_MAX = 16_384;
@@ -54,23 +54,18 @@ public final class Routes {
     private final Connections connections;
     private final NanoClock clock;
     private final long timeoutMs;
-    /** For each broker, the topic whose route named it last. */
+    /** For each broker, the topic whose route listed it most recently. */
     private final Map<String, String> topicOfBroker = new ConcurrentHashMap<>();
 
     private final Set<String> relocating = ConcurrentHashMap.newKeySet();
     private final Map<String, Entry> byTopic = new ConcurrentHashMap<>();
     private final Map<String, CompletableFuture<TopicRoute>> asked = new ConcurrentHashMap<>();
-    /** All that routes have ever named: what was taken from a broker is acknowledged there, whatever routes say now. */
+    /**
+     * Every broker ever seen in a route, because a message must be acknowledged on the broker that delivered it even
+     * if routes have changed.
+     */
     private final Map<String, HostPort> brokers = new ConcurrentHashMap<>();
 
-    /**
-     * Asks nothing yet.
-     *
-     * @param nameServers whom to ask
-     * @param connections the ways to brokers
-     * @param clock       measures how old a route is
-     * @param timeoutMs   for an answer
-     */
     public Routes(NameServers nameServers, Connections connections, NanoClock clock, long timeoutMs) {
         this.nameServers = nameServers;
         this.connections = connections;
@@ -78,7 +73,7 @@ public final class Routes {
         this.timeoutMs = timeoutMs;
     }
 
-    /** What is known, with its lists as futures that are complete already: they are asked for with each message. */
+    /** A cached route. Its lists are kept as completed futures because every send requests them. */
     private static final class Entry {
         final TopicRoute route;
         final long askedNs;
@@ -99,12 +94,7 @@ public final class Routes {
         }
     }
 
-    /**
-     * Which partitions can be read.
-     *
-     * @param topic which topic
-     * @return none when it does not exist
-     */
+    /** Returns the readable partitions; empty if the topic does not exist. */
     public CompletableFuture<List<Partition>> readable(String topic) {
         Entry entry = known(topic);
         return entry != null && !entry.route.assumed()
@@ -113,10 +103,8 @@ public final class Routes {
     }
 
     /**
-     * Which partitions can be written. Of a topic that does not exist: those that it will have.
-     *
-     * @param topic which topic
-     * @return at least one
+     * Returns the writable partitions, never empty. For a missing topic, returns those it will have after
+     * auto-creation.
      */
     public CompletableFuture<List<Partition>> writable(String topic) {
         Entry entry = known(topic);
@@ -128,18 +116,13 @@ public final class Routes {
                 .thenApply(route -> {
                     if (route.writable().isEmpty()) {
                         throw new UnavailableException(
-                                "cannot send to " + topic + ": no broker takes messages for it now");
+                                "cannot send to " + topic + ": no broker currently accepts messages for it");
                     }
                     return route.writable();
                 });
     }
 
-    /**
-     * Where a topic is.
-     *
-     * @param topic which topic
-     * @return without brokers when it does not exist
-     */
+    /** Returns a topic's route, which has no brokers if the topic does not exist. */
     public CompletableFuture<TopicRoute> route(String topic) {
         Entry entry = known(topic);
         return entry != null && !entry.route.assumed() ? completed(entry.route) : ask(topic);
@@ -154,7 +137,7 @@ public final class Routes {
         return entry;
     }
 
-    /** Asks now, and remembers. Who wants the same while the answer is under way waits for it, too. */
+    /** Fetches and caches a route. Concurrent callers share one request. */
     private CompletableFuture<TopicRoute> ask(String topic) {
         CompletableFuture<TopicRoute> mine = new CompletableFuture<>();
         CompletableFuture<TopicRoute> known = asked.putIfAbsent(topic, mine);
@@ -195,7 +178,7 @@ public final class Routes {
         return ask(TEMPLATE_TOPIC).thenApply(template -> {
             if (template.writable().isEmpty()) {
                 throw new InvalidRequestException("topic: '" + topic
-                        + "' does not exist, and the server makes no topics by itself (expected: one that exists)");
+                        + "' does not exist, and auto-creation is disabled on the server (expected: one that exists)");
             }
             return remember(topic, template.asTemplateOf(topic));
         });
@@ -213,33 +196,22 @@ public final class Routes {
         return route;
     }
 
-    /**
-     * Has a route asked for anew when it is used next, because it proved wrong.
-     *
-     * @param topic which topic
-     */
+    /** Invalidates a stale route, so that its next use fetches it again. */
     public void forget(String topic) {
         byTopic.remove(topic);
-        asked.remove(topic); // what is on its way may be as wrong
+        asked.remove(topic); // an in-flight lookup may be stale too
     }
 
-    /**
-     * Whether a topic comes into being once something is sent to it.
-     *
-     * @param topic which topic
-     * @return false when it exists, or nothing is known of it
-     */
+    /** Returns whether the cached route is that of a topic which the first send will auto-create. */
     public boolean isAssumed(String topic) {
         Entry entry = byTopic.get(topic);
         return entry != null && entry.route.assumed();
     }
 
     /**
-     * The way to a broker that some route named.
+     * Returns the connection to a broker, by name.
      *
-     * @param broker its name
-     * @return its connection
-     * @throws UnavailableException when no route named it
+     * @throws UnavailableException if no route has listed the broker
      */
     public Connection connection(String broker) {
         HostPort address = brokers.get(broker);
@@ -255,8 +227,8 @@ public final class Routes {
     }
 
     /**
-     * In a cluster the broker moves to another node after an election. Without this, a client that only consumes or acknowledges would
-     * keep the dead address until the regular refresh.
+     * Follows a broker to another node after a leader election. Otherwise a client that only consumes or acknowledges
+     * would keep the dead address until the regular refresh.
      */
     private void relocate(String broker, HostPort dead, int triesLeft) {
         String topic = topicOfBroker.get(broker);
@@ -275,23 +247,14 @@ public final class Routes {
         });
     }
 
-    /**
-     * Finds a partition's broker, whose route may have to be asked for first.
-     *
-     * @param partition which
-     * @return its connection
-     */
+    /** Returns the connection to a partition's broker, fetching the route first if necessary. */
     public CompletableFuture<Connection> find(Partition partition) {
         return brokers.containsKey(partition.broker())
                 ? CompletableFuture.completedFuture(connection(partition.broker()))
                 : route(partition.topic()).thenApply(route -> connection(partition.broker()));
     }
 
-    /**
-     * All brokers that are named by the routes that are remembered now.
-     *
-     * @return a copy
-     */
+    /** Returns the addresses of all brokers in the cached routes. */
     public Collection<HostPort> brokers() {
         return byTopic.values().stream()
                 .flatMap(entry -> entry.route.brokers().values().stream())
@@ -299,12 +262,7 @@ public final class Routes {
                 .toList();
     }
 
-    /**
-     * Whether some route has named it as a broker's, now or earlier.
-     *
-     * @param address of any server
-     * @return false for one that only knows names
-     */
+    /** Returns whether the address belongs to a known broker rather than only to a name server. */
     public boolean isBroker(HostPort address) {
         return brokers.containsValue(address);
     }

@@ -10,13 +10,13 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Where a topic is. Immutable.
+ * The route of a topic. Immutable.
  *
- * @param readable partitions that can be read, in order
- * @param writable partitions that can be written, in order
- * @param brokers  who has them, by name
- * @param cluster  the cluster of the first broker, empty when it does not say
- * @param assumed  whether the topic does not exist, and will be like this once something is sent to it
+ * @param readable sorted
+ * @param writable sorted
+ * @param brokers the addresses by broker name
+ * @param cluster the first broker's cluster, or empty
+ * @param assumed whether this is the expected route of a topic that the first send will auto-create
  */
 public record TopicRoute(
         List<Partition> readable,
@@ -28,9 +28,9 @@ public record TopicRoute(
     private static final int READABLE = 4;
     private static final int WRITABLE = 2;
     private static final String PROXY_SUFFIX = "-2";
-    /** As many partitions, at most, does a topic get that is made by sending to it. */
+    /** The maximum number of partitions per broker of an auto-created topic. */
     private static final int ASSUMED_PARTITIONS_MAX = Routes.NEW_TOPIC_PARTITIONS;
-    /** RocketMQ numbers a broker that can be written 0, and its copies from 1. */
+    /** RocketMQ's broker id of a master; replicas are numbered from 1. */
     private static final String MASTER = "0";
 
     static final TopicRoute NONE = new TopicRoute(List.of(), List.of(), Map.of(), "", false);
@@ -69,7 +69,7 @@ public record TopicRoute(
                 && masters.containsKey(broker.substring(0, broker.length() - PROXY_SUFFIX.length()));
     }
 
-    /** What a topic will be that is made after this one. */
+    /** Returns the expected route of a topic that is auto-created from this template. */
     TopicRoute asTemplateOf(String topic) {
         List<Partition> partitions = writable.stream()
                 .filter(partition -> partition.id() < ASSUMED_PARTITIONS_MAX)

@@ -1,4 +1,4 @@
-/** Where the partitions of topics are: asked of name servers, remembered, asked again. Start at {@link io.ternmq.client.route.Routes}. */
+/** Topic routes: fetched from name servers, cached and refreshed. Start at {@link io.ternmq.client.route.Routes}. */
 @NullMarked
 package io.ternmq.client.route;
 

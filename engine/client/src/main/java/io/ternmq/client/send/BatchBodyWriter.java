@@ -5,7 +5,7 @@ import io.ternmq.client.wire.RequestWriter;
 import java.util.List;
 import java.util.function.Function;
 
-/** Writes the messages of a batch, as {@link io.ternmq.protocol.message.BatchBody} describes them. */
+/** Encodes the messages of a batch in the format of {@link io.ternmq.protocol.message.BatchBody}. */
 final class BatchBodyWriter<T> implements RequestWriter.Body {
 
     private final List<T> all;
@@ -29,7 +29,7 @@ final class BatchBodyWriter<T> implements RequestWriter.Body {
             Draft draft = draftOf.apply(all.get(i));
             out.writeInt(draft.batchedBytes());
             out.writeInt(0); // magic
-            out.writeInt(0); // checksum: the broker makes its own
+            out.writeInt(0); // checksum: computed by the broker
             out.writeInt(0); // flag
             out.writeInt(draft.body().length);
             out.writeBytes(draft.body());

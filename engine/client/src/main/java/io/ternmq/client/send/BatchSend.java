@@ -11,7 +11,7 @@ import io.ternmq.protocol.remoting.StoredPlace;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Several sends to one partition in one request. Each gets its own receipt; all share one failure. */
+/** Several sends to one partition, merged into one request. Each gets its own receipt; a failure applies to all. */
 final class BatchSend extends Request {
 
     private final List<PlainSend> all;
@@ -73,7 +73,7 @@ final class BatchSend extends Request {
         try {
             places = StoredPlace.of(answer, all.size());
         } catch (BadFieldException unreadable) {
-            failed(new OutcomeUnknownException("cannot " + what() + ": the answer cannot be read", unreadable));
+            failed(new OutcomeUnknownException("cannot " + what() + ": malformed response", unreadable));
             return;
         }
         for (int i = 0; i < all.size(); i++) {

@@ -3,21 +3,20 @@ package io.ternmq.client.send;
 import io.ternmq.Partition;
 
 /**
- * A message in the form in which it is sent.
+ * A message encoded for sending.
  *
- * @param partition  where it goes
- * @param id         its own, whatever the server calls it
- * @param properties as {@link io.ternmq.client.message.PropertiesText} writes them
- * @param body       compressed or not
- * @param flag       what the sending application puts there
- * @param sysFlag    bits of {@link io.ternmq.protocol.message.SysFlag}
- * @param bornMs     when it was made, in milliseconds since 1970
+ * @param id the client-generated message id
+ * @param properties as encoded by {@link io.ternmq.client.message.PropertiesText}
+ * @param body possibly compressed
+ * @param flag RocketMQ's application-defined flag
+ * @param sysFlag bits of {@link io.ternmq.protocol.message.SysFlag}
+ * @param bornMs the creation time in epoch milliseconds
  */
-@SuppressWarnings("ArrayRecordComponent") // made for one send, never compared
+@SuppressWarnings("ArrayRecordComponent") // instances are never compared
 public record Draft(
         Partition partition, String id, byte[] properties, byte[] body, int flag, int sysFlag, long bornMs) {
 
-    /** All of a message in a batch but properties and body. */
+    /** The size of a batch entry without its properties and body. */
     static final int BATCHED_FIXED_BYTES = 5 * Integer.BYTES + Short.BYTES;
 
     int bytes() {

@@ -5,7 +5,7 @@ import io.ternmq.TernMQException;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import java.util.concurrent.CompletableFuture;
 
-/** A message that somebody else has written, and whose place matters. */
+/** Sends a message that the caller has already encoded, and reports where it was stored. */
 final class DraftSend extends Send {
 
     private final CompletableFuture<Stored> result = new CompletableFuture<>();

@@ -10,7 +10,7 @@ import io.ternmq.protocol.remoting.BadFieldException;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import java.util.concurrent.CompletableFuture;
 
-/** A message that nobody sees yet. */
+/** Sends a half message. */
 final class HalfSend extends Send {
 
     private final CompletableFuture<PreparedMessage> result = new CompletableFuture<>();
@@ -31,7 +31,7 @@ final class HalfSend extends Send {
             result.complete(new PreparedMessage(
                     receipt, terms().producerGroup(), position, transactionId == null ? "" : transactionId));
         } catch (MalformedMessageException | BadFieldException unreadable) {
-            failed(new OutcomeUnknownException("cannot " + what() + ": the answer cannot be read", unreadable));
+            failed(new OutcomeUnknownException("cannot " + what() + ": malformed response", unreadable));
         }
     }
 

@@ -10,12 +10,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Keeps sends in order while their topic comes into being. The first message makes the topic, which takes the server a moment; what came behind it on the
- * same connection could overtake it there, so it waits here until the first is answered. Thread-safe.
+ * Keeps sends in order while their topic is being auto-created. Later messages on the same connection could overtake
+ * the first one while the server creates the topic, so they are queued until the first has a response. Thread-safe.
  */
 final class NewTopics {
 
-    /** So many sends wait at most for one topic. */
+    /** The maximum number of queued sends per topic. */
     private static final int WAITING_MAX = 10_000;
 
     private final Routes routes;
@@ -26,10 +26,9 @@ final class NewTopics {
     }
 
     /**
-     * Submits at once where the topic exists.
+     * Submits a send, immediately if the topic exists.
      *
-     * @param result of the send
-     * @throws BusyException when too many wait
+     * @throws BusyException if too many sends are queued
      */
     void submit(String topic, Runnable send, CompletableFuture<?> result) {
         if (waiting.isEmpty() && !routes.isAssumed(topic)) {
@@ -60,7 +59,7 @@ final class NewTopics {
     private static void enter(Queue<Runnable> line, String topic, Runnable send) {
         if (line.size() >= WAITING_MAX) {
             throw new BusyException(
-                    "topic '" + topic + "': " + WAITING_MAX + " sends wait for it to come into being already");
+                    "topic '" + topic + "': " + WAITING_MAX + " sends are already waiting for its creation");
         }
         line.add(send);
     }
@@ -72,7 +71,7 @@ final class NewTopics {
         }
     }
 
-    /** Who comes while these are submitted waits behind them. */
+    /** Removes the queued sends. New ones keep queueing until these have been submitted. */
     private synchronized List<Runnable> next(String topic) {
         Queue<Runnable> line = waiting.get(topic);
         if (line == null || line.isEmpty()) {

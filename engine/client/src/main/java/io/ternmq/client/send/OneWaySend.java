@@ -6,7 +6,7 @@ import io.ternmq.protocol.remoting.RemotingFrame;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A message of which nobody asks what became of it. */
+/** A send without a response. */
 final class OneWaySend extends Send {
 
     private static final Logger LOG = LoggerFactory.getLogger(OneWaySend.class);
@@ -27,6 +27,6 @@ final class OneWaySend extends Send {
 
     @Override
     void lost(TernMQException failure) {
-        LOG.debug("A one-way message is lost", failure);
+        LOG.debug("Dropped a one-way message", failure);
     }
 }

@@ -9,13 +9,13 @@ import io.ternmq.protocol.remoting.StoredPlace;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** A message that is seen at once, or when its time has come. */
+/** Sends one normal or delayed message. */
 final class PlainSend extends Send {
 
     private final boolean mayBeBatched;
     private final CompletableFuture<SendReceipt> result = new CompletableFuture<>();
 
-    /** @param mayBeBatched whether it may share a request with others to the same partition */
+    /** @param mayBeBatched whether it may be merged with other sends to the same partition */
     PlainSend(SendTerms terms, Draft draft, boolean mayBeBatched) {
         super(terms, draft);
         this.mayBeBatched = mayBeBatched;

@@ -3,11 +3,9 @@ package io.ternmq.client.send;
 import io.ternmq.SendReceipt;
 
 /**
- * A message that waits for a decision.
+ * A stored half message that awaits commit or rollback.
  *
- * @param receipt       its receipt
- * @param producerGroup who may decide
- * @param position      where it waits in the broker's log
- * @param transactionId the broker's name for the transaction, or empty
+ * @param position its position in the broker's log
+ * @param transactionId the broker's transaction id, or empty
  */
 public record PreparedMessage(SendReceipt receipt, String producerGroup, long position, String transactionId) {}

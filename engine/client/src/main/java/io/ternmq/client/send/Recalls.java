@@ -17,39 +17,26 @@ import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** Takes delayed messages back. Thread-safe. */
+/** Cancels delayed messages. Thread-safe. */
 public final class Recalls {
 
     private static final int WORDS = 5;
     private static final int BROKER = 2;
 
-    /** Starts a handle that was issued before its message had a broker. Not a Base64 character. */
+    /** The prefix of a handle that was issued before its message had a broker. Not a Base64 character. */
     private static final String RESERVED = "*";
 
     private final Routes routes;
     private final String producerGroup;
     private final long timeoutMs;
 
-    /**
-     * Recalls nothing yet.
-     *
-     * @param routes        where brokers are
-     * @param producerGroup in whose name
-     * @param timeoutMs     for an answer
-     */
     public Recalls(Routes routes, String producerGroup, long timeoutMs) {
         this.routes = routes;
         this.producerGroup = producerGroup;
         this.timeoutMs = timeoutMs;
     }
 
-    /**
-     * Takes one back.
-     *
-     * @param topic  where it was sent to
-     * @param handle from its receipt
-     * @return completes with what became of it
-     */
+    /** Cancels a delayed message by the handle from its receipt. */
     public CompletableFuture<RecallResult> recall(String topic, String handle) {
         return handle.startsWith(RESERVED)
                 ? recallOnEveryBroker(topic, handle.substring(RESERVED.length()))

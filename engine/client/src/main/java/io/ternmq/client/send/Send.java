@@ -14,7 +14,7 @@ import io.ternmq.protocol.remoting.ResponseCode;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** One message on its way. */
+/** The request that sends one message. */
 abstract class Send extends Request {
 
     private static final int HELD_FIXED_BYTES = 256;
@@ -27,10 +27,10 @@ abstract class Send extends Request {
         this.draft = draft;
     }
 
-    /** Takes what the server says of a message that is stored. */
+    /** Called when the server has stored the message. */
     abstract void stored(SendReceipt receipt, RemotingFrame answer);
 
-    /** Takes that the message is not stored, or perhaps not. */
+    /** Called when the send has failed or its outcome is unknown. */
     abstract void lost(TernMQException failure);
 
     final SendTerms terms() {
@@ -88,7 +88,7 @@ abstract class Send extends Request {
         try {
             receipt = receipt(answer.getInt("queueId"), answer.getLong("queueOffset"), answer.get("recallHandle"));
         } catch (BadFieldException unreadable) {
-            failed(new OutcomeUnknownException("cannot " + what() + ": the answer cannot be read", unreadable));
+            failed(new OutcomeUnknownException("cannot " + what() + ": malformed response", unreadable));
             return;
         }
         stored(receipt, answer);
@@ -106,7 +106,10 @@ abstract class Send extends Request {
         lost(failure);
     }
 
-    /** @return null when it is none; a route that proved wrong is forgotten */
+    /**
+     * Maps a response to an exception, or to null on success. Invalidates the route if the error suggests that it is
+     * stale.
+     */
     static @Nullable TernMQException refusal(String what, RemotingFrame answer, SendTerms terms, Draft draft) {
         return switch (answer.code()) {
             case ResponseCode.SUCCESS -> null;

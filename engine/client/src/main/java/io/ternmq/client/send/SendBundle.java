@@ -5,10 +5,10 @@ import io.ternmq.client.wire.Request;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Sends to one partition that wait for the event loop together, and so go out as one. */
+/** Merges the sends to one partition that are queued for the event loop together into one request. */
 final class SendBundle implements Bundle {
 
-    /** Far below what brokers take, so that one batch holds nobody up. */
+    /** Well below the broker's limit, so that one batch does not delay other requests. */
     private static final int BYTES_MAX = 256 * 1024;
 
     private static final int COUNT_MAX = 1_024;

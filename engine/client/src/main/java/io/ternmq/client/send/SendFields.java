@@ -3,7 +3,7 @@ package io.ternmq.client.send;
 import io.ternmq.client.route.Routes;
 import io.ternmq.client.wire.RequestWriter;
 
-/** Writes the header of a send: fields of one letter, in the order in which RocketMQ names them. */
+/** Writes the header of a send request: single-letter fields in RocketMQ's order. */
 final class SendFields {
 
     private static final byte[] NONE = {};
@@ -14,7 +14,7 @@ final class SendFields {
         return write(out, code, terms, draft, draft.properties());
     }
 
-    /** A batch has no properties of its own. */
+    /** The header of a batch carries no properties. */
     static RequestWriter writeBatch(RequestWriter out, int code, SendTerms terms, Draft first) {
         return write(out, code, terms, first, NONE).field("m", "true");
     }

@@ -7,16 +7,13 @@ import io.ternmq.TernMQException;
 import io.ternmq.UnavailableException;
 import io.ternmq.client.route.Routes;
 
-/**
- * What all sends have in common.
- *
- * @param producerGroup in whose name
- * @param timeoutMs     for an answer
- * @param routes        where partitions are
- */
+/** The settings shared by all sends; {@code timeoutMs} is the request timeout. */
 public record SendTerms(String producerGroup, long timeoutMs, Routes routes) {
 
-    /** A route that led nowhere, or to a server that does not answer, is asked for anew; who is busy is where it says. */
+    /**
+     * Invalidates the route if the broker was unreachable or did not respond. A busy broker does not indicate a stale
+     * route.
+     */
     void doubtRoute(Partition partition, TernMQException failure) {
         boolean isUnanswered = failure instanceof UnavailableException || failure instanceof OutcomeUnknownException;
         if (isUnanswered && !(failure instanceof BusyException)) {

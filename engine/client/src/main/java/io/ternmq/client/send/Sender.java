@@ -18,7 +18,7 @@ import org.agrona.concurrent.EpochClock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Sends messages, one attempt each. Thread-safe. */
+/** Sends messages, without retries. Thread-safe. */
 public final class Sender {
 
     private static final Logger LOG = LoggerFactory.getLogger(Sender.class);
@@ -28,13 +28,6 @@ public final class Sender {
     private final EpochClock clock;
     private final NewTopics newTopics;
 
-    /**
-     * Sends nothing yet.
-     *
-     * @param terms  for all messages
-     * @param bodies compresses
-     * @param clock  tells when messages are made
-     */
     public Sender(SendTerms terms, Bodies bodies, EpochClock clock) {
         this.terms = terms;
         this.bodies = bodies;
@@ -42,25 +35,12 @@ public final class Sender {
         this.newTopics = new NewTopics(terms.routes());
     }
 
-    /**
-     * Sends one. Those to one partition that wait for the network together share a request.
-     *
-     * @param partition where
-     * @param message   what
-     * @return completes when it is stored
-     */
+    /** Sends a message. Sends to one partition that are queued together share a request. */
     public CompletableFuture<SendReceipt> send(Partition partition, OutgoingMessage message) {
         return send(partition, message, Map.of());
     }
 
-    /**
-     * Sends one with properties that applications cannot use.
-     *
-     * @param partition where
-     * @param message   what
-     * @param reserved  such properties
-     * @return completes when it is stored
-     */
+    /** Sends a message with additional system properties. */
     public CompletableFuture<SendReceipt> send(
             Partition partition, OutgoingMessage message, Map<String, String> reserved) {
         try {
@@ -76,12 +56,7 @@ public final class Sender {
         }
     }
 
-    /**
-     * Sends one as it is written, alone in its request.
-     *
-     * @param draft with all its properties, its body compressed or not
-     * @return completes when it is stored
-     */
+    /** Sends an already encoded message, without batching. */
     public CompletableFuture<Stored> send(Draft draft) {
         try {
             DraftSend send = new DraftSend(terms, draft);
@@ -94,11 +69,9 @@ public final class Sender {
     }
 
     /**
-     * Sends several, all or none.
+     * Sends a batch atomically.
      *
-     * @param partition where
-     * @param messages  at least one, none delayed
-     * @return completes when they are stored
+     * @param messages at least one, none delayed
      */
     public CompletableFuture<List<SendReceipt>> send(Partition partition, List<OutgoingMessage> messages) {
         try {
@@ -120,28 +93,20 @@ public final class Sender {
         }
     }
 
-    /**
-     * Sends one without an answer.
-     *
-     * @param partition where
-     * @param message   what
-     */
+    /** Sends a message without waiting for a response. */
     public void sendOneWay(Partition partition, OutgoingMessage message) {
         Draft draft = draft(partition, message, Map.of());
         try {
             connection(partition).submit(new OneWaySend(terms, draft));
         } catch (TernMQException unreachable) {
-            LOG.debug("A one-way message is lost", unreachable);
+            LOG.debug("Dropped a one-way message", unreachable);
         }
     }
 
     /**
-     * Sends one that nobody sees yet.
+     * Sends a half message, which must not be delayed.
      *
-     * @param partition where
-     * @param message   what, not delayed
-     * @param group     who may decide what becomes of it
-     * @return completes when it is stored
+     * @param group the producer group that resolves the transaction
      */
     public CompletableFuture<PreparedMessage> prepare(Partition partition, OutgoingMessage message, String group) {
         try {
@@ -168,7 +133,7 @@ public final class Sender {
         return new Draft(partition, message.id(), properties.toBytes(), body.bytes(), 0, body.sysFlag(), clock.time());
     }
 
-    /** All messages of a batch share one flag, so none of them is compressed. */
+    /** Encodes without compression, because all messages of a batch share one flag. */
     private Draft wholeDraft(Partition partition, OutgoingMessage message) {
         byte[] properties = new PropertiesText().add(message).toBytes();
         return new Draft(partition, message.id(), properties, message.body(), 0, 0, clock.time());

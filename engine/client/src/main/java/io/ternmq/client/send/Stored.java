@@ -3,9 +3,8 @@ package io.ternmq.client.send;
 import io.ternmq.SendReceipt;
 
 /**
- * A message is stored, and the server has told where.
+ * The result of sending an already encoded message.
  *
- * @param receipt  its receipt
- * @param offsetId names the place where it lies
+ * @param offsetId RocketMQ's offset message id, which encodes the storage position
  */
 public record Stored(SendReceipt receipt, String offsetId) {}

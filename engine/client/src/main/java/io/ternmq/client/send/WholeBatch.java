@@ -16,7 +16,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Messages that an application sends as one: all are stored, or none. */
+/** A batch sent explicitly by the application, which is stored atomically. */
 final class WholeBatch extends Request {
 
     private final SendTerms terms;
@@ -81,7 +81,7 @@ final class WholeBatch extends Request {
             try {
                 result.complete(receipts(StoredPlace.of(answer, drafts.size())));
             } catch (BadFieldException unreadable) {
-                failed(new OutcomeUnknownException("cannot " + what() + ": the answer cannot be read", unreadable));
+                failed(new OutcomeUnknownException("cannot " + what() + ": malformed response", unreadable));
             }
         } else {
             failed(refusal);

@@ -1,12 +1,6 @@
 /**
- * Messages on their way to a broker.
- *
- * <pre>
- *   Sender ──► PlainSend ──► Connection ──┬─ alone ──► SEND_MESSAGE_V2
- *              HalfSend                   └─ those of one partition that wait together: SendBundle ──► SEND_BATCH_MESSAGE
- * </pre>
- *
- * Start at {@link io.ternmq.client.send.Sender}.
+ * Send requests. Single sends to one partition that are queued together are merged into one SEND_BATCH_MESSAGE; others
+ * go out as SEND_MESSAGE_V2. Start at {@link io.ternmq.client.send.Sender}.
  */
 @NullMarked
 package io.ternmq.client.send;

@@ -14,29 +14,17 @@ import io.ternmq.protocol.remoting.RequestCode;
 import io.ternmq.protocol.remoting.ResponseCode;
 import java.util.concurrent.CompletableFuture;
 
-/** Tells brokers what becomes of half messages. Thread-safe. */
+/** Sends commits and rollbacks of half messages to brokers. Thread-safe. */
 public final class Decisions {
 
     private final Routes routes;
     private final long timeoutMs;
 
-    /**
-     * Decides nothing yet.
-     *
-     * @param routes    where brokers are
-     * @param timeoutMs for an answer
-     */
     public Decisions(Routes routes, long timeoutMs) {
         this.routes = routes;
         this.timeoutMs = timeoutMs;
     }
 
-    /**
-     * Lets a prepared message be decided.
-     *
-     * @param prepared what waits
-     * @return decides
-     */
     public HalfMessage halfMessage(PreparedMessage prepared) {
         return new HalfMessage() {
             @Override
@@ -51,10 +39,10 @@ public final class Decisions {
         };
     }
 
-    @SuppressWarnings("NullAway") // the one value of Void
+    @SuppressWarnings("NullAway") // null is the only value of Void
     private CompletableFuture<Void> decide(PreparedMessage prepared, Decision decision) {
         SendReceipt receipt = prepared.receipt();
-        String what = "decide a transaction of " + receipt.partition();
+        String what = "end a transaction of " + receipt.partition();
         Connection broker = routes.connection(receipt.partition().broker());
         return end(
                         new Call(RequestCode.END_TRANSACTION, what, timeoutMs),
@@ -77,20 +65,23 @@ public final class Decisions {
                 });
     }
 
-    /** Answers a broker that asked. It asks again when the answer is lost. */
+    /** Responds to a transaction check. The broker repeats the check if the response is lost. */
     CompletableFuture<Void> answer(Connection broker, Question question, Decision decision) {
         return end(
-                        new Call(RequestCode.END_TRANSACTION, "answer what became of a transaction", timeoutMs),
+                        new Call(RequestCode.END_TRANSACTION, "respond to a transaction check", timeoutMs),
                         question,
                         decision)
                 .field("fromTransactionCheck", true)
                 .expect(broker);
     }
 
-    /** Answers a broker that asked: the work goes on. Ours does not count such a question, RocketMQ takes it for 'unknown'. */
+    /**
+     * Responds that the transaction is still running. TernMQ does not count such a check; RocketMQ treats it as
+     * unknown.
+     */
     CompletableFuture<Void> answerWorking(Connection broker, Question question) {
         return end(
-                        new Call(RequestCode.END_TRANSACTION, "answer what became of a transaction", timeoutMs),
+                        new Call(RequestCode.END_TRANSACTION, "respond to a transaction check", timeoutMs),
                         question,
                         Decision.UNKNOWN)
                 .field("fromTransactionCheck", true)

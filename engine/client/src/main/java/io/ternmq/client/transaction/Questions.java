@@ -22,7 +22,10 @@ import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Answers brokers that ask what became of a transaction, on threads of its own. A question that finds no room is asked again by the broker. */
+/**
+ * Responds to brokers' transaction checks on a dedicated pool. If its queue is full, a check is dropped and the broker
+ * repeats it.
+ */
 public final class Questions implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(Questions.class);
@@ -37,13 +40,10 @@ public final class Questions implements AutoCloseable {
     private final ThreadPoolExecutor threads;
 
     /**
-     * Begins to answer.
+     * Registers for transaction checks.
      *
-     * @param producerGroup whose transactions
-     * @param isOpen        whether this process still works on a transaction; the checker is not asked then
-     * @param checker       decides; may block
-     * @param decisions     tells brokers
-     * @param connections   where questions come from
+     * @param isOpen whether a transaction is still running in this process, in which case the checker is skipped
+     * @param checker resolves a transaction; may block
      */
     public Questions(
             String producerGroup,
@@ -85,7 +85,7 @@ public final class Questions implements AutoCloseable {
         try {
             threads.execute(() -> answer(from, question, message));
         } catch (RejectedExecutionException tooMany) {
-            LOG.debug("No room for a question about a transaction", tooMany);
+            LOG.debug("Dropped a transaction check because the queue is full", tooMany);
         }
         return PushAnswer.DONE;
     }

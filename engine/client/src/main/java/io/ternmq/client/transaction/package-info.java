@@ -1,4 +1,4 @@
-/** Messages that nobody sees until they are committed: how they are decided, and the server's questions about them. */
+/** Transactional messages: commit, rollback and the broker's transaction checks. */
 @NullMarked
 package io.ternmq.client.transaction;
 

@@ -18,14 +18,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Looks names of hosts up on threads of its own: the JDK blocks while it does, for many seconds when no name server answers, and an event loop has other
- * connections to serve. Thread-safe.
+ * Resolves host names off the event loop, because the JDK's resolver blocks, for many seconds if DNS does not respond.
+ * Thread-safe.
  */
 final class BackgroundResolver extends AddressResolverGroup<InetSocketAddress> {
 
     private static final Logger LOG = LoggerFactory.getLogger(BackgroundResolver.class);
     private static final int THREADS = 2;
-    /** Each connection waits for one name at most. */
+    /** Each connection has at most one pending lookup. */
     private static final int WAITING_MAX = 10_000;
 
     private static final long IDLE_SECONDS = 10;
@@ -33,11 +33,10 @@ final class BackgroundResolver extends AddressResolverGroup<InetSocketAddress> {
     private final Lookup lookup;
     private final ThreadPoolExecutor threads;
 
-    /** Knows the addresses of names. */
     @FunctionalInterface
     interface Lookup {
 
-        /** @return at least one; may block */
+        /** Returns at least one address. May block. */
         InetAddress[] addresses(String host) throws UnknownHostException;
     }
 
@@ -45,7 +44,7 @@ final class BackgroundResolver extends AddressResolverGroup<InetSocketAddress> {
         this.lookup = lookup;
         this.threads = new ThreadPoolExecutor(
                 THREADS, THREADS, IDLE_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(WAITING_MAX), task -> {
-                    Thread thread = new Thread(task, "tern-names");
+                    Thread thread = new Thread(task, "tern-dns");
                     thread.setDaemon(true);
                     return thread;
                 });
@@ -87,7 +86,7 @@ final class BackgroundResolver extends AddressResolverGroup<InetSocketAddress> {
             }
         }
 
-        /** @return tells of it */
+        /** Resolves the host and returns the action that completes the promise. */
         private <T> Runnable found(String host, Promise<T> promise, Function<InetAddress[], T> result) {
             try {
                 T addresses = result.apply(lookup.addresses(host));
@@ -101,7 +100,7 @@ final class BackgroundResolver extends AddressResolverGroup<InetSocketAddress> {
             try {
                 executor().execute(what);
             } catch (RejectedExecutionException closed) {
-                LOG.debug("An address was found when nobody wanted it any more", closed);
+                LOG.debug("Discarded a DNS result because the event loop has shut down", closed);
             }
         }
     }

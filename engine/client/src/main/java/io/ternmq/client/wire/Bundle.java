@@ -1,27 +1,17 @@
 package io.ternmq.client.wire;
 
-/** Requests that go out as one. Event loop only. */
+/** Merges requests into one. Confined to the event loop. */
 public interface Bundle {
 
-    /**
-     * Takes one more.
-     *
-     * @param request has the key of those that are in it
-     * @return false when it does not fit, and has to begin another bundle
-     */
+    /** Adds a request with the same batch key. Returns false if it does not fit and must start a new batch. */
     boolean add(Request request);
 
-    /**
-     * Ends the bundle.
-     *
-     * @return does what all of them ask for, and tells each its part of the answer
-     */
+    /** Returns the merged request, which passes each original request its part of the response. */
     Request close();
 
     /**
-     * Whether nobody waits for the answer as a rule, so that it may gather until the one before was answered.
-     *
-     * @return false as a rule
+     * Returns whether callers usually do not wait for the response, so that the batch may linger until the previous
+     * one has completed.
      */
     default boolean isPatient() {
         return false;

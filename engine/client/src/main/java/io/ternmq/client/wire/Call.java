@@ -9,8 +9,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Any request, with its answer made an object: {@code new Call(code, what, timeoutMs).field(…).to(connection, reader)}. To be used once, by one
- * thread until it is submitted.
+ * Builds a generic request with a decoded response: {@code new Call(code, what, timeoutMs).field(…).to(connection,
+ * reader)}. Single-use, and confined to one thread until it is submitted.
  */
 public final class Call {
 
@@ -26,11 +26,10 @@ public final class Call {
     private boolean waiting;
 
     /**
-     * Begins a request.
+     * Creates a request.
      *
-     * @param code      one of {@link io.ternmq.protocol.remoting.RequestCode}
-     * @param what      completes "cannot …"
-     * @param timeoutMs for the answer
+     * @param code one of {@link io.ternmq.protocol.remoting.RequestCode}
+     * @param what the operation, completing "cannot …" in error messages
      */
     public Call(int code, String what, long timeoutMs) {
         this.code = code;
@@ -38,111 +37,60 @@ public final class Call {
         this.timeoutMs = timeoutMs;
     }
 
-    /** Makes something of an answer, on the event loop. */
     @FunctionalInterface
     public interface AnswerReader<T> {
 
         /**
-         * Reads.
+         * Decodes a response on the event loop.
          *
-         * @param answer any code; valid until the method returns
-         * @return what it says
-         * @throws TernMQException when it is a refusal
+         * @param answer may have any code; valid only during the call
+         * @throws TernMQException if the server rejected the request
          */
         T read(RemotingFrame answer);
     }
 
-    /**
-     * Adds a field.
-     *
-     * @param name  ASCII
-     * @param value a text
-     * @return this
-     */
     public Call field(String name, String value) {
         fields.put(name, value);
         return this;
     }
 
-    /**
-     * Adds a field.
-     *
-     * @param name  ASCII
-     * @param value a number
-     * @return this
-     */
     public Call field(String name, long value) {
         fields.put(name, Long.toString(value));
         return this;
     }
 
-    /**
-     * Adds a field.
-     *
-     * @param name  ASCII
-     * @param value yes or no
-     * @return this
-     */
     public Call field(String name, boolean value) {
         fields.put(name, Boolean.toString(value));
         return this;
     }
 
-    /**
-     * Gives it a body.
-     *
-     * @param bytes not copied
-     * @return this
-     */
+    /** Sets the body, which is not copied. */
     public Call body(byte[] bytes) {
         body = bytes;
         return this;
     }
 
-    /**
-     * Says that a lost answer matters.
-     *
-     * @return this
-     */
+    /** Marks the request as not idempotent, so that a lost response means an unknown outcome. */
     public Call once() {
         repeatable = false;
         return this;
     }
 
-    /**
-     * Gives the server more time, because it may wait.
-     *
-     * @param ms besides the time-out
-     * @return this
-     */
+    /** Marks the request as a long poll and adds its wait to the timeout. */
     public Call waiting(long ms) {
         timeoutMs += ms;
         waiting = ms > 0;
         return this;
     }
 
-    /**
-     * Submits it.
-     *
-     * @param connection to whom
-     * @param reader     makes the result of any answer
-     * @param <T>        the result
-     * @return completes on the event loop
-     */
+    /** Submits the request and decodes any response, including errors. The future completes on the event loop. */
     public <T> CompletableFuture<T> to(Connection connection, AnswerReader<T> reader) {
         CompletableFuture<T> result = new CompletableFuture<>();
         connection.submit(new Submitted<>(reader, result));
         return result;
     }
 
-    /**
-     * Submits it, and expects a success.
-     *
-     * @param connection to whom
-     * @param reader     makes the result of a success
-     * @param <T>        the result
-     * @return completes on the event loop
-     */
+    /** Submits the request and decodes a successful response; any other fails the future. */
     public <T> CompletableFuture<T> expect(Connection connection, AnswerReader<T> reader) {
         return to(connection, answer -> {
             if (answer.code() != 0) {
@@ -152,13 +100,8 @@ public final class Call {
         });
     }
 
-    /**
-     * Submits it, and expects a success that says no more.
-     *
-     * @param connection to whom
-     * @return completes on the event loop
-     */
-    @SuppressWarnings("NullAway") // the one value of Void
+    /** Submits the request and only checks for success. */
+    @SuppressWarnings("NullAway") // null is the only value of Void
     public CompletableFuture<Void> expect(Connection connection) {
         return expect(connection, answer -> null);
     }
@@ -216,9 +159,9 @@ public final class Call {
             } catch (TernMQException refusal) {
                 result.completeExceptionally(refusal);
                 return;
-            } catch (Throwable unreadable) { // whatever it is: nobody else would ever complete the result
+            } catch (Throwable unreadable) { // catch everything, or the future would never complete
                 result.completeExceptionally(
-                        new UnavailableException("cannot " + what + ": the answer cannot be read", unreadable));
+                        new UnavailableException("cannot " + what + ": malformed response", unreadable));
                 return;
             }
             result.complete(read);

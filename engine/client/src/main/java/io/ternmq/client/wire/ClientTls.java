@@ -19,12 +19,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 
-/** Encrypts connections. Thread-safe. */
+/** Creates the TLS handlers of client connections. Thread-safe. */
 final class ClientTls {
 
     private final SslContext context;
 
-    /** @throws IllegalArgumentException when a file is missing, or something else than it should be */
+    /** @throws IllegalArgumentException if a file is missing or invalid */
     ClientTls(Tls tls) {
         Stream.of(tls.trusted(), tls.certificate(), tls.key())
                 .flatMap(Optional::stream)

@@ -32,29 +32,29 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The way to one server. It connects when something is asked of it, and again when it was lost. What waits in the outbox when the event loop
- * comes round goes out together, and bundled where that is possible, so under load many requests share a frame and a system call, while a
- * single one goes out at once. A request that comes while a lost connection waits to connect again shares the fate of that try.
+ * The connection to one server. It connects on first use and reconnects after a loss. The event loop writes all queued
+ * requests together and batches them where possible, so under load many share a frame and a system call, while a lone
+ * request is sent immediately. A request submitted during the reconnect back-off fails if that attempt fails.
  *
- * <p>{@link #submit} and {@link #close} are for any thread; all else belongs to the event loop.
+ * <p>{@link #submit} and {@link #close} may be called from any thread; the rest is confined to the event loop.
  */
 public final class Connection {
 
     private static final Logger LOG = LoggerFactory.getLogger(Connection.class);
     private static final int ROUND_REQUESTS_MAX = 4_096;
     private static final int WRITE_BYTES = 64 * 1024;
-    /** While so many bundles are under way the next ones gather more, unless there is enough for one already. */
+    /** With this many batches in flight, further ones linger until they are large enough. */
     private static final int BUNDLES_UNDER_WAY = 4;
-    /** The same of those that nobody waits for. */
+    /** The same limit for batches whose callers do not wait. */
     private static final int PATIENT_BUNDLES_UNDER_WAY = 1;
 
     private static final int GATHERED_REQUESTS = 256;
     private static final int GATHERED_BYTES = 64 * 1024;
     private static final long TICK_MS = 20;
-    /** A server that makes no room for more bytes in so long is given up. */
+    /** The connection is closed if it stays unwritable for this long. */
     private static final long STALL_MS_MAX = 30_000;
 
-    /** A server that does not close its end in so long is not waited for. */
+    /** How long to wait for the server to close its side. */
     private static final long HANG_UP_MS_MAX = 1_000;
 
     private static final long NOT_STALLED = -1;
@@ -67,7 +67,7 @@ public final class Connection {
     private final AtomicInteger heldRequests = new AtomicInteger();
     private final AtomicLong heldBytes = new AtomicLong();
     private final InFlight inFlight = new InFlight();
-    /** Of this read. */
+    /** The responses of the current read cycle. */
     private final Queue<Answer> answers = new ArrayDeque<>();
 
     private final RequestWriter writer;
@@ -98,36 +98,23 @@ public final class Connection {
         this.writer = new RequestWriter(context.allocator(), context.newSigner());
     }
 
-    /**
-     * Where it leads.
-     *
-     * @return the server's address
-     */
     public HostPort address() {
         return address;
     }
 
-    /**
-     * Whether the server was given up because it said nothing, and has said nothing since. Any thread.
-     *
-     * @return false as well while nothing is known of it
-     */
+    /** Returns whether the connection was closed as unresponsive and nothing has been received since. Any thread. */
     boolean isSilent() {
         return silent;
     }
 
-    /**
-     * Asks something of the server.
-     *
-     * @param request is answered or fails, later or at once
-     */
+    /** Submits a request, which completes or fails later or immediately. */
     public void submit(Request request) {
         if (closed) {
             request.failed(closedFailure(request));
         } else if (!reserve(request.heldBytes())) {
             request.failed(
                     new BusyException("cannot " + request.what() + ": " + heldRequests + " requests with " + heldBytes
-                            + " bytes are under way to " + address + " (expected: at most "
+                            + " bytes are in flight to " + address + " (expected: at most "
                             + context.limits().requestsMax() + " with "
                             + context.limits().requestBytesMax() + " bytes)"));
         } else {
@@ -138,7 +125,7 @@ public final class Connection {
         }
     }
 
-    /** One request alone may be larger than the limit. */
+    /** Reserves in-flight capacity. A single request may exceed the byte limit. */
     private boolean reserve(int bytes) {
         if (heldRequests.incrementAndGet() > context.limits().requestsMax()) {
             heldRequests.decrementAndGet();
@@ -153,7 +140,6 @@ public final class Connection {
         return true;
     }
 
-    /** Sends what waits, once there is a connection. */
     private void drain() {
         drainIsDue.set(false);
         Channel open = channel;
@@ -196,7 +182,7 @@ public final class Connection {
         }
     }
 
-    /** There may be room again for what waits. */
+    /** Resumes writing when the channel becomes writable. */
     void writabilityChanged(Channel changed) {
         if (changed == channel && changed.isWritable()) {
             stalledSinceMs = NOT_STALLED;
@@ -212,7 +198,7 @@ public final class Connection {
         }
     }
 
-    /** Those whose time has come. */
+    /** Writes the batches that may not linger any longer. */
     private void writeBundles(Channel open, long nowMs) {
         boolean isEnough = gatheredRequests >= GATHERED_REQUESTS || gatheredBytes >= GATHERED_BYTES || closed;
         boolean mayGo = isEnough || bundlesUnderWay < BUNDLES_UNDER_WAY;
@@ -296,7 +282,7 @@ public final class Connection {
         }
     }
 
-    /** What has gathered goes out as soon as there is room for it. */
+    /** Writes lingering batches if the in-flight limits now allow it. */
     private void goOn() {
         Channel open = channel;
         if (open != null && !bundles.isEmpty()) {
@@ -328,21 +314,24 @@ public final class Connection {
     }
 
     private void expired(Request late) {
-        fail(late, Failures.unanswered(late, address, "did not answer within " + late.timeoutMs() + " ms", null));
+        fail(late, Failures.unanswered(late, address, "did not respond within " + late.timeoutMs() + " ms", null));
         Channel open = channel;
         if (open != null && late.readsBefore() == reads) {
             closeSilent(open);
         }
     }
 
-    /** A host that has gone says nothing, and without this would be written to until the system gives it up, a quarter of an hour later. */
+    /** Closes an unresponsive connection. TCP would take about 15 minutes to detect a dead host. */
     private void closeSilent(Channel open) {
-        LOG.debug("The {} is closed: the server says nothing", this);
+        LOG.debug("Closing the {}: the server is unresponsive", this);
         silent = true;
         ChannelFuture unused = open.close();
     }
 
-    /** Some bytes came, be it part of an answer. Callers are woken when all is read and what has gathered is on its way. */
+    /**
+     * Called after each read cycle, even for a partial response. Writes lingering batches first, then wakes the
+     * callers.
+     */
     void readSome() {
         reads++;
         silent = false;
@@ -368,7 +357,7 @@ public final class Connection {
     }
 
     private TernMQException notUnderstood(Request request, RuntimeException cause) {
-        return Failures.unanswered(request, address, "gave an answer that cannot be read", cause);
+        return Failures.unanswered(request, address, "sent a malformed response", cause);
     }
 
     private void connectSoon() {
@@ -398,9 +387,8 @@ public final class Connection {
     }
 
     /**
-     * Whether the connection was lost or could not be made, and has not been made since. Any thread.
-     *
-     * @return false before its first use
+     * Returns whether the connection was lost or the last connect failed, with no success since. False before first
+     * use. Any thread.
      */
     public boolean isBroken() {
         return broken;
@@ -416,7 +404,7 @@ public final class Connection {
         endWhenIdle();
     }
 
-    /** The connection is there, and encrypted if it shall be. */
+    /** Called once the connection is established, including any TLS handshake. */
     void connected(Channel open) {
         connecting = false;
         broken = false;
@@ -468,7 +456,7 @@ public final class Connection {
 
     private void keepAnswer(RemotingFrame frame) {
         Request request = inFlight.remove(frame.opaque());
-        if (request == null) { // it was given up
+        if (request == null) { // the request has already timed out or been cancelled
             frame.release();
         } else {
             release(request);
@@ -486,20 +474,19 @@ public final class Connection {
         }
     }
 
-    /** One bad request is no reason to lose the connection, and all that is under way on it. */
+    /** A bad request from the server must not close the connection and fail everything in flight. */
     private PushAnswer answerTo(RemotingFrame push) {
         try {
             return context.pushes().handle(this, push);
         } catch (RuntimeException unreadable) {
-            LOG.warn("A request {} of {} cannot be handled", push.code(), address, unreadable);
+            LOG.warn("Failed to handle request {} from {}", push.code(), address, unreadable);
             return PushAnswer.refused(ResponseCode.SYSTEM_ERROR, "the request cannot be handled: " + unreadable);
         }
     }
 
     /**
-     * Lets go: what can be asked again fails, sends are waited for, be it for a connection that is being made.
-     *
-     * @return completes when nothing is under way any more
+     * Closes gracefully: idempotent requests fail, while sends are awaited, even if the connection is still being
+     * established. The future completes when nothing is in flight.
      */
     CompletableFuture<Void> close() {
         closed = true;
@@ -507,7 +494,7 @@ public final class Connection {
         return ended;
     }
 
-    /** Fails what is left: nothing more will come, of a server or of an attempt to connect to one. */
+    /** Fails all remaining requests after the graceful close has timed out. */
     void giveUp() {
         context.execute(
                 loop,
@@ -517,7 +504,7 @@ public final class Connection {
                             request -> fail(
                                     request,
                                     Failures.unanswered(
-                                            request, address, "did not answer before the queue was closed", null)));
+                                            request, address, "did not respond before the queue was closed", null)));
                     failOutbox(this::closedFailure);
                 },
                 () -> {});
@@ -550,8 +537,8 @@ public final class Connection {
     }
 
     /**
-     * Says that no more comes, and lets the server close: if this end did, what the server has not read yet would be thrown away where
-     * something that it sent crosses the close.
+     * Half-closes and lets the server close. A full close could cause a TCP reset that discards data the server has
+     * not read yet.
      */
     private void hangUp(Channel open) {
         ChannelFuture unusedEnd = open.closeFuture().addListener(gone -> ended.complete(null));
@@ -573,7 +560,7 @@ public final class Connection {
         return new ClosedException("cannot " + request.what() + ": the queue is closed");
     }
 
-    /** Whose answers nobody waits for any more. */
+    /** Fails the queued idempotent requests, whose responses are no longer needed. */
     private void failQuestions() {
         Queue<Request> rest = new ArrayDeque<>();
         Request request;

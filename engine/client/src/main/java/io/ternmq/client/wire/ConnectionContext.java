@@ -23,10 +23,10 @@ import java.util.concurrent.TimeUnit;
 import org.agrona.concurrent.NanoClock;
 import org.jspecify.annotations.Nullable;
 
-/** What all connections share. Thread-safe. */
+/** The state shared by all connections. Thread-safe. */
 final class ConnectionContext {
 
-    /** So much may lie in a channel, which nobody counts there; the rest waits in the outbox, where it is counted. */
+    /** Limits the channel's buffer; further requests wait in the outbox, where they count towards the limits. */
     private static final WriteBufferWaterMark WRITTEN_BYTES = new WriteBufferWaterMark(512 * 1024, 1024 * 1024);
 
     private final Transport transport;
@@ -47,7 +47,7 @@ final class ConnectionContext {
         this.startNs = clock.nanoTime();
     }
 
-    /** Milliseconds since the beginning, which no change of the computer's time moves. */
+    /** Returns monotonic milliseconds since creation. */
     long nowMs() {
         return TimeUnit.NANOSECONDS.toMillis(clock.nanoTime() - startNs);
     }
@@ -106,12 +106,11 @@ final class ConnectionContext {
         return out.writeBytes(answer.body());
     }
 
-    /** No connection is made any more. */
     void close() {
         names.close();
     }
 
-    /** Runs it there, or does the other thing when the event loops have ended. */
+    /** Runs a task on the event loop, or runs the fallback if the loop has shut down. */
     void execute(EventLoop loop, Runnable task, Runnable ifEnded) {
         try {
             loop.execute(task);

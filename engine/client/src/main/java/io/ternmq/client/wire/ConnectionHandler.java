@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Tells a connection what its channel does. One a channel. */
+/** Forwards the events of one channel to its connection. */
 final class ConnectionHandler extends ChannelInboundHandlerAdapter {
 
     private static final Logger LOG = LoggerFactory.getLogger(ConnectionHandler.class);
@@ -42,9 +42,9 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** A server in plain text hangs up without a word. */
+    /** A plaintext server just closes the connection, without a TLS alert. */
     private static SSLException refusal(Throwable cause) {
-        return cause instanceof SSLException told ? told : new SSLException("closed before it was encrypted", cause);
+        return cause instanceof SSLException told ? told : new SSLException("connection closed during the TLS handshake", cause);
     }
 
     @Override
@@ -52,7 +52,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
         connection.received((RemotingFrame) message);
     }
 
-    /** Comes also when the bytes that were read are no whole frame. */
+    /** Also fires after a partial frame. */
     @Override
     public void channelReadComplete(ChannelHandlerContext ctx) {
         connection.readSome();
@@ -73,7 +73,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
         if (cause == null) {
             cause = failure;
         }
-        LOG.debug("The {} fails", connection, failure);
+        LOG.debug("Error on the {}", connection, failure);
         ChannelFuture unused = ctx.close();
     }
 }

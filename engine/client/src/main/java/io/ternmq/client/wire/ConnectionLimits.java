@@ -3,14 +3,13 @@ package io.ternmq.client.wire;
 import io.ternmq.protocol.remoting.WireLimits;
 
 /**
- * What a connection may hold, and how long it waits.
+ * The limits and timeouts of a connection.
  *
- * @param requestsMax      requests under way or waiting to be written; more are refused as busy
- * @param requestBytesMax  their bytes
- * @param frames           what the server may make us hold
- * @param connectTimeoutMs how long making the connection may take
- * @param backOffMsMin     how long to wait after a first failure to connect
- * @param backOffMsMax     how long at most, after several
+ * @param requestsMax requests in flight or queued; further ones are rejected as busy
+ * @param requestBytesMax the total size of those requests
+ * @param frames the limits on inbound frames
+ * @param backOffMsMin the reconnect delay after the first failure
+ * @param backOffMsMax the maximum reconnect delay
  */
 public record ConnectionLimits(
         int requestsMax,
@@ -20,13 +19,12 @@ public record ConnectionLimits(
         long backOffMsMin,
         long backOffMsMax) {
 
-    /** An answer may hold 32 messages of 4 MiB when a server is that generous. */
+    /** A response may contain 32 messages of 4 MiB. */
     private static final int ANSWER_BYTES_MAX = 136 * 1024 * 1024;
 
     private static final int HEADER_BYTES_MAX = 1024 * 1024;
     private static final int FIELDS_MAX = 256;
 
-    /** The defaults. */
     public static final ConnectionLimits DEFAULT = new ConnectionLimits(
             32_768,
             64L * 1024 * 1024,
@@ -35,7 +33,6 @@ public record ConnectionLimits(
             100,
             1_000);
 
-    /** Checks the ranges. */
     public ConnectionLimits {
         check("requestsMax", requestsMax);
         check("requestBytesMax", requestBytesMax);

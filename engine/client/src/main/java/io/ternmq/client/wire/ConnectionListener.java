@@ -1,19 +1,11 @@
 package io.ternmq.client.wire;
 
-/** Is told what becomes of connections, on their event loops: must not block. */
+/** Receives connection events on the connection's event loop. Must not block. */
 public interface ConnectionListener {
 
-    /**
-     * It can be used, for the first time or again: the server knows nothing of this client yet.
-     *
-     * @param connection which
-     */
+    /** Called after each connect or reconnect. The server has no state for this client yet. */
     void opened(Connection connection);
 
-    /**
-     * It was lost. It opens again when something is asked of it.
-     *
-     * @param connection which
-     */
+    /** Called when the connection is lost. The next request reopens it. */
     void lost(Connection connection);
 }

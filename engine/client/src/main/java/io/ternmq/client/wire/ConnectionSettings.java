@@ -5,12 +5,11 @@ import io.ternmq.Tls;
 import java.util.Optional;
 
 /**
- * How connections are made.
+ * The settings of all connections.
  *
- * @param ioThreads   event loops
- * @param limits      what each may hold
- * @param credentials who signs; empty to sign nothing
- * @param tls         how they are encrypted; empty for plain text
+ * @param ioThreads the number of event loops
+ * @param credentials empty to send unsigned requests
+ * @param tls empty for plaintext
  */
 public record ConnectionSettings(
         int ioThreads, ConnectionLimits limits, Optional<Credentials> credentials, Optional<Tls> tls) {}

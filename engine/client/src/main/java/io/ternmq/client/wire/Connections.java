@@ -21,7 +21,7 @@ import org.agrona.concurrent.NanoClock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** All connections of one open queue, and its event loops. Thread-safe. */
+/** The connections and event loops of one client instance. Thread-safe. */
 public final class Connections implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(Connections.class);
@@ -34,11 +34,9 @@ public final class Connections implements AutoCloseable {
     private volatile boolean closed;
 
     /**
-     * Starts the event loops. Connections are made when they are needed.
+     * Starts the event loops. Connections are opened lazily.
      *
-     * @param settings how
-     * @param clock    measures how long things take
-     * @throws IllegalArgumentException when the certificates cannot be used
+     * @throws IllegalArgumentException if the certificates are invalid
      */
     public Connections(ConnectionSettings settings, NanoClock clock) {
         NettyLogging.keepDebugOffUnconfiguredConsoles();
@@ -47,40 +45,23 @@ public final class Connections implements AutoCloseable {
         this.context = new ConnectionContext(transport, settings, tls, clock);
     }
 
-    /**
-     * Has somebody told what becomes of connections.
-     *
-     * @param listener is told of each
-     */
     public void listen(ConnectionListener listener) {
         context.listeners().add(listener);
     }
 
-    /**
-     * Has requests of servers taken.
-     *
-     * @param code    which
-     * @param handler by whom
-     */
+    /** Registers the handler for a request code sent by servers. */
     public void on(int code, PushHandler handler) {
         context.pushes().on(code, handler);
     }
 
-    /**
-     * Wakes those who wait for answers.
-     *
-     * @return the same for all connections
-     */
     public Wakeups wakeups() {
         return context.wakeups();
     }
 
     /**
-     * The connection to an address.
+     * Returns the connection to an address, always the same object.
      *
-     * @param address where
-     * @return always the same one
-     * @throws ClosedException when all are closed
+     * @throws ClosedException if the client is closed
      */
     public Connection to(HostPort address) {
         Connection known = byAddress.get(address);
@@ -88,10 +69,8 @@ public final class Connections implements AutoCloseable {
     }
 
     /**
-     * Whether a server was given up because it said nothing, and has said nothing since.
-     *
-     * @param address where
-     * @return false as well for one that was never asked
+     * Returns whether the server's connection was closed as unresponsive and nothing has been received since. False
+     * for a server that was never contacted.
      */
     public boolean isSilent(HostPort address) {
         Connection known = byAddress.get(address);
@@ -105,22 +84,14 @@ public final class Connections implements AutoCloseable {
         return new Connection(context, address, transport.group().next());
     }
 
-    /**
-     * Those that were ever asked for.
-     *
-     * @return a copy
-     */
     public Collection<Connection> all() {
         return List.copyOf(byAddress.values());
     }
 
     /**
-     * Does something later, on an event loop: it must not block.
+     * Schedules a non-blocking task on an event loop and returns an action that cancels it.
      *
-     * @param delay 0 or more
-     * @param task  what
-     * @return cancels it
-     * @throws ClosedException when all is closed
+     * @throws ClosedException if the client is closed
      */
     public Runnable schedule(Duration delay, Runnable task) {
         EventLoop loop = transport.group().next();
@@ -132,7 +103,10 @@ public final class Connections implements AutoCloseable {
         }
     }
 
-    /** Closes all connections; what waits fails, sends that are under way come to their end. Must not be called on an event loop. */
+    /**
+     * Closes all connections: in-flight sends are awaited and other requests fail. On an event loop it returns without
+     * waiting.
+     */
     @Override
     public void close() {
         closed = true;
@@ -147,7 +121,7 @@ public final class Connections implements AutoCloseable {
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException | TimeoutException late) {
-            LOG.warn("Not all connections came to their end within {} ms", END_MS_MAX, late);
+            LOG.warn("Not all connections closed within {} ms", END_MS_MAX, late);
         }
         byAddress.values().forEach(Connection::giveUp);
         endLoops().awaitUninterruptibly(END_MS_MAX);

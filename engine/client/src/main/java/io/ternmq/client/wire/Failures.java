@@ -15,17 +15,15 @@ import java.util.concurrent.CompletionException;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
-/** What goes wrong, as the API says it. */
+/** Maps error responses and network failures to the API's exceptions. */
 public final class Failures {
 
     private Failures() {}
 
     /**
-     * Says what a refusal means.
+     * Maps an error response to an exception.
      *
-     * @param what   was asked for, completing "cannot …"
-     * @param answer not a success
-     * @return never null
+     * @param what the operation, completing "cannot …"
      */
     public static TernMQException refused(String what, RemotingFrame answer) {
         String message = "cannot " + what + ": " + firstLine(answer.remark()) + " (code " + answer.code() + ')';
@@ -48,29 +46,23 @@ public final class Failures {
         };
     }
 
-    /** RocketMQ's brokers put a stack trace behind it. */
+    /** RocketMQ's brokers append a stack trace to the remark. */
     private static String firstLine(@Nullable String remark) {
-        return remark == null
-                ? "refused"
+        return remark == null ? "rejected"
                 : remark.lines()
                         .filter(line -> !line.isBlank())
                         .findFirst()
                         .map(String::strip)
-                        .orElse("refused");
+                        .orElse("rejected");
     }
 
-    /**
-     * What a stage failed with.
-     *
-     * @param failure perhaps wrapped by the stages behind it
-     * @return without the wrapping
-     */
+    /** Unwraps a CompletionException. */
     public static Throwable cause(Throwable failure) {
         Throwable cause = failure.getCause();
         return failure instanceof CompletionException && cause != null ? cause : failure;
     }
 
-    /** The request was written, and no answer came. */
+    /** Returns the exception for a request that was written but got no response. */
     static TernMQException unanswered(Request request, HostPort address, String why, @Nullable Throwable cause) {
         String message = "cannot " + request.what() + ": " + address + ' ' + why;
         return request.isRepeatable()
@@ -78,7 +70,7 @@ public final class Failures {
                 : new OutcomeUnknownException(message, cause);
     }
 
-    /** The request was never written. */
+    /** Returns the exception for a request that was never written. */
     static TernMQException unreachable(Request request, HostPort address, @Nullable Throwable cause) {
         String why = cause == null || cause.getMessage() == null ? "" : ": " + reason(cause, cause.getMessage());
         String hint = "";
@@ -91,7 +83,7 @@ public final class Failures {
                 "cannot " + request.what() + ": cannot connect to " + address + why + hint, cause);
     }
 
-    /** What the operating system says, without the address and the name of the system call. */
+    /** Extracts the operating system's error text, without the address and the system call. */
     private static String reason(Throwable cause, String message) {
         if (cause instanceof UnknownHostException) {
             return "there is no host of this name";

@@ -6,17 +6,17 @@ import org.agrona.collections.Int2ObjectHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What was written and is not answered yet, with its deadlines. For one event loop.
+ * The requests that await a response, with their deadlines. Confined to one event loop.
  *
- * <p>Answers mostly come long before their deadline, so no order of deadlines is kept: all requests are looked at when the earliest of them may have come, which
- * under steady traffic is once in a time-out.
+ * <p>Responses usually arrive long before the deadline, so deadlines are not sorted. All requests are scanned when the
+ * earliest deadline may have passed, which under steady traffic is once per timeout period.
  */
 final class InFlight {
 
     private static final long NEVER = Long.MAX_VALUE;
 
     private final Int2ObjectHashMap<Request> byOpaque = new Int2ObjectHashMap<>();
-    /** No deadline comes before this. */
+    /** A lower bound on all deadlines. */
     private long earliestDeadlineMs = NEVER;
 
     private int lastOpaque;
@@ -26,7 +26,7 @@ final class InFlight {
         return byOpaque.isEmpty();
     }
 
-    /** Whether nothing is under way but requests that the server was asked to wait with. */
+    /** Returns whether only long polls are in flight. */
     boolean isWaitingOnly() {
         return waitingCount == byOpaque.size();
     }
@@ -50,7 +50,7 @@ final class InFlight {
         return removed;
     }
 
-    /** Takes out what is too late. */
+    /** Removes the requests that have timed out. */
     void expire(long nowMs, Consumer<Request> late) {
         if (nowMs >= earliestDeadlineMs) {
             earliestDeadlineMs = NEVER;
@@ -66,7 +66,6 @@ final class InFlight {
         return false;
     }
 
-    /** Takes some out. */
     void drainIf(Predicate<Request> condition, Consumer<Request> each) {
         for (Request request : byOpaque.values().toArray(new Request[0])) {
             if (condition.test(request)) {

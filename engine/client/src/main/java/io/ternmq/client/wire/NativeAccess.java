@@ -2,10 +2,10 @@ package io.ternmq.client.wire;
 
 import io.netty.util.NettyRuntime;
 
-/** Whether native libraries can be loaded without the JVM printing warnings to the application's console. */
+/** Detects whether native libraries can be loaded without a JVM warning on the application's console. */
 final class NativeAccess {
 
-    /** From this version on it warns, unless it is started with {@code --enable-native-access}. */
+    /** From this Java version on, the JVM warns unless started with {@code --enable-native-access}. */
     private static final int WARNS_SINCE = 24;
 
     private NativeAccess() {}
@@ -15,7 +15,7 @@ final class NativeAccess {
             return true;
         }
         try {
-            // Java 17, for which this is compiled, does not have the method.
+            // Reflection, because the method does not exist in Java 17, the compilation target.
             Module netty = NettyRuntime.class.getModule();
             return (boolean) Module.class.getMethod("isNativeAccessEnabled").invoke(netty);
         } catch (ReflectiveOperationException unknown) {

@@ -12,21 +12,21 @@ import java.util.Iterator;
 import org.slf4j.LoggerFactory;
 
 /**
- * Logback without a configuration prints all from DEBUG on, and Netty tells sixty lines about the JVM there before the first message is sent. Who has
- * configured Logback gets what was asked for.
+ * Silences Netty's DEBUG output if Logback is unconfigured. Logback's default logs everything from DEBUG up, which
+ * prints sixty lines about the JVM before the first send. An explicit configuration is left alone.
  */
 final class NettyLogging {
 
     private NettyLogging() {}
 
-    /** To be called before Netty is used. */
+    /** Must be called before Netty is used. */
     static void keepDebugOffUnconfiguredConsoles() {
         try {
             if (LoggerFactory.getILoggerFactory() instanceof LoggerContext logback) {
                 keepDebugOff(logback);
             }
         } catch (LinkageError otherLogging) {
-            // Logback is not there.
+            // Logback is not on the class path.
         }
     }
 
@@ -37,7 +37,7 @@ final class NettyLogging {
         }
     }
 
-    /** Only Logback's own default writes with this layout. */
+    /** Only Logback's default configuration uses this layout. */
     private static boolean isUnconfigured(LoggerContext logback) {
         Iterator<Appender<ILoggingEvent>> appenders =
                 logback.getLogger(Logger.ROOT_LOGGER_NAME).iteratorForAppenders();

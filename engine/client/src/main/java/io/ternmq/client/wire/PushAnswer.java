@@ -3,37 +3,25 @@ package io.ternmq.client.wire;
 import io.ternmq.protocol.remoting.ResponseCode;
 
 /**
- * What a server is told that asked something of this client.
+ * The client's response to a request from a server.
  *
- * @param code   one of {@link ResponseCode}
- * @param remark why not; empty when all is well
- * @param body   what it wanted to know; often nothing
+ * @param code one of {@link ResponseCode}
+ * @param remark the error text; empty on success
+ * @param body often empty
  */
-@SuppressWarnings("ArrayRecordComponent") // written once, never compared
+@SuppressWarnings("ArrayRecordComponent") // instances are never compared
 public record PushAnswer(int code, String remark, byte[] body) {
 
     private static final byte[] NO_BODY = {};
 
-    /** It was done, and there is nothing to tell. */
+    /** Success, without a body. */
     public static final PushAnswer DONE = of(NO_BODY);
 
-    /**
-     * Tells it.
-     *
-     * @param body what it wanted to know
-     * @return the answer
-     */
     public static PushAnswer of(byte[] body) {
         return new PushAnswer(ResponseCode.SUCCESS, "", body);
     }
 
-    /**
-     * Says why it was not done.
-     *
-     * @param code   one of {@link ResponseCode}
-     * @param remark why
-     * @return the answer
-     */
+    /** Returns an error response with one of the codes in {@link ResponseCode}. */
     public static PushAnswer refused(int code, String remark) {
         return new PushAnswer(code, remark, NO_BODY);
     }

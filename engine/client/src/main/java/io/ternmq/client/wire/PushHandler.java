@@ -2,16 +2,15 @@ package io.ternmq.client.wire;
 
 import io.ternmq.protocol.remoting.RemotingFrame;
 
-/** Takes what servers ask of clients. */
+/** Handles requests that servers send to the client. */
 @FunctionalInterface
 public interface PushHandler {
 
     /**
-     * Takes one request, on the event loop of the connection: must not block.
+     * Handles one request on the connection's event loop. Must not block.
      *
-     * @param from    where it came from
-     * @param request valid until the method returns
-     * @return the answer; not sent where none is wanted
+     * @param request valid only during the call
+     * @return the response, which is discarded for a one-way request
      */
     PushAnswer handle(Connection from, RemotingFrame request);
 }

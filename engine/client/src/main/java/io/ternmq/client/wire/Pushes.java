@@ -5,7 +5,7 @@ import io.ternmq.protocol.remoting.ResponseCode;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Who takes what servers ask. Thread-safe. */
+/** Dispatches requests from servers by request code. Thread-safe. */
 final class Pushes implements PushHandler {
 
     private final Map<Integer, PushHandler> handlers = new ConcurrentHashMap<>();
@@ -20,7 +20,7 @@ final class Pushes implements PushHandler {
         return handler == null
                 ? PushAnswer.refused(
                         ResponseCode.REQUEST_CODE_NOT_SUPPORTED,
-                        "TernMQ's client cannot be asked that (request " + request.code() + ")")
+                        "not supported by TernMQ's client (request " + request.code() + ")")
                 : handler.handle(from, request);
     }
 }

@@ -5,8 +5,9 @@ import io.ternmq.protocol.remoting.RemotingFrame;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Something that is asked of a server. One of {@link #answered} and {@link #failed} is called, once; neither may block. All
- * methods but the getters run on the event loop of the connection, {@link #failed} also on the thread that submits.
+ * A request to a server. Exactly one of {@link #answered} and {@link #failed} is called, once; neither may block. All
+ * methods except the getters run on the connection's event loop; {@link #failed} may also run on the submitting
+ * thread.
  */
 public abstract class Request {
 
@@ -15,109 +16,64 @@ public abstract class Request {
     private long readsBefore;
     private @Nullable Bundle gatheredIn;
 
-    /**
-     * What it is, completing "cannot …".
-     *
-     * @return for messages to people
-     */
+    /** Describes the operation, completing "cannot …" in error messages. */
     protected abstract String what();
 
-    /**
-     * How many bytes it holds, about.
-     *
-     * @return counted against the connection's limit
-     */
+    /** Returns the approximate size, which counts towards the connection's limit. */
     protected abstract int heldBytes();
 
-    /**
-     * How long the answer may take once it is written.
-     *
-     * @return in milliseconds, 1 or more
-     */
+    /** Returns the positive response timeout, counted from when the request is written. */
     protected abstract long timeoutMs();
 
-    /**
-     * Whether doing it twice is as good as once, so that a lost answer leaves nothing unknown.
-     *
-     * @return false where the loss of an answer matters
-     */
+    /** Returns whether the request is idempotent. If not, a lost response means an unknown outcome. */
     protected boolean isRepeatable() {
         return true;
     }
 
-    /**
-     * Whether the server was asked to wait for something before it answers.
-     *
-     * @return false as a rule
-     */
+    /** Returns whether the request is a long poll. */
     protected boolean isWaiting() {
         return false;
     }
 
-    /**
-     * Whether nobody answers it. {@link #answered} is then called with null when it has been written.
-     *
-     * @return false as a rule
-     */
+    /** Returns whether the request has no response. {@link #answered} is then called with null once it is written. */
     protected boolean isOneWay() {
         return false;
     }
 
-    /**
-     * Writes the frame.
-     *
-     * @param out where to; the request begins and ends its frame itself
-     */
+    /** Writes the complete frame, including the calls to begin and end. */
     protected abstract void write(RequestWriter out);
 
     /**
-     * Takes the answer.
+     * Handles the response.
      *
-     * @param answer valid until the method returns; null when there is none to a request that is one-way
+     * @param answer valid only during the call; null for a one-way request
      */
     protected abstract void answered(@Nullable RemotingFrame answer);
 
-    /**
-     * Takes that there is no answer.
-     *
-     * @param failure why
-     */
+    /** Handles a failure to obtain a response. */
     protected abstract void failed(TernMQException failure);
 
-    /**
-     * How many requests it stands for.
-     *
-     * @return 1, but for bundles
-     */
+    /** Returns the number of original requests: 1 unless this is a batch. */
     protected int count() {
         return 1;
     }
 
-    /**
-     * With which others it may go out as one.
-     *
-     * @return equal for those that may; null when it goes alone
-     */
+    /** Returns the key under which requests may be merged, or null if this one is never batched. */
     protected @Nullable Object bundleKey() {
         return null;
     }
 
     /**
-     * Which bundle it must not overtake, when it goes alone: what gathers for this key is written before it.
-     *
-     * @return a {@link #bundleKey} of others; null when it may overtake any
+     * Returns the {@link #bundleKey} of a pending batch that must be written before this unbatched request, or null if
+     * order does not matter.
      */
     protected @Nullable Object comesBehind() {
         return null;
     }
 
-    /**
-     * Begins a bundle with this request, which has a {@link #bundleKey}.
-     *
-     * @return takes more of the same key
-     */
+    /** Starts a batch with this request, which must have a {@link #bundleKey}. */
     protected Bundle bundle() {
-        throw new IllegalStateException(what() + ": goes alone");
+        throw new IllegalStateException(what() + ": cannot be batched");
     }
 
     final int opaque() {
@@ -128,7 +84,7 @@ public abstract class Request {
         opaque = newOpaque;
     }
 
-    /** When it will have waited for too long, by the clock of its connection. */
+    /** Returns the deadline on the connection's clock. */
     final long deadlineMs() {
         return deadlineMs;
     }
@@ -137,7 +93,7 @@ public abstract class Request {
         deadlineMs = newDeadlineMs;
     }
 
-    /** How often something had been read from the server when it was written. */
+    /** Returns the connection's read count at the time this request was written. */
     final long readsBefore() {
         return readsBefore;
     }
@@ -146,7 +102,7 @@ public abstract class Request {
         readsBefore = count;
     }
 
-    /** The bundle that it went out as, and so counts for the next ones to wait; null for none. */
+    /** Returns the batch that this request carries, for counting batches in flight; null if none. */
     final @Nullable Bundle gatheredIn() {
         return gatheredIn;
     }

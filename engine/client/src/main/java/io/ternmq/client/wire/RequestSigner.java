@@ -10,8 +10,8 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * Signs requests as RocketMQ's access control wants it: HMAC-SHA1 over the values of all fields, in the order of their names, and the
- * body. For one event loop.
+ * Signs requests for RocketMQ's ACL: HMAC-SHA1 over all field values, sorted by name, followed by the body. Confined
+ * to one event loop.
  */
 final class RequestSigner {
 

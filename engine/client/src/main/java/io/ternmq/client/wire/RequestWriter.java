@@ -11,8 +11,8 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes requests, one behind the other, into a buffer that grows: {@code begin, field …, end}. With credentials each is signed. For
- * one event loop.
+ * Appends request frames to a growing buffer: {@code begin, field …, end}. Signs them if there are credentials.
+ * Confined to one event loop.
  */
 public final class RequestWriter {
 
@@ -23,28 +23,19 @@ public final class RequestWriter {
     private final @Nullable RequestSigner signer;
     private final RemotingFrameEncoder encoder = new RemotingFrameEncoder();
     private final UnsafeBuffer view = new UnsafeBuffer(0, 0);
-    /** What is signed; empty without a signer. */
+    /** The fields to sign; empty without a signer. */
     private final Map<String, String> signed = new TreeMap<>();
 
     private @Nullable ByteBuf buffer;
     private int opaque;
     private boolean oneWay;
 
-    /** A body that is written where it is to be, without being copied first. */
+    /** A body that writes itself directly into the output buffer, avoiding a copy. */
     public interface Body {
 
-        /**
-         * How long it is.
-         *
-         * @return bytes
-         */
         int length();
 
-        /**
-         * Writes all of it.
-         *
-         * @param out has room
-         */
+        /** Writes the whole body into a buffer that has enough space. */
         void writeTo(ByteBuf out);
     }
 
@@ -59,10 +50,8 @@ public final class RequestWriter {
     }
 
     /**
-     * Begins a frame. Codes that do not fit the two bytes of a binary header go in one of JSON.
-     *
-     * @param code one of {@link io.ternmq.protocol.remoting.RequestCode}
-     * @return this
+     * Begins a frame for a {@link io.ternmq.protocol.remoting.RequestCode}. Codes that do not fit the binary header's
+     * two bytes use a JSON header.
      */
     public RequestWriter begin(int code) {
         HeaderFormat format = code > Short.MAX_VALUE ? HeaderFormat.JSON : HeaderFormat.BINARY;
@@ -75,13 +64,6 @@ public final class RequestWriter {
         return this;
     }
 
-    /**
-     * Adds a field.
-     *
-     * @param name  ASCII
-     * @param value a number
-     * @return this
-     */
     public RequestWriter field(String name, long value) {
         encoder.field(name, value);
         if (signer != null) {
@@ -91,11 +73,8 @@ public final class RequestWriter {
     }
 
     /**
-     * Adds a field.
-     *
-     * @param name  ASCII
-     * @param value a text; an empty one is left out, as RocketMQ reads none there and would check the signature of another text
-     * @return this
+     * Adds a field with an ASCII name. An empty value is omitted, because RocketMQ reads it as absent and would
+     * compute a different signature.
      */
     public RequestWriter field(String name, String value) {
         if (value.isEmpty()) {
@@ -108,13 +87,7 @@ public final class RequestWriter {
         return this;
     }
 
-    /**
-     * Adds a field.
-     *
-     * @param name ASCII
-     * @param utf8 a text in UTF-8; an empty one is left out
-     * @return this
-     */
+    /** Adds a field with a UTF-8 value. An empty value is omitted. */
     public RequestWriter field(String name, byte[] utf8) {
         if (utf8.length == 0) {
             return this;
@@ -127,16 +100,10 @@ public final class RequestWriter {
         return this;
     }
 
-    /** Ends a frame without a body. */
     public void end() {
         end(NO_BODY);
     }
 
-    /**
-     * Ends a frame.
-     *
-     * @param body all of it is copied
-     */
     public void end(byte[] body) {
         if (signer != null) {
             sign(signer, body);
@@ -146,11 +113,6 @@ public final class RequestWriter {
         out.writeBytes(body);
     }
 
-    /**
-     * Ends a frame.
-     *
-     * @param body written at once
-     */
     public void end(Body body) {
         if (signer != null) {
             ByteBuf whole = Unpooled.buffer(body.length());
@@ -171,7 +133,7 @@ public final class RequestWriter {
         return buffer == null ? 0 : buffer.readableBytes();
     }
 
-    /** Hands over what was written since the last time; null when that is nothing. */
+    /** Transfers ownership of the buffered bytes to the caller; null if there are none. */
     @Nullable
     ByteBuf take() {
         ByteBuf taken = buffer;

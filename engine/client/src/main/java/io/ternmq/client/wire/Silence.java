@@ -6,18 +6,18 @@ import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Has a server that says nothing for a while asked whether it is still there. A host that lost its power or its network closes no connection,
- * and who waits for messages would wait for it until the wait ends. For one event loop.
+ * Pings a server that has been idle while requests are in flight. A host that loses power or network does not close
+ * its connections, so a long poll would otherwise wait for its full timeout. Confined to one event loop.
  */
 final class Silence {
 
-    /** So long may a server say nothing that owes an answer. */
+    /** The idle time before a ping while a normal request is in flight. */
     static final long OWING_MS_MAX = 1_000;
 
-    /** The same of one that was only asked for messages that may still come. */
+    /** The idle time before a ping while only long polls are in flight. */
     static final long WAITING_MS_MAX = 5_000;
 
-    /** Event loops answer this, so it takes no longer on a server that is busy, or whose disk is slow. */
+    /** The ping timeout. The server's event loops respond to it, so load or a slow disk does not delay it. */
     static final long ANSWER_MS_MAX = 1_500;
 
     private static final byte[] NO_SUBSCRIPTION = "{}".getBytes(StandardCharsets.UTF_8);
@@ -30,18 +30,21 @@ final class Silence {
         this.connection = connection;
     }
 
-    /** The server has said something, or owes nothing until now. */
+    /** Restarts the idle timer, after a read or when the first request goes in flight. */
     void begin(long nowMs) {
         sinceMs = nowMs;
         isAsked = false;
     }
 
-    /** To be called now and then while the server owes something. A question that is not answered in time ends the connection, as any does. */
+    /**
+     * Called periodically while requests are in flight. A ping that times out closes the connection, like any other
+     * request.
+     */
     void look(long nowMs, boolean isWaitingOnly) {
         if (!isAsked && nowMs - sinceMs >= (isWaitingOnly ? WAITING_MS_MAX : OWING_MS_MAX)) {
             isAsked = true;
             CompletableFuture<Integer> unused = new Call(
-                            RequestCode.CHECK_CLIENT_CONFIG, "see whether the server is there", ANSWER_MS_MAX)
+                            RequestCode.CHECK_CLIENT_CONFIG, "ping the server", ANSWER_MS_MAX)
                     .body(NO_SUBSCRIPTION)
                     .to(connection, RemotingFrame::code);
         }

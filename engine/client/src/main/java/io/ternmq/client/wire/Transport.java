@@ -13,15 +13,13 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import java.util.concurrent.ThreadFactory;
 
 /**
- * How bytes get in and out: native epoll where it is there, the JDK's selector elsewhere.
+ * The Netty transport: native epoll if available, otherwise NIO.
  *
- * @param group       the event loops, daemon threads
- * @param channelType what connects
- * @param allocator   for all buffers
+ * @param group the event loops, on daemon threads
  */
 record Transport(EventLoopGroup group, Class<? extends Channel> channelType, ByteBufAllocator allocator) {
 
-    /** By the classes that Netty 4.1 and 4.2 both have: which of them is there is the application's choice. */
+    /** Uses only classes common to Netty 4.1 and 4.2, because the application chooses the version. */
     @SuppressWarnings("deprecation")
     static Transport open(int threads) {
         ThreadFactory factory = new DefaultThreadFactory("tern-client", true);

@@ -1,14 +1,12 @@
 /**
- * Connections to servers: one for each address, used by all threads, many requests under way at a time.
- *
+ * Multiplexed connections: one per server address, shared by all threads, with many requests in flight.
  * <pre>
- *   any thread                         event loop of the connection
- *   Request ──► Connection.submit ──►  outbox ── Bundle ──► RequestWriter ──► bytes
- *                                      InFlight (opaque → Request, deadlines)
- *   Request.answered / failed  ◄────── ConnectionHandler ◄── RemotingFrame ◄── bytes
- *   PushHandler                ◄──────  (what the server asks)
+ *   any thread                  event loop of the connection
+ *   Request ──► submit ──────►  outbox ── batching ──► RequestWriter ──► bytes
+ *                               InFlight (opaque → Request, deadlines)
+ *   response or failure  ◄───── ConnectionHandler ◄── RemotingFrame ◄── bytes
+ *   PushHandler          ◄───── (requests from the server)
  * </pre>
- *
  * Start at {@link io.ternmq.client.wire.Connection}.
  */
 @NullMarked

@@ -235,7 +235,7 @@ class ConnectionTest {
         connection.submit(new Stumbling(failure));
         CompletableFuture<String> next = ask(connection, "next", TIMEOUT_MS);
 
-        assertThat(failure.join()).contains("cannot stand in", "gave an answer that cannot be read");
+        assertThat(failure.join()).contains("cannot stand in", "sent a malformed response");
         assertThat(next.join()).isEqualTo("next");
         assertThat(server.connected()).isOne();
     }

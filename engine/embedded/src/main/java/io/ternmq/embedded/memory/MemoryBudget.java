@@ -3,7 +3,7 @@ package io.ternmq.embedded.memory;
 import java.io.IOException;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** How much all files of one queue may hold. Thread-safe. */
+/** Limits the total size of one queue's files. Thread-safe. */
 final class MemoryBudget {
 
     private final long bytesMax;
@@ -13,11 +13,11 @@ final class MemoryBudget {
         this.bytesMax = bytesMax;
     }
 
-    /** @throws IOException when there is no room, like a full disk */
+    /** @throws IOException if the quota is exceeded, like a full disk */
     void take(long count) throws IOException {
         if (bytes.addAndGet(count) > bytesMax) {
             bytes.addAndGet(-count);
-            throw new IOException("memory: " + bytesMax + " bytes are full (expected: room; see the setting 'memory')");
+            throw new IOException("memory: " + bytesMax + " bytes are full (expected: free space; see the setting 'memory')");
         }
     }
 

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 
-/** A folder in memory. Its files hold at most the given number of bytes together. Thread-safe. */
+/** An in-memory directory with a limit on the total size of its files. Thread-safe. */
 public final class MemoryDirectory implements LogDirectory {
 
     private final ConcurrentSkipListMap<String, MemoryFile> files = new ConcurrentSkipListMap<>();
@@ -24,10 +24,9 @@ public final class MemoryDirectory implements LogDirectory {
     }
 
     /**
-     * Begins empty.
+     * Creates an empty directory.
      *
-     * @param bytesMax what its files, and those of its children, hold at most
-     * @return a folder
+     * @param bytesMax the maximum total size of its files, including subdirectories
      */
     public static MemoryDirectory of(long bytesMax) {
         return new MemoryDirectory(new MemoryBudget(bytesMax));
@@ -82,7 +81,7 @@ public final class MemoryDirectory implements LogDirectory {
 
     @Override
     public void force() {
-        // there is nothing behind memory
+        // nothing to fsync
     }
 
     @Override
@@ -90,7 +89,7 @@ public final class MemoryDirectory implements LogDirectory {
         return budget.leftBytes();
     }
 
-    /** As the setting is called that says how much there is. */
+    /** Returns the name of the setting that limits the space. */
     @Override
     public String space() {
         return "memory";

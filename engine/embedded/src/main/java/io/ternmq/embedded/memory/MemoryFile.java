@@ -9,8 +9,8 @@ import java.util.function.IntFunction;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * A file in memory, made of pages. Thread-safe as the interface asks for: reads and writes go on at the same time, changes of the size
- * are one at a time; what is mapped is mapped before it is written.
+ * An in-memory file made of pages. Thread-safe as the interface requires: reads and writes run concurrently, and size
+ * changes are serialized. A region must be mapped before it is written.
  */
 final class MemoryFile implements StorageFile {
 
@@ -21,8 +21,8 @@ final class MemoryFile implements StorageFile {
     private volatile Content content = new Content(new ByteBuffer[0], 0);
     private boolean released;
 
-    /** What a file is at one moment: the bytes in its pages may change, pages and size do not. */
-    @SuppressWarnings("ArrayRecordComponent") // never compared, never changed
+    /** A snapshot of the file: the bytes in its pages may change, but the pages and size do not. */
+    @SuppressWarnings("ArrayRecordComponent") // never compared or modified
     private record Content(ByteBuffer[] pages, long sizeBytes) {
 
         ByteBuffer page(long at) {
@@ -38,7 +38,7 @@ final class MemoryFile implements StorageFile {
         this(budget, ByteBuffer::allocateDirect);
     }
 
-    /** @param memory gives as many bytes as it is asked for, all zero */
+    /** @param memory allocates a zeroed buffer of the given size */
     MemoryFile(MemoryBudget budget, IntFunction<ByteBuffer> memory) {
         this.budget = budget;
         this.memory = memory;
@@ -62,7 +62,7 @@ final class MemoryFile implements StorageFile {
     @Override
     public void write(ByteBuffer src, long at) throws IOException {
         if (!src.hasRemaining()) {
-            return; // as on a disk, where nothing does not make a file longer
+            return; // as on disk, an empty write does not extend the file
         }
         long next = at;
         Content now = grown(at + src.remaining());
@@ -77,7 +77,7 @@ final class MemoryFile implements StorageFile {
 
     @Override
     public void force() {
-        // there is nothing behind memory
+        // nothing to fsync
     }
 
     @Override
@@ -99,7 +99,7 @@ final class MemoryFile implements StorageFile {
         }
     }
 
-    /** The region is one piece of memory: the pages of what is mapped are cut from it. */
+    /** A region must be contiguous, so the mapped pages are replaced by slices of one buffer. */
     @Override
     public synchronized MappedRegion map(long at, int length) throws IOException {
         Content now = grown(at + length);
@@ -117,10 +117,10 @@ final class MemoryFile implements StorageFile {
 
     @Override
     public void close() {
-        // stays until it is deleted
+        // the content stays until the file is deleted
     }
 
-    /** It was deleted. Who has it open goes on with its pages, which no longer count. */
+    /** Called on deletion. Open handles can still use the pages, which no longer count against the quota. */
     synchronized void release() {
         giveBack(content.pages().length);
         released = true;
@@ -163,8 +163,7 @@ final class MemoryFile implements StorageFile {
             return memory.apply(bytes);
         } catch (OutOfMemoryError e) {
             throw new IOException(
-                    "memory: the process has none left for " + bytes + " bytes (expected: room; see the setting"
-                            + " 'memory' and the JVM's -XX:MaxDirectMemorySize)",
+                    "memory: the process cannot allocate " + bytes + " bytes (expected: free memory; see the setting 'memory' and the JVM's " + "-XX:MaxDirectMemorySize)",
                     e);
         }
     }
@@ -182,12 +181,12 @@ final class MemoryFile implements StorageFile {
     private record MemoryRegion(UnsafeBuffer buffer) implements MappedRegion {
         @Override
         public void force() {
-            // there is nothing behind memory
+            // nothing to fsync
         }
 
         @Override
         public void close() {
-            // belongs to the file
+            // the memory belongs to the file
         }
     }
 }

@@ -1,4 +1,4 @@
-/** A folder that lives in memory, for queues that are gone with their process. */
+/** An in-memory log directory, for queues that do not outlive their process. */
 @NullMarked
 package io.ternmq.embedded.memory;
 

@@ -7,17 +7,18 @@ import io.ternmq.protocol.message.ReservedProperties;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 
-/** The properties of a message in the log: those of the sender, and those that say what it said otherwise. */
+/**
+ * Converts a message to log properties: its user properties, plus system properties for keys, tag, ordering group,
+ * lane and priority.
+ */
 public final class SentProperties {
 
     private SentProperties() {}
 
     /**
-     * What the sender said, which does not include the id.
+     * Passes each property except the message id to the sink.
      *
-     * @param message the message
-     * @param sink    takes names and values
-     * @throws InvalidRequestException when one has a reserved name, or a character that cannot be stored
+     * @throws InvalidRequestException if a property has a reserved name or a character that cannot be stored
      */
     public static void forEachSaid(Message message, BiConsumer<String, String> sink) {
         if (!message.keys().isEmpty()) {
@@ -46,12 +47,12 @@ public final class SentProperties {
     private static void check(String name, String value) {
         if (ReservedProperties.contains(name)) {
             throw new InvalidRequestException(
-                    "property: '" + name + "' (expected: a name that the queue does not use)");
+                    "property: '" + name + "' (expected: a name that is not reserved)");
         }
         String unused = checked("property '" + checked("property", name) + "'", value);
     }
 
-    /** These characters stand between properties in the log. */
+    /** Rejects the characters that separate properties in the log. */
     private static String checked(String what, String text) {
         if (hasSeparator(text)) {
             throw new InvalidRequestException(what + ": '" + shown(text)

@@ -14,16 +14,12 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Records of the log as messages. Thread-safe. */
+/** Converts log records to API messages. Thread-safe. */
 public final class StoredMessages {
 
     private final String broker;
 
-    /**
-     * Reads for one shard.
-     *
-     * @param broker its name in partitions
-     */
+    /** @param broker the broker name to report in partitions */
     public StoredMessages(String broker) {
         this.broker = broker;
     }
@@ -31,9 +27,8 @@ public final class StoredMessages {
     /**
      * Copies a message out of a record.
      *
-     * @param record   where it lies; not kept
-     * @param attempt  which attempt to handle it this is, from 1 on
-     * @return the message
+     * @param record not retained
+     * @param attempt the delivery attempt, starting at 1
      */
     public StoredMessage of(MessageRecord record, int attempt) {
         Map<String, String> all = new LinkedHashMap<>();

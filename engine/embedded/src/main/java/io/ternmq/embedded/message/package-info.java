@@ -1,4 +1,4 @@
-/** Messages of the API as records of the log, and back. */
+/** Converts API messages to and from log records. */
 @NullMarked
 package io.ternmq.embedded.message;
 

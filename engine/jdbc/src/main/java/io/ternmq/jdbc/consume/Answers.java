@@ -9,12 +9,12 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * What processes say of messages whose partition is another one's by now, for its new owner to look at. Immutable; on the thread of whoever has
- * the connection.
+ * Stores acks, nacks and lease extensions for messages whose partition has moved to another process, so that the new
+ * owner can apply them. Immutable; runs on the thread that holds the connection.
  */
 final class Answers {
 
-    /** Until when a message is out of sight that is done. */
+    /** The {@code untilMs} value of an acknowledged message. */
     static final long DONE = Long.MAX_VALUE;
 
     private final Dialect dialect;
@@ -24,14 +24,14 @@ final class Answers {
     }
 
     /**
-     * What somebody said.
+     * A late outcome.
      *
-     * @param untilMs nobody gets the message before; {@link #DONE}
-     * @param attempt how often it was handed out
+     * @param untilMs the message is invisible until then, or {@link #DONE}
+     * @param attempt the delivery count
      */
     record Answer(long untilMs, int attempt) {}
 
-    /** The last word counts. */
+    /** Replaces any earlier outcome. */
     void put(Connection connection, int group, int part, long pos, Answer answer) throws SQLException {
         String delete = dialect.sql("DELETE FROM tern_answered WHERE grp = ? AND part = ? AND pos = ?");
         try (PreparedStatement statement = connection.prepareStatement(delete)) {
@@ -70,7 +70,7 @@ final class Answers {
         return answers;
     }
 
-    /** Forgets what is said of messages that are done for good. */
+    /** Deletes the outcomes of messages before the given offset. */
     void forget(Connection connection, int group, int part, long before) throws SQLException {
         String delete = dialect.sql("DELETE FROM tern_answered WHERE grp = ? AND part = ? AND pos < ?");
         try (PreparedStatement statement = connection.prepareStatement(delete)) {

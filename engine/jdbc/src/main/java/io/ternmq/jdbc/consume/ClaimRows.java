@@ -13,7 +13,10 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** The rows that say how groups stand, and whose partitions are. Immutable; on the thread of whoever has the connection. */
+/**
+ * Accesses the rows that hold each group's progress and partition ownership. Immutable; runs on the thread that holds
+ * the connection.
+ */
 final class ClaimRows {
 
     private final Dialect dialect;
@@ -23,15 +26,15 @@ final class ClaimRows {
     }
 
     /**
-     * Whose a partition is.
+     * The ownership of a partition.
      *
-     * @param owner a process; empty for nobody
-     * @param epoch rises with each owner, and with each reset
-     * @param done  the first position that is not done
+     * @param owner the owning process, if any
+     * @param epoch incremented on each change of owner and on each reset
+     * @param done the committed offset
      */
     record Claim(Optional<String> owner, long epoch, long done) {}
 
-    /** @return by partition */
+    /** Returns a group's claims by partition id. */
     Map<Integer, Claim> of(Connection connection, int group) throws SQLException {
         Map<Integer, Claim> claims = new HashMap<>();
         String select = dialect.sql("SELECT part, owner, epoch, done FROM $progress WHERE grp = ?");
@@ -49,14 +52,18 @@ final class ClaimRows {
     }
 
     /**
-     * How a group stood when its partition was claimed.
+     * A group's state at the time its partition was claimed.
      *
-     * @param note    as it was noted last
-     * @param notedMs when
+     * @param note the last checkpoint
+     * @param notedMs when it was written
      */
     record Claimed(ClaimNote note, long notedMs) {}
 
-    /** Claims a partition that is nobody's, or that of a process which is silent. @return null when it is somebody's */
+    /**
+     * Claims a partition that has no owner or whose owner's heartbeat has expired.
+     *
+     * @return null if another process owns it
+     */
     @Nullable
     Claimed claim(Connection connection, int group, int part, long begin, String process) throws SQLException {
         put(connection, group, part, begin);
@@ -102,7 +109,7 @@ final class ClaimRows {
         }
     }
 
-    /** Lets a partition go, unless it has gone already. */
+    /** Releases a partition, unless its epoch has changed. */
     void release(Connection connection, int group, int part, long epoch) throws SQLException {
         dialect.gather(connection, group, part);
         String update = dialect.sql(
@@ -115,7 +122,7 @@ final class ClaimRows {
         }
     }
 
-    /** Puts a group somewhere. An owner finds that its claim is over, and begins there anew. */
+    /** Sets a group's committed offset. The epoch change fences the current owner, which restarts from that offset. */
     void set(Connection connection, int group, int part, long done) throws SQLException {
         put(connection, group, part, done);
         String update = dialect.sql("UPDATE tern_claim SET done = ?, mark = ?, open = '', epoch = epoch + 1,"
@@ -129,7 +136,7 @@ final class ClaimRows {
         }
     }
 
-    /** @return the first positions that are not done, by partition */
+    /** Returns the committed offsets by partition. */
     Map<Partition, Long> done(Connection connection, int group) throws SQLException {
         Map<Partition, Long> done = new HashMap<>();
         String select = dialect.sql("SELECT t.name, p.no, c.done FROM $progress c JOIN tern_part p ON p.id = c.part"
@@ -165,7 +172,7 @@ final class ClaimRows {
         return positions;
     }
 
-    /** Has messages have their effect again, as {@code once} tells. */
+    /** Clears the deduplication rows from an offset on, so that {@code once} processes those messages again. */
     void forgetEffects(Connection connection, int group, int part, long from) throws SQLException {
         dialect.deleteUnlocked(
                 connection,

@@ -32,22 +32,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Which partitions this process has for its groups. Each process computes the same shares, takes what is free up to its own, and gives away what is
- * above it. Any thread may call the public and package-private methods; what is private runs on the session's thread.
+ * Assigns partitions to this process for its groups. Every process computes the same shares, claims free partitions up
+ * to its share, and revokes any above it. Non-private methods are thread-safe; private ones run on the session thread.
  */
 public final class Claims {
 
     private static final Logger LOG = LoggerFactory.getLogger(Claims.class);
 
-    /** Who has less than its share looks again after so long: another process will give something away. */
+    /** A process below its share retries after this delay, by when another process will have released partitions. */
     private static final Duration HUNGRY = Duration.ofSeconds(1);
 
-    /** So long handlers may still work on what a partition had that is given away. */
+    /** How long handlers may keep working on the messages of a revoked partition. */
     private static final long GIVING_MS_MAX = 5_000;
 
     private static final Duration GIVING_LOOK = Duration.ofMillis(50);
     private static final int NOTES_MAX = 256;
-    /** An application that ends while its database is away does not wait longer. */
+    /** Bounds the shutdown time while the database is unreachable. */
     private static final long LEAVING_SECONDS_MAX = 5;
 
     private final Session session;
@@ -68,15 +68,8 @@ public final class Claims {
     private record Member(Processes.Joined joined, Runnable events) {}
 
     /**
-     * Owns nothing yet.
-     *
-     * @param session   has a connection of its own
-     * @param dialect   of the database
-     * @param topics    know partitions
-     * @param log       knows where they end
-     * @param processes know who is there
-     * @param beatEvery how often this process says that it is there
-     * @param made      makes what consumers share, given how to ask for notes
+     * @param session has a dedicated connection
+     * @param made creates the context shared by consumers, given a callback that requests a checkpoint
      */
     Claims(
             Session session,
@@ -96,7 +89,7 @@ public final class Claims {
         this.parts = made.apply(this::noteSoon);
     }
 
-    /** Begins to beat and to note. */
+    /** Starts the periodic heartbeat and checkpoint. */
     void start() {
         parts.time().later(beatEvery, this::beatAgain);
         parts.time().later(pace.pause(), this::noteAgain);
@@ -105,7 +98,7 @@ public final class Claims {
     private void beatAgain() {
         if (!closed) {
             CompletableFuture<Boolean> unused = beat().exceptionally(failure -> {
-                LOG.warn("The database did not hear that this process is there: {}", failure.toString());
+                LOG.warn("Failed to write the heartbeat to the database, retrying: {}", failure.toString());
                 return false;
             });
             parts.time().later(beatEvery, this::beatAgain);
@@ -119,24 +112,24 @@ public final class Claims {
         }
     }
 
-    /** Names what a group has of a topic here. */
     private static String key(String group, String topic) {
         return group + ' ' + topic;
     }
 
     /**
-     * Has a member consume.
+     * Adds a member to a group.
      *
-     * @param of what it wants of which topics
-     * @return what it has, by topic, once its partitions are claimed
-     * @throws io.ternmq.InvalidRequestException when another member has another filter; where that is in another process, the future fails with it
+     * @param of the member's filter for each topic
+     * @return its state by topic, once partitions are claimed
+     * @throws io.ternmq.InvalidRequestException if another local member has a different filter; for a member in
+     *     another process, the future fails with this exception
      */
     CompletableFuture<Map<String, GroupTopic>> join(
             Group group, MemberTerms.Mode mode, String name, Map<String, Filter> of, Runnable events) {
         Map<String, String> filters = new HashMap<>();
         of.forEach((topic, filter) -> filters.put(topic, FilterText.of(filter)));
         Processes.Joined member = new Processes.Joined(group.name(), mode, name, filters);
-        return session.ask("looking who is in group '" + group.name() + "'", connection -> {
+        return session.ask("listing the members of group '" + group.name() + "'", connection -> {
                     processes.look(connection);
                     return requireSameFilters(member);
                 })
@@ -170,7 +163,7 @@ public final class Claims {
         }
         return beat().thenApply(beaten -> {
             try {
-                requireSameFilters(member); // two that join at once see one another here, and both are refused
+                requireSameFilters(member); // two members that join concurrently see each other here, and both are rejected
             } catch (InvalidRequestException refused) {
                 leave(member.name(), mine);
                 throw refused;
@@ -180,7 +173,7 @@ public final class Claims {
         });
     }
 
-    /** Has a member consume no longer. What it held stays held until its time is over. */
+    /** Removes a member. Its in-flight messages stay invisible until their leases expire. */
     void leave(String name, Map<String, GroupTopic> of) {
         members.remove(name);
         List<GroupTopic> over = new ArrayList<>();
@@ -200,7 +193,7 @@ public final class Claims {
                     return true;
                 })
                 .exceptionally(failure -> {
-                    LOG.warn("Partitions could not be given back; others get them after a while", failure);
+                    LOG.warn("Failed to release partitions; other processes take them over after the heartbeat timeout", failure);
                     return false;
                 });
         tellOthers(name);
@@ -214,7 +207,7 @@ public final class Claims {
         over.close();
     }
 
-    /** @return who is in a group, in order */
+    /** Returns the sorted member names of a group. */
     List<String> membersOf(String group) {
         Set<String> names = processes.othersIn(group);
         members.values().stream()
@@ -224,9 +217,9 @@ public final class Claims {
         return List.copyOf(names);
     }
 
-    /** As {@link #membersOf}, after a look at who is there. */
+    /** Like {@link #membersOf}, but refreshes the list of processes first. */
     CompletableFuture<List<String>> members(String group) {
-        return session.ask("looking who is in '" + group + "'", connection -> {
+        return session.ask("listing the members of '" + group + "'", connection -> {
             processes.look(connection);
             return membersOf(group);
         });
@@ -244,11 +237,10 @@ public final class Claims {
         return members.values().stream().map(Member::joined).toList();
     }
 
-    // ---- who owns what
-    // ------------------------------------------------------------------------------------------------------
+    // ---- partition ownership
 
     CompletableFuture<Boolean> beat() {
-        return session.ask("saying that this process is there", this::beat);
+        return session.ask("writing the heartbeat", this::beat);
     }
 
     private boolean beat(Connection connection) throws SQLException {
@@ -258,7 +250,7 @@ public final class Claims {
         boolean isHungry = false;
         for (GroupTopic each : consumed.values()) {
             isHungry |= balance(connection, each);
-            each.serve(); // it hands nothing out while the database is silent
+            each.serve(); // delivery is paused while heartbeats fail
         }
         if (isHungry && !closed) {
             parts.time().later(HUNGRY, () -> {
@@ -277,14 +269,14 @@ public final class Claims {
         return others;
     }
 
-    /** @return whether something should be ours that is another one's still */
+    /** Returns whether this process is still below its share. */
     private boolean balance(Connection connection, GroupTopic mine) throws SQLException {
         List<Part> all = mine.all();
         Map<Integer, ClaimRows.Claim> claims = rows.of(connection, mine.group().id());
         mine.epochs().forEach((part, epoch) -> {
             ClaimRows.Claim claim = claims.get(part);
             if (claim == null || claim.epoch() != epoch) {
-                mine.lost(part); // reset, deleted, or taken while this process stood still
+                mine.lost(part); // reset, deleted, or taken over while this process was paused
             }
         });
         List<String> sharing = processes.sharing(mine.group().name(), mine.topic());
@@ -339,7 +331,7 @@ public final class Claims {
     }
 
     private void lookAtGiven(GroupTopic mine) {
-        CompletableFuture<Boolean> unused = session.ask("giving partitions away", connection -> {
+        CompletableFuture<Boolean> unused = session.ask("revoking partitions", connection -> {
                     long nowMs = parts.time().nowMs();
                     boolean isLeft = false;
                     for (Map.Entry<Integer, Boolean> given : mine.givenAway().entrySet()) {
@@ -362,33 +354,32 @@ public final class Claims {
                 });
     }
 
-    /** What is in hand is noted as held until its time is over, so that the next owner leaves it alone. */
+    /** In-flight messages are checkpointed with their leases, so that the next owner does not redeliver them early. */
     private void release(Connection connection, GroupTopic mine, int part) throws SQLException {
         ClaimNote last = mine.lastNote(part);
         if (last != null) {
-            mine.lost(part); // from here on its messages are answered by way of the database
+            mine.lost(part); // from here on, its messages are acknowledged through the database
             if (dialect.note(connection, List.of(last))[0]) {
                 rows.release(connection, last.group(), part, last.epoch());
             }
         }
     }
 
-    // ---- how groups stand
-    // ---------------------------------------------------------------------------------------------------
+    // ---- group progress
 
     private void noteSoon() {
         if (!isNoting.getAndSet(true)) {
             CompletableFuture<Boolean> unused = noted().exceptionally(failure -> {
                 isNoting.set(false);
-                LOG.warn("What is done could not be noted; trying again: {}", failure.toString());
+                LOG.warn("Failed to checkpoint consumer progress, retrying: {}", failure.toString());
                 return false;
             });
         }
     }
 
-    /** @return completes when the database knows what is done */
+    /** Completes once the current progress is stored in the database. */
     CompletableFuture<Boolean> noted() {
-        return session.ask("noting what is done", connection -> {
+        return session.ask("checkpointing consumer progress", connection -> {
             isNoting.set(false);
             pace.begin(parts.time().nowMs());
             for (GroupTopic each : consumed.values()) {
@@ -420,13 +411,7 @@ public final class Claims {
         }
     }
 
-    /**
-     * How far a group has come.
-     *
-     * @param group     which group
-     * @param partition in which partition
-     * @return the first position that is not done; empty when it never consumed it
-     */
+    /** Returns a group's committed offset; empty if it has never consumed the partition. */
     CompletableFuture<OptionalLong> committed(String group, Partition partition) {
         return committed(group).thenApply(done -> {
             Long offset = done.get(partition);
@@ -434,13 +419,13 @@ public final class Claims {
         });
     }
 
-    /** @return how far a group has come, by partition */
+    /** Returns a group's committed offsets by partition. */
     CompletableFuture<Map<Partition, Long>> committed(String group) {
         return noted().thenCompose(noted -> topics.findGroup(group))
                 .thenCompose(found -> found.isEmpty()
                         ? CompletableFuture.completedFuture(Map.of())
                         : session.ask(
-                                "looking how far '" + group + "' is",
+                                "reading the committed offsets of '" + group + "'",
                                 connection -> rows.done(connection, found.get().id())));
     }
 
@@ -454,25 +439,19 @@ public final class Claims {
                                         rows.positions(connection, found.get().id())));
     }
 
-    /**
-     * Puts a group somewhere.
-     *
-     * @param group   which group; is made when it is missing
-     * @param offsets what it consumes next
-     * @return completes when it is so
-     */
+    /** Sets the offsets that a group consumes next, creating the group if needed. */
     CompletableFuture<Void> commit(String group, Map<Partition, Long> offsets) {
         return set(group, offsets, false);
     }
 
-    /** As {@link #commit}, and has messages from there on have their effect again. */
+    /** Like {@link #commit}, but also clears deduplication from those offsets on. */
     CompletableFuture<Void> reset(String group, Map<Partition, Long> offsets) {
         return set(group, offsets, true);
     }
 
     private CompletableFuture<Void> set(String group, Map<Partition, Long> offsets, boolean isAgain) {
         return topics.madeGroup(group)
-                .thenCompose(found -> session.ask("keeping how far '" + group + "' is", connection -> {
+                .thenCompose(found -> session.ask("committing the offsets of '" + group + "'", connection -> {
                     for (Map.Entry<Partition, Long> each : offsets.entrySet()) {
                         int part = topics.part(each.getKey()).id();
                         rows.set(connection, found.id(), part, each.getValue());
@@ -487,7 +466,7 @@ public final class Claims {
                 .thenAccept(done -> {});
     }
 
-    /** Gives all partitions back. */
+    /** Releases all partitions. */
     void close() {
         closed = true;
         CompletableFuture<Boolean> leaving = session.ask("leaving", connection -> {
@@ -501,7 +480,7 @@ public final class Claims {
             boolean unused =
                     leaving.orTimeout(LEAVING_SECONDS_MAX, TimeUnit.SECONDS).join();
         } catch (CompletionException e) {
-            LOG.warn("Partitions could not be given back; others get them after a while: {}", e.toString());
+            LOG.warn("Failed to release partitions; other processes take them over after the heartbeat timeout: {}", e.toString());
         }
         consumed.values().forEach(GroupTopic::close);
     }

@@ -7,16 +7,16 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.function.BiFunction;
 
-/** The times that consuming goes by. Thread-safe. */
+/** The clocks and timeouts used for consumption. Thread-safe. */
 final class ConsumeTime {
 
-    /** After so many beats that did not come a process has lost its partitions. */
+    /** A process loses its partitions after this many missed heartbeats. */
     private static final int BEATS_MISSED_MAX = 4;
 
-    /** So long after something failed it is tried again. */
+    /** The delay before retrying after a failure. */
     static final Duration REST = Duration.ofSeconds(1);
 
-    /** A message that is put off for longer is not kept in memory. */
+    /** A message whose retry is delayed for longer is evicted from memory. */
     static final Duration KEPT = Duration.ofSeconds(10);
 
     private final DatabaseClock clock;
@@ -24,7 +24,7 @@ final class ConsumeTime {
     private final BiFunction<Duration, Runnable, Scheduled> schedule;
     private final Duration beat;
 
-    /** @param beat how often this process says that it is there */
+    /** @param beat the heartbeat interval */
     ConsumeTime(
             DatabaseClock clock,
             InstantSource process,
@@ -44,12 +44,12 @@ final class ConsumeTime {
         return process.instant();
     }
 
-    /** @return for how long a process counts as present after it has said so */
+    /** Returns how long a process counts as alive after a heartbeat. */
     Duration lease() {
         return beat.multipliedBy(BEATS_MISSED_MAX);
     }
 
-    /** Whether this process has lately said that it is there, so that its partitions are its own for a while. */
+    /** Returns whether the last heartbeat is recent enough that this process still owns its partitions. */
     boolean isSure() {
         return clock.silentMs() < beat.multipliedBy(BEATS_MISSED_MAX - 1).toMillis();
     }

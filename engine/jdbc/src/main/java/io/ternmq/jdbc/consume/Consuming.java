@@ -28,7 +28,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
 
-/** The door to consuming: makes members, and tells how far groups are. Thread-safe. */
+/** The entry point for consumption: creates group members and reports group progress. Thread-safe. */
 public final class Consuming implements AutoCloseable {
 
     private final Topics topics;
@@ -38,19 +38,14 @@ public final class Consuming implements AutoCloseable {
     private final AtomicInteger memberNumber = new AtomicInteger();
 
     /**
-     * What it works with.
+     * The engine's components.
      *
-     * @param reading  reads, and looks up single messages
-     * @param noting   notes how groups stand
-     * @param dialect  of the database
-     * @param topics   know partitions
-     * @param log      reads the log
-     * @param tail     brings new messages
+     * @param reading the session for reads and single-message lookups
+     * @param noting the session for checkpoints and heartbeats
      * @param appender stores dead letters
-     * @param waiting  stores what is sent back
-     * @param clock    the database's
-     * @param process  this process's own clock
-     * @param schedule does something later
+     * @param waiting stores messages that are sent back for retry
+     * @param clock the database clock
+     * @param process the local clock
      */
     public record Parts(
             Session reading,
@@ -66,11 +61,10 @@ public final class Consuming implements AutoCloseable {
             BiFunction<Duration, Runnable, Scheduled> schedule) {}
 
     /**
-     * Begins to say that this process is there.
+     * Starts the heartbeat.
      *
-     * @param parts   what it works with
-     * @param process names this process among all that there ever were
-     * @param beat    how often it says so
+     * @param process a unique id of this process; never reused
+     * @param beat the heartbeat interval
      */
     public Consuming(Parts parts, String process, Duration beat) {
         this.topics = parts.topics();
@@ -98,10 +92,8 @@ public final class Consuming implements AutoCloseable {
     /**
      * Joins a group.
      *
-     * @param engine is asked where topics end, for who begins with the latest
-     * @param terms  which group, and how
-     * @param events told when members come and go
-     * @return completes when this is a member
+     * @param engine provides the end offsets for a group that starts at the latest message
+     * @param events notified when members join or leave
      */
     public CompletableFuture<GroupMember> join(Engine engine, MemberTerms terms, Runnable events) {
         Map<String, Predicate<MessageRow>> wanted = new HashMap<>();
@@ -118,70 +110,39 @@ public final class Consuming implements AutoCloseable {
                         .thenApply(taken -> new JdbcMember(name, group, terms, claims, failed, taken, wanted)));
     }
 
-    /**
-     * How far a group has come.
-     *
-     * @param group     which group
-     * @param partition in which partition
-     * @return empty when it never consumed it
-     */
+    /** Returns a group's committed offset; empty if it has never consumed the partition. */
     public CompletableFuture<OptionalLong> committed(String group, Partition partition) {
         return claims.committed(group, partition);
     }
 
-    /**
-     * Keeps how far a group has come.
-     *
-     * @param group   which group
-     * @param offsets what it consumes next
-     * @return completes when it is kept
-     */
+    /** Commits the offsets that a group consumes next. */
     public CompletableFuture<Void> commit(String group, Map<Partition, Long> offsets) {
         return claims.commit(group, offsets);
     }
 
-    /**
-     * How far a group has come everywhere.
-     *
-     * @param group which group
-     * @return by partition, where it has consumed something
-     */
+    /** Returns a group's committed offset for each partition that it has consumed. */
     public CompletableFuture<Map<Partition, Long>> committed(String group) {
         return claims.committed(group);
     }
 
     /**
-     * The progress of a group, with the messages that it acknowledged out of order.
-     *
-     * @param group its name
-     * @return by partition, where it has consumed something
+     * Returns a group's position, including out-of-order acknowledgements, for each partition that it has consumed.
      */
     public CompletableFuture<Map<Partition, GroupPosition>> positions(String group) {
         return claims.positions(group);
     }
 
-    /**
-     * Who is in a group, in all processes.
-     *
-     * @param group which group
-     * @return names in order
-     */
+    /** Returns the sorted names of a group's members in all processes. */
     public CompletableFuture<List<String>> members(String group) {
         return claims.members(group);
     }
 
-    /**
-     * Sends a group somewhere, as an operator does: what it handled before has its effect again.
-     *
-     * @param group   which group
-     * @param offsets what it consumes next
-     * @return completes when it is so
-     */
+    /** Resets a group's offsets and clears deduplication, so that messages are processed again. */
     public CompletableFuture<Void> reset(String group, Map<Partition, Long> offsets) {
         return claims.reset(group, offsets);
     }
 
-    /** Gives all partitions back, and says that this process is gone. */
+    /** Releases all partitions and deregisters this process. */
     @Override
     public void close() {
         claims.close();

@@ -19,10 +19,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Brings messages that could not be handled where they belong. Thread-safe. */
+/** Routes failed messages to the retry or dead-letter topic. Thread-safe. */
 final class FailedMessages {
 
-    /** As on a server. */
+    /** The same limit as on a server. */
     private static final int REASON_CHARS_MAX = 300;
 
     private final Topics topics;
@@ -37,7 +37,7 @@ final class FailedMessages {
         this.clock = clock;
     }
 
-    /** @param attemptsMax as its consumer says; counts where it is more than its group's */
+    /** @param attemptsMax the consumer's limit; applies only if it exceeds the group's */
     boolean isTriedTooOften(StoredMessage message, Group group, int attemptsMax) {
         return message.attempt() >= Math.max(attemptsMax, group.attempts());
     }
@@ -51,7 +51,7 @@ final class FailedMessages {
                 .thenAccept(placed -> {});
     }
 
-    /** The reason is left out where it would make the properties too long. */
+    /** The reason is omitted if it would make the properties too long. */
     private NewMessage copy(StoredMessage message, Map<String, String> own, String reason) {
         if (reason.isBlank()) {
             return Drafts.again(message, own);
@@ -67,7 +67,7 @@ final class FailedMessages {
         }
     }
 
-    /** Has it come again, to whoever of the group reads the topic of what was sent back. */
+    /** Schedules redelivery through the group's retry topic. */
     CompletableFuture<Void> sendBack(StoredMessage message, Group group, Duration delay, String reason) {
         Origin origin = (Origin) message.origin();
         Map<String, String> own = Map.of(

@@ -4,14 +4,14 @@ import io.ternmq.Filter;
 import java.util.Arrays;
 import java.util.stream.Collectors;
 
-/** Filters as texts that are the same for what is wanted by the same messages. */
+/** The canonical text form of filters, for comparison. */
 final class FilterText {
 
     private static final String SQL = "SQL ";
 
     private FilterText() {}
 
-    /** @return the same for filters that name the same tags in another order */
+    /** Returns a text that does not depend on the order of the tags. */
     static String of(Filter filter) {
         return filter.kind() == Filter.Kind.SQL
                 ? SQL + filter.expression()

@@ -10,10 +10,9 @@ import java.util.List;
  */
 public record GroupPosition(long next, List<Long> unacked) {
 
-    /** Of a group that has consumed nothing. */
+    /** The position of a group that has consumed nothing. */
     public static final GroupPosition START = new GroupPosition(0, List.of());
 
-    /** Copies the list. */
     public GroupPosition {
         unacked = List.copyOf(unacked);
     }

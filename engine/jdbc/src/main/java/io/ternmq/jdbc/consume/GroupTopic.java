@@ -33,8 +33,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What a group has of a topic in this process: the partitions that it owns, and who waits for messages. To take, acknowledge, keep and put back
- * costs no statement. Thread-safe: all state is guarded by this; futures are completed outside of it.
+ * A group's state for one topic in this process: the owned partitions and the pending receives. Receive, ack, lease
+ * extension and nack run no SQL statement. Thread-safe: all state is guarded by {@code this}, and futures are
+ * completed outside the lock.
  */
 final class GroupTopic {
 
@@ -43,12 +44,12 @@ final class GroupTopic {
     private static final int READ_COUNT = 256;
     private static final int AHEAD_COUNT_MAX = 512;
 
-    /** Of all partitions together, but for one read of each that has nothing left. */
+    /** The prefetch limit for all partitions together; a partition with an empty buffer may still read once. */
     private static final long AHEAD_BYTES_MAX = 16 << 20;
 
     private static final int LOOKED_UP_MAX = 64;
 
-    /** Who has taken something will soon take more: it is read meanwhile. */
+    /** Prefetching continues for this long after a receive, since another one is likely to follow. */
     private static final long TAKES_ON_MS = 500;
 
     private final Group group;
@@ -63,15 +64,11 @@ final class GroupTopic {
     private long wakesAtMs = Long.MAX_VALUE;
 
     /**
-     * What all of them share.
+     * The components shared by all instances.
      *
-     * @param topics  know where partitions are
-     * @param tail    brings messages
-     * @param reading looks up single ones
-     * @param log     reads them
-     * @param answers what other processes said
-     * @param time    the database's, and how to do something later
-     * @param notes   are asked for when a mark is reached
+     * @param reading the session for single-message lookups
+     * @param answers late acknowledgements from other processes
+     * @param notes requests a checkpoint when a delivery limit is reached
      */
     record Parts(
             Topics topics,
@@ -82,14 +79,14 @@ final class GroupTopic {
             ConsumeTime time,
             Runnable notes) {}
 
-    /** Somebody who waits for messages. */
+    /** A pending receive. */
     private record Taking(
             TakeRequest request,
             Predicate<MessageRow> wanted,
             boolean ordered,
             CompletableFuture<List<LeasedMessage>> result) {}
 
-    /** A partition that belongs to this process. */
+    /** A partition owned by this process. */
     private final class Owned implements LogTail.Reading {
         final Progress progress;
         boolean isGivenAway;
@@ -101,7 +98,7 @@ final class GroupTopic {
             this.part = part;
         }
 
-        /** As it is known now; as it was, where its topic is deleted. */
+        /** Returns the current partition metadata, or the last known one if the topic was deleted. */
         Part part() {
             Topic known = parts.topics().remembered(topic);
             int no = part.partition().id();
@@ -132,7 +129,7 @@ final class GroupTopic {
         }
     }
 
-    /** @param filter what its members here want of the topic */
+    /** @param filter the filter shared by the local members */
     GroupTopic(Group group, String topic, Filter filter, Parts parts) {
         this.group = group;
         this.topic = topic;
@@ -149,9 +146,10 @@ final class GroupTopic {
     }
 
     /**
-     * A filtered-out message counts as consumed for the whole group, so members with different filters would take messages from one another.
+     * A filtered-out message counts as consumed for the whole group, so members with different filters would lose each
+     * other's messages.
      *
-     * @throws InvalidRequestException when one more member wants something else
+     * @throws InvalidRequestException if the new member's filter differs
      */
     void requireSameFilter(Filter other) {
         if (!FilterText.of(filter).equals(FilterText.of(other))) {
@@ -159,7 +157,6 @@ final class GroupTopic {
         }
     }
 
-    /** Says that a group has consumers with another filter. */
     static InvalidRequestException otherFilter(String group, String topic, String wanted, String theirs) {
         return new InvalidRequestException("filter of topic '" + topic + "' in group '" + group + "': " + wanted
                 + " (expected: " + theirs
@@ -170,7 +167,7 @@ final class GroupTopic {
         members++;
     }
 
-    /** @return whether nobody is left */
+    /** Returns whether the last member has left. */
     synchronized boolean left() {
         members--;
         return members == 0;
@@ -188,10 +185,9 @@ final class GroupTopic {
         return bytes;
     }
 
-    // ---- who owns what
-    // ------------------------------------------------------------------------------------------------------
+    // ---- partition ownership
 
-    /** @return the numbers of the partitions that are consumed here, with the epoch of each claim */
+    /** Returns the claim epoch of each partition that is consumed here, by partition id. */
     synchronized Map<Integer, Long> epochs() {
         Map<Integer, Long> epochs = new LinkedHashMap<>();
         owned.forEach((part, each) -> {
@@ -215,7 +211,7 @@ final class GroupTopic {
         serve();
     }
 
-    /** The partition is somebody else's: what is in hand is answered by way of the database. */
+    /** The partition has a new owner; its in-flight messages are now acknowledged through the database. */
     synchronized void lost(int part) {
         Owned mine = owned.remove(part);
         if (mine != null) {
@@ -223,7 +219,7 @@ final class GroupTopic {
         }
     }
 
-    /** Hands nothing more of a partition out, so that it can go to another process. */
+    /** Stops delivering from a partition, so that it can move to another process. */
     synchronized void giveAway(int part) {
         Owned mine = owned.get(part);
         if (mine != null) {
@@ -231,7 +227,7 @@ final class GroupTopic {
         }
     }
 
-    /** @return partitions that are given away, and whether somebody has messages of each */
+    /** Returns the revoked partitions, each with whether it still has in-flight messages. */
     synchronized Map<Integer, Boolean> givenAway() {
         Map<Integer, Boolean> given = new HashMap<>();
         long nowMs = parts.time().nowMs();
@@ -243,16 +239,16 @@ final class GroupTopic {
         return given;
     }
 
-    /** @return the last note of a partition that goes; null when it has gone already */
+    /** Returns the final checkpoint of a partition; null if it is no longer owned. */
     synchronized @Nullable ClaimNote lastNote(int part) {
         Owned mine = owned.get(part);
         return mine == null ? null : mine.progress.last().note();
     }
 
     /**
-     * How the group stands where that has changed since the last time.
+     * Returns the checkpoints of the partitions that have changed.
      *
-     * @param aheadMs as for {@link Progress#toNote}
+     * @param aheadMs see {@link Progress#toNote}
      */
     synchronized List<Progress.Noting> toNote(long aheadMs) {
         long nowMs = parts.time().nowMs();
@@ -266,7 +262,7 @@ final class GroupTopic {
         return notes;
     }
 
-    /** @param isOurs false when the claim is another one's by now */
+    /** @param isOurs false if another process has taken over the claim */
     synchronized void noted(Progress.Noting noting, boolean isOurs) {
         Progress progress = noting.progress();
         progress.noted(noting);
@@ -280,8 +276,7 @@ final class GroupTopic {
         notes.forEach(noting -> noting.progress().notNoted());
     }
 
-    // ---- taking
-    // -------------------------------------------------------------------------------------------------------------
+    // ---- receiving
 
     CompletableFuture<List<LeasedMessage>> take(TakeRequest request, Predicate<MessageRow> wanted, boolean ordered) {
         Taking taking = new Taking(request, wanted, ordered, new CompletableFuture<>());
@@ -306,7 +301,7 @@ final class GroupTopic {
         return taking.result();
     }
 
-    /** Has the next messages read and their mark noted before somebody waits for them. */
+    /** Prefetches messages and advances the delivery limit before a receive has to wait for them. */
     private void readOn() {
         boolean isLow = false;
         boolean isNearMark = false;
@@ -328,7 +323,7 @@ final class GroupTopic {
         takings.remove(taking);
     }
 
-    /** Gives what there is to who waits, in the order in which they came. */
+    /** Delivers available messages to the pending receives in FIFO order. */
     void serve() {
         boolean goesOn = true;
         while (goesOn) {
@@ -348,7 +343,7 @@ final class GroupTopic {
                 takings.remove(first);
                 goesOn = !takings.isEmpty();
             }
-            if (!first.result().complete(messages)) { // whoever asked wants it no longer
+            if (!first.result().complete(messages)) { // the receive has timed out or was cancelled
                 messages.forEach(each -> {
                     CompletableFuture<Void> unused = putBack(each);
                 });
@@ -394,7 +389,10 @@ final class GroupTopic {
         return messages;
     }
 
-    /** Nothing can be handed out: has what is missing read or noted, and looks again when something comes due. */
+    /**
+     * Called when nothing can be delivered: triggers any needed lookup or checkpoint, and schedules a wake-up for the
+     * next due message.
+     */
     private void seeToMore(boolean ordered) {
         long nowMs = parts.time().nowMs();
         long nextMs = Long.MAX_VALUE;
@@ -450,7 +448,7 @@ final class GroupTopic {
                     if (answers != null) {
                         serve();
                     } else {
-                        LOG.warn("Messages of '{}' could not be looked up; trying again", topic, failure);
+                        LOG.warn("Failed to look up messages of '{}', retrying", topic, failure);
                         parts.time().later(ConsumeTime.REST, this::serve);
                     }
                     return true;
@@ -463,7 +461,7 @@ final class GroupTopic {
             return;
         }
         if (row == null || (message.isForeign && answer != null && answer.untilMs() == Answers.DONE)) {
-            progress.done(pos); // its log was emptied, or another process has done it
+            progress.done(pos); // deleted by retention, or acknowledged by another process
             return;
         }
         message.row = row;
@@ -476,10 +474,9 @@ final class GroupTopic {
         }
     }
 
-    // ---- answering
-    // ----------------------------------------------------------------------------------------------------------
+    // ---- acknowledging
 
-    /** What becomes of a message. */
+    /** Applies an outcome to an in-flight message. */
     private interface Settling {
         void of(Progress progress, OpenMessage message);
     }
@@ -500,7 +497,7 @@ final class GroupTopic {
         return settle(lease, new Answers.Answer(dueMs, attempt), (progress, message) -> {
             progress.putBack(message, dueMs, attempt);
             if (delay.compareTo(ConsumeTime.KEPT) > 0) {
-                message.row = null; // it is read again
+                message.row = null; // evicted; reloaded when due
             }
         });
     }
@@ -518,7 +515,7 @@ final class GroupTopic {
                 .thenApply(done -> kept);
     }
 
-    /** @return fails when nobody has it by this lease any more */
+    /** The future fails if the lease is no longer valid. */
     CompletableFuture<Void> check(LeasedMessage lease) {
         Held held = (Held) lease.handle();
         synchronized (this) {
@@ -534,7 +531,7 @@ final class GroupTopic {
         Held held = (Held) lease.handle();
         boolean mayFree;
         synchronized (this) {
-            // What is done makes room for others only where there was none, or where one of its ordering group waits.
+            // An ack unblocks other messages only if the in-flight window was full or an ordered receive is pending.
             mayFree = answer.untilMs() != Answers.DONE
                     || held.progress().isFull()
                     || takings.stream().anyMatch(Taking::ordered);
@@ -571,7 +568,7 @@ final class GroupTopic {
 
     private CompletableFuture<Void> answerElsewhere(Held held, Answers.Answer answer) {
         return parts.reading()
-                .ask("answering a message of '" + topic + "'", connection -> {
+                .ask("acknowledging a message of '" + topic + "'", connection -> {
                     parts.answers().put(connection, group.id(), held.progress().part(), held.pos(), answer);
                     return true;
                 })
@@ -580,10 +577,10 @@ final class GroupTopic {
 
     private static TernMQException tooLate(LeasedMessage lease) {
         return new LeaseLostException(
-                "message " + lease.message().id() + ": its lease is over, it is done already, or was handed out again");
+                "message " + lease.message().id() + ": its lease has expired, or it was already acknowledged or redelivered");
     }
 
-    /** Ends all who wait. */
+    /** Completes all pending receives with no messages. */
     void close() {
         List<Taking> waiting;
         synchronized (this) {
@@ -597,7 +594,7 @@ final class GroupTopic {
         waiting.forEach(each -> each.result().complete(List.of()));
     }
 
-    /** @return partitions that this process could own */
+    /** Returns all partitions of the topic. */
     List<Part> all() {
         Topic known = parts.topics().remembered(topic);
         return known == null ? List.of() : known.parts();

@@ -1,13 +1,13 @@
 package io.ternmq.jdbc.consume;
 
 /**
- * By what a leased message is answered.
+ * The receipt handle of a leased message.
  *
- * @param from     who handed it out
- * @param progress of its partition, when it was handed out
- * @param pos      its position
- * @param lease    which hand-out of it
- * @param dueMs    the end of the lease, by the database's clock
- * @param attempt  which one it is
+ * @param from the state that delivered it
+ * @param progress its partition's progress at delivery
+ * @param pos its offset
+ * @param lease the id of this delivery
+ * @param dueMs the lease expiry, by the database clock
+ * @param attempt the delivery count
  */
 record Held(GroupTopic from, Progress progress, long pos, long lease, long dueMs, int attempt) {}

@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 
-/** A member of a group in this process. Thread-safe. */
+/** A local member of a consumer group. Thread-safe. */
 final class JdbcMember implements GroupMember {
 
     private final String name;
@@ -27,7 +27,7 @@ final class JdbcMember implements GroupMember {
     private final Map<String, Predicate<MessageRow>> wanted;
     private volatile boolean closed;
 
-    /** @param topics what it takes from, by name; none for who reads partitions */
+    /** @param topics the subscribed topics by name; empty for a member that reads by offset */
     JdbcMember(
             String name,
             Group group,

@@ -3,15 +3,16 @@ package io.ternmq.jdbc.consume;
 import java.time.Duration;
 
 /**
- * How often it is noted how groups stand: each second, and less often when that takes long: in a database that is busy, or in a schema of
- * version 1 on PostgreSQL while somebody holds a transaction open. On the session's thread, but for {@link #pause}.
+ * Adapts the checkpoint interval: one second, or longer if checkpoints are slow, as on a busy database or with schema
+ * version 1 on PostgreSQL during a long-running transaction. Confined to the session thread, except for
+ * {@link #pause}.
  */
 final class NotePace {
 
     private static final long PAUSE_MS_MIN = 1_000;
     private static final long PAUSE_MS_MAX = 5_000;
 
-    /** The pause is so many times as long as what was noted took. */
+    /** The interval is this multiple of a checkpoint's duration. */
     private static final long COST_FACTOR = 50;
 
     private volatile long pauseMs = PAUSE_MS_MIN;
@@ -22,7 +23,10 @@ final class NotePace {
         return Duration.ofMillis(pauseMs);
     }
 
-    /** The time whose messages the mark of a busy partition covers. It is stored again when half of them are delivered. */
+    /**
+     * Returns how many milliseconds of traffic the delivery limit of a busy partition covers. The limit is stored
+     * again when half of it is used.
+     */
     long aheadMs() {
         return pauseMs / 2;
     }
@@ -31,7 +35,7 @@ final class NotePace {
         beganMs = nowMs;
     }
 
-    /** It was noted. One that took long by chance changes nothing. */
+    /** Records a completed checkpoint. A single slow one does not change the interval. */
     void end(long nowMs) {
         long lastMs = costMs;
         costMs = Math.max(0, nowMs - beganMs);

@@ -3,24 +3,24 @@ package io.ternmq.jdbc.consume;
 import io.ternmq.jdbc.message.MessageRow;
 import org.jspecify.annotations.Nullable;
 
-/** A message that is not done: it waits, or somebody has it. Belongs to its {@link Progress}. */
+/** An unacknowledged message, either in flight or awaiting delivery. Owned by its {@link Progress}. */
 final class OpenMessage {
 
     final long pos;
 
-    /** How often it was handed out. */
+    /** The delivery count. */
     int attempts;
 
-    /** Nobody gets it before: the end of a lease, or the time to try again. By the database's clock. */
+    /** Invisible until then: the lease expiry or the retry time, by the database clock. */
     long dueMs;
 
-    /** Rises with each hand-out, so that who is late is found out; 0 while nobody has it. */
+    /** Increases with each delivery, to detect stale acknowledgements; 0 while not in flight. */
     long lease;
 
-    /** Another process may have it, or have had it: what that answered is looked up before it is handed out. */
+    /** Inherited from a previous owner, whose late acknowledgement must be looked up before delivery. */
     boolean isForeign;
 
-    /** Null until it is read, or read again. */
+    /** Null until loaded, and after eviction. */
     @Nullable
     MessageRow row;
 

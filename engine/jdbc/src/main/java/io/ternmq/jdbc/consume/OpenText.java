@@ -6,25 +6,25 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Open messages as the row of a claim keeps them. Neighbours that were handed out together are one entry.
- *
+ * The text form of the unacknowledged messages in a claim row. Consecutive messages that were delivered together form
+ * one entry.
  * <pre>
  *   1200/60000 1188+3@1766495000000*1 1196+1@1766495120000*4
- *   │    │     │    │ │             └ handed out so often
- *   │    │     │    │ └ nobody gets them before
- *   │    │     │    └ so many
- *   │    │     └ position of the first
- *   │    └ so long in ms, from the note on, what was handed out since may be in somebody's hands
- *   └ nothing from there on was handed out when this was noted
+ *   │    │     │    │ │             └ delivery count
+ *   │    │     │    │ └ invisible until
+ *   │    │     │    └ number of messages
+ *   │    │     └ first offset
+ *   │    └ ms after the checkpoint for which later deliveries may still be in flight
+ *   └ first undelivered offset at the checkpoint
  * </pre>
  *
- * @param next     the first position that was not handed out
- * @param hiddenMs how long to leave alone what may have been handed out since
- * @param open     messages, without their rows
+ * @param next the first undelivered offset
+ * @param hiddenMs how long messages that may have been delivered after the checkpoint stay invisible
+ * @param open the messages, without their rows
  */
 record OpenText(long next, long hiddenMs, List<OpenMessage> open) {
 
-    /** So far apart may neighbours be due that are kept as one; the later counts. */
+    /** Consecutive messages whose due times differ by less are merged, using the later time. */
     private static final long TOGETHER_MS = 1_000;
 
     static String write(long next, long hiddenMs, Collection<OpenMessage> open) {
@@ -64,7 +64,7 @@ record OpenText(long next, long hiddenMs, List<OpenMessage> open) {
         }
     }
 
-    /** @param done what an empty text means: all before is done, nothing from there on was handed out */
+    /** @param done the committed offset; an empty text means that nothing from there on was delivered */
     static OpenText read(String text, long done) {
         if (text.isEmpty()) {
             return new OpenText(done, 0, List.of());

@@ -22,7 +22,10 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Who is there, by the rows that processes renew. On the thread of whoever has the connection, but for what only looks at the last answer. */
+/**
+ * Tracks the live processes through their heartbeat rows. Runs on the thread that holds the connection, except for the
+ * methods that only read the last result.
+ */
 final class Processes {
 
     private final Dialect dialect;
@@ -31,16 +34,13 @@ final class Processes {
     private final Duration lease;
     private volatile List<Row> present = List.of();
 
-    /** What the row of this process says of its members; on the thread of whoever has the connection. */
+    /** The member list last written to this process's row; confined to the thread that holds the connection. */
     private @Nullable String entered;
 
     /**
-     * A member of a group.
+     * A group member as stored in a process row.
      *
-     * @param group  its group
-     * @param mode   what its members share
-     * @param name   its name
-     * @param topics what it consumes, with the filter of each as {@link FilterText}
+     * @param topics its subscriptions, with each filter as {@link FilterText}
      */
     record Joined(String group, MemberTerms.Mode mode, String name, Map<String, String> topics) {
 
@@ -79,8 +79,8 @@ final class Processes {
     private record Row(String id, List<Joined> members) {}
 
     /**
-     * @param id    names this process; never used again
-     * @param lease for so long it counts as present after it has said so
+     * @param id a unique id of this process; never reused
+     * @param lease how long it counts as alive after a heartbeat
      */
     Processes(Dialect dialect, DatabaseClock clock, String id, Duration lease) {
         this.dialect = dialect;
@@ -93,7 +93,7 @@ final class Processes {
         return id;
     }
 
-    /** Says that this process is there, and looks who else is. */
+    /** Writes the heartbeat and refreshes the list of live processes. */
     void beat(Connection connection, List<Joined> members) throws SQLException {
         String text = String.join("\n", members.stream().map(Joined::text).toList());
         if (!text.equals(entered) || !dialect.beat(connection, id, lease.toMillis())) {
@@ -125,7 +125,7 @@ final class Processes {
         }
     }
 
-    /** Looks who is there. */
+    /** Refreshes the list of live processes. */
     void look(Connection connection) throws SQLException {
         List<Row> rows = new ArrayList<>();
         String select = dialect.sql("SELECT id, members, until, $now FROM $present ORDER BY id");
@@ -150,7 +150,7 @@ final class Processes {
         present = rows;
     }
 
-    /** Says that this process is gone. */
+    /** Deregisters this process. */
     void leave(Connection connection) throws SQLException {
         try (PreparedStatement statement =
                 connection.prepareStatement(dialect.sql("DELETE FROM tern_process WHERE id = ?"))) {
@@ -159,7 +159,7 @@ final class Processes {
         }
     }
 
-    /** @return the processes that share a topic's messages for a group, in an order that is the same for all */
+    /** Returns the processes that consume a topic for a group, in the same order in every process. */
     List<String> sharing(String group, String topic) {
         return present.stream()
                 .filter(row -> row.members().stream().anyMatch(each -> each.shares(group, topic)))
@@ -168,9 +168,9 @@ final class Processes {
     }
 
     /**
-     * What is filtered out counts as consumed for the whole group, so its members must want the same.
+     * A filtered-out message counts as consumed for the whole group, so all members must use the same filter.
      *
-     * @throws InvalidRequestException when a member in another process wants something else
+     * @throws InvalidRequestException if a member in another process has a different filter
      */
     void requireSameFilters(Joined mine) {
         mine.topics()
@@ -186,7 +186,7 @@ final class Processes {
                         }));
     }
 
-    /** @return names of the members of a group in other processes */
+    /** Returns the names of a group's members in other processes. */
     Set<String> othersIn(String group) {
         Set<String> names = new TreeSet<>();
         for (Row row : present) {
@@ -199,7 +199,7 @@ final class Processes {
         return names;
     }
 
-    /** @return processes that are there */
+    /** Returns the ids of the live processes. */
     Set<String> ids() {
         Set<String> ids = new HashSet<>();
         present.forEach(row -> ids.add(row.id()));

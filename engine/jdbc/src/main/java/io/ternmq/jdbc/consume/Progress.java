@@ -13,24 +13,25 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a group stands in a partition that belongs to this process: pure state, by a time that is given. Guarded by who has it.
- *
+ * A group's consumption state in a partition that this process owns. Pure state; the caller supplies the time and the
+ * locking.
  * <pre>
- *   … done ┃ open: in hand, to be tried again, done out of turn ┃ read ahead ┃ in the log …
- *          done                                                 next     mark: noted; nothing from there on is handed out
+ *   … acked ┃ unacked window: in flight, awaiting retry, acked out of order ┃ prefetched ┃ in the log …
+ *           committed                                                       next         limit
  * </pre>
+ * The delivery limit is checkpointed; nothing at or beyond it is delivered.
  */
 final class Progress {
 
-    /** So many messages may be open behind the first that is not done; then the partition waits for it. */
+    /** The maximum number of unacknowledged messages; at this count the partition delivers no new ones. */
     static final int OPEN_MAX = 4_096;
 
-    /** The mark covers at most this many messages that have been read ahead. */
+    /** The delivery limit covers at most this many prefetched messages. */
     private static final int FETCHED_MAX = 256;
 
     /**
-     * After a crash everything before the mark waits for its lease. So the mark covers only messages that have been read, unless so many
-     * arrive each second that storing it before every delivery would cost too much.
+     * After a crash, every message below the delivery limit waits for a lease to expire. So the limit covers only
+     * prefetched messages, unless the rate is so high that storing it before every delivery would cost too much.
      */
     private static final int BUSY_PER_SECOND = 20;
 
@@ -56,37 +57,36 @@ final class Progress {
     private long rateSinceNext;
     private long lastPerSecond;
 
-    /** No open message is due before; a lower bound, so that an answer costs the same however many are open. */
+    /** A lower bound on the due time of all unacknowledged messages, so that an ack need not scan them. */
     private long dueMs = Long.MAX_VALUE;
 
     private boolean isChanged;
 
-    /** What is noted, until the database has it. */
+    /** A checkpoint that is not yet stored in the database. */
     record Noting(Progress progress, ClaimNote note, long next) {}
 
     /**
-     * A message that somebody gets.
+     * A delivered message.
      *
-     * @param row     the message
-     * @param attempt which one this is
-     * @param lease   by which it is answered
+     * @param attempt the delivery count
+     * @param lease the id with which it is acknowledged
      */
     record Taken(MessageRow row, int attempt, long lease) {}
 
     /**
-     * Goes on where the group was.
+     * Resumes from a checkpoint.
      *
-     * @param claim   as its row says
-     * @param begin   the first position of the partition
-     * @param end     the one behind its last
-     * @param notedMs when that was noted
+     * @param claim the stored checkpoint
+     * @param begin the partition's first offset
+     * @param end the partition's end offset, exclusive
+     * @param notedMs when the checkpoint was written
      */
     Progress(ClaimNote claim, long begin, long end, long notedMs) {
         this.group = claim.group();
         this.part = claim.part();
         this.epoch = claim.epoch();
         OpenText text = OpenText.read(claim.open(), claim.done());
-        // Behind the end it would be after a failover that lost commits.
+        // After a failover that lost commits, the stored offset may be beyond the end.
         this.next = Math.max(begin, Math.min(Math.max(text.next(), Math.min(claim.mark(), end)), end));
         for (OpenMessage each : text.open()) {
             add(each, begin, end);
@@ -125,7 +125,7 @@ final class Progress {
         return epoch;
     }
 
-    /** @return where to read on; -1 when enough was read */
+    /** Returns the next offset to prefetch, or -1 if enough is buffered. */
     long wanted(int aheadMax) {
         return ahead.size() >= aheadMax || open.size() >= OPEN_MAX ? -1 : next + ahead.size();
     }
@@ -134,7 +134,10 @@ final class Progress {
         return aheadBytes;
     }
 
-    /** Takes what was read, unless something else is wanted by now. The first may lie further behind: what lay before is no more. */
+    /**
+     * Adds prefetched rows, unless the read position has changed meanwhile. The first row may be beyond {@code from}
+     * if earlier messages were deleted.
+     */
     void read(long from, List<MessageRow> rows) {
         if (from != next + ahead.size()) {
             return;
@@ -154,27 +157,26 @@ final class Progress {
         isChanged = true;
     }
 
-    /** Whether more could be handed out if the mark were further: it must be noted now. */
+    /** Returns whether the delivery limit blocks prefetched messages, so that a checkpoint is needed now. */
     boolean isAtMark() {
         return next >= mark && !ahead.isEmpty();
     }
 
-    /** Whether more than half of what may be handed out by the last note has been. */
+    /** Returns whether more than half of the last checkpoint's delivery allowance is used. */
     boolean isNearMark() {
         return next > notedNext && mark - next < next - notedNext && (isBusy() || !ahead.isEmpty());
     }
 
     /**
-     * Hands messages out.
+     * Delivers messages.
      *
-     * @param countMax    at most so many
-     * @param nowMs       the time
-     * @param invisibleMs how long nobody else gets them
-     * @param wanted      what does not meet it is done
-     * @param ordered     whether to give messages of one ordering group only, and none that another one of its group is before
+     * @param invisibleMs the lease duration
+     * @param wanted the filter; other messages count as acknowledged
+     * @param ordered whether to deliver from one ordering group only, and never ahead of an earlier message of that
+     *     group
      */
     List<Taken> take(int countMax, long nowMs, long invisibleMs, Predicate<MessageRow> wanted, boolean ordered) {
-        if (!ahead.isEmpty()) { // the note that lets these be delivered must have their lease
+        if (!ahead.isEmpty()) { // the checkpoint that permits their delivery must cover this lease duration
             hiddenMs = Math.max(hiddenMs, invisibleMs);
         }
         return ordered
@@ -225,7 +227,7 @@ final class Progress {
             if (taken.size() == countMax) {
                 return taken;
             }
-            if (each.row == null) { // its ordering group is not known: any might be
+            if (each.row == null) { // its ordering group is unknown, so any group might be blocked
                 return taken;
             }
             String key = each.orderingGroup();
@@ -256,7 +258,7 @@ final class Progress {
         return taken;
     }
 
-    /** @return null when nobody wants it */
+    /** Consumes the next prefetched row; returns null if it is filtered out. */
     private @Nullable OpenMessage readOn(Predicate<MessageRow> wanted) {
         MessageRow row = ahead.remove();
         aheadBytes -= row.body().length;
@@ -275,7 +277,7 @@ final class Progress {
         MessageRow row = message.row;
         if (row == null) {
             throw new IllegalStateException(
-                    "message " + message.pos + ": not read (expected: read before it is handed out)");
+                    "message " + message.pos + ": not loaded (expected: loaded before delivery)");
         }
         message.attempts++;
         message.dueMs = nowMs + invisibleMs;
@@ -286,21 +288,21 @@ final class Progress {
         return new Taken(row, message.attempts, message.lease);
     }
 
-    /** @return the message, if whoever has this lease still has it */
+    /** Returns the message if the given lease is still current, otherwise null. */
     @Nullable
     OpenMessage held(long pos, long lease) {
         OpenMessage message = open.get(pos);
         return message != null && message.lease == lease ? message : null;
     }
 
-    /** It is done. */
+    /** Acknowledges a message. */
     void done(long pos) {
         open.remove(pos);
         settle();
         isChanged = true;
     }
 
-    /** Nobody has it any more; it comes again. */
+    /** Ends the lease and makes the message available again at the given time. */
     void putBack(OpenMessage message, long newDueMs, int attempts) {
         message.lease = 0;
         message.dueMs = newDueMs;
@@ -315,7 +317,10 @@ final class Progress {
         isChanged = true;
     }
 
-    /** Messages that are due and must be looked up before they can be handed out: they were left by another process, or put off for long. */
+    /**
+     * Returns the messages that must be looked up before delivery, because they were inherited from another process or
+     * evicted during a long retry delay.
+     */
     List<OpenMessage> missing(long nowMs, int countMax, boolean ordered) {
         List<OpenMessage> missing = new ArrayList<>();
         if (!ordered && dueMs > nowMs) {
@@ -335,7 +340,7 @@ final class Progress {
         return open.get(pos);
     }
 
-    /** @return when the next message comes due that waits, or a little before; {@link Long#MAX_VALUE} for none */
+    /** Returns a lower bound on the next due time, or {@link Long#MAX_VALUE} if there is none. */
     long nextDueMs(long nowMs) {
         if (dueMs <= nowMs) {
             findDue();
@@ -343,12 +348,12 @@ final class Progress {
         return dueMs;
     }
 
-    /** Whether it takes no more messages until one of those that are open is done. */
+    /** Returns whether the window of unacknowledged messages is full. */
     boolean isFull() {
         return open.size() >= OPEN_MAX;
     }
 
-    /** @return whether somebody has a message now */
+    /** Returns whether any message has an unexpired lease. */
     boolean isInHand(long nowMs) {
         return open.values().stream().anyMatch(each -> each.lease != 0 && each.dueMs > nowMs);
     }
@@ -358,11 +363,9 @@ final class Progress {
     }
 
     /**
-     * What is to be noted.
+     * Returns the next checkpoint, or null if nothing has changed.
      *
-     * @param nowMs   the time
-     * @param aheadMs in a busy partition, the mark covers the messages that are expected within this time
-     * @return null when nothing has changed
+     * @param aheadMs in a busy partition, the delivery limit covers the messages expected within this time
      */
     @Nullable
     Noting toNote(long nowMs, long aheadMs) {
@@ -378,7 +381,7 @@ final class Progress {
             return null;
         }
         isChanged = false;
-        mark = Math.min(mark, newMark); // a lower mark applies before it is stored, a higher one after
+        mark = Math.min(mark, newMark); // a lower limit applies before it is stored, a higher one after
         return noting(newMark);
     }
 
@@ -390,7 +393,7 @@ final class Progress {
         return perSecond() >= BUSY_PER_SECOND;
     }
 
-    /** @return what is to be noted when nothing more is handed out */
+    /** Returns the checkpoint to store when delivery has stopped. */
     Noting last() {
         return noting(next);
     }
@@ -408,7 +411,7 @@ final class Progress {
         }
     }
 
-    /** It was not noted: the next note says it again. */
+    /** The checkpoint failed, so the next one must repeat it. */
     void notNoted() {
         isChanged = true;
     }

@@ -1,7 +1,7 @@
 /**
- * Consuming: a partition belongs to one process at a time for a group, and what is in hand, done or to be tried again is state of that process,
- * noted once a second in one row. Start at {@link io.ternmq.jdbc.consume.Progress}; who owns what is decided in
- * {@link io.ternmq.jdbc.consume.Claims}.
+ * Consumption. For each group, a partition is owned by one process at a time. Which messages are in flight,
+ * acknowledged or awaiting retry is in-memory state of that process, checkpointed to one row every second. Start at
+ * {@link io.ternmq.jdbc.consume.Progress}; {@link io.ternmq.jdbc.consume.Claims} assigns the partitions.
  */
 @NullMarked
 package io.ternmq.jdbc.consume;

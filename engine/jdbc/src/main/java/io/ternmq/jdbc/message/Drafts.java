@@ -11,10 +11,10 @@ import io.ternmq.protocol.message.ReservedProperties;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** Makes rows of messages. */
+/** Converts messages to rows. */
 public final class Drafts {
 
-    /** As on a server. */
+    /** The same limit as on a server. */
     private static final int BODY_BYTES_MAX = 4 << 20;
 
     private static final int PROPERTIES_CHARS_MAX = 32_767;
@@ -22,28 +22,16 @@ public final class Drafts {
     private Drafts() {}
 
     /**
-     * A message as it is sent.
+     * Returns the row for an outgoing message.
      *
-     * @param outgoing the message
-     * @param nowMs    when it is made
-     * @return its row
-     * @throws InvalidRequestException when it cannot be stored
-     * @throws UnsupportedException when it has a priority
+     * @throws InvalidRequestException if it is too large or uses a reserved property
+     * @throws UnsupportedException if it has a priority or a custom id
      */
     public static NewMessage of(OutgoingMessage outgoing, long nowMs) {
         return of(outgoing, nowMs, Map.of());
     }
 
-    /**
-     * A message with properties of the queue's own.
-     *
-     * @param outgoing the message
-     * @param nowMs    when it is made
-     * @param own      more properties
-     * @return its row
-     * @throws InvalidRequestException when it cannot be stored
-     * @throws UnsupportedException when it has a priority
-     */
+    /** Like {@link #of(OutgoingMessage, long)}, with additional system properties. */
     public static NewMessage of(OutgoingMessage outgoing, long nowMs, Map<String, String> own) {
         Message message = outgoing.message();
         Map<String, String> properties = new LinkedHashMap<>();
@@ -55,11 +43,11 @@ public final class Drafts {
         message.lane().ifPresent(lane -> properties.put(PropertyNames.LANE, lane));
         message.id().ifPresent(id -> {
             throw new UnsupportedException(
-                    "id: '" + id + "' (expected: none, a queue in a database names messages itself)");
+                    "id: '" + id + "' (expected: none, a queue in a database generates the message ids)");
         });
         if (message.priority() > 0) {
             throw new UnsupportedException(
-                    "priority: " + message.priority() + " (expected: 0, queues in a database know no priorities)");
+                    "priority: " + message.priority() + " (expected: 0, queues in a database do not support priorities)");
         }
         message.properties().forEach((name, value) -> {
             if (ReservedProperties.contains(name)) {
@@ -73,15 +61,13 @@ public final class Drafts {
     }
 
     /**
-     * A message that was stored before, on its way to another topic.
+     * Returns the row for copying a stored message to another topic.
      *
-     * @param stored the message
-     * @param own    properties of the queue's own that are set anew
-     * @return its row
+     * @param own system properties to add or overwrite
      */
     public static NewMessage again(StoredMessage stored, Map<String, String> own) {
         Map<String, String> properties = new LinkedHashMap<>(((Origin) stored.origin()).all());
-        properties.remove(PropertyNames.FAILURE); // that of an earlier attempt
+        properties.remove(PropertyNames.FAILURE); // belongs to an earlier attempt
         properties.remove(PropertyNames.FAILURE_MS);
         properties.putIfAbsent(PropertyNames.RETRY_TOPIC, stored.partition().topic());
         properties.putAll(own);

@@ -13,49 +13,37 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A message as it lies in the log.
+ * A message as stored in a log table.
  *
- * @param pos      its position in its partition
- * @param id       names it for ever
- * @param sentMs   when it was made
+ * @param pos its offset in the partition
+ * @param id the message id
+ * @param sentMs when it was sent
  * @param storedMs when it was stored
- * @param all      its properties, those of the queue too
- * @param body     what it says
+ * @param all its user and system properties
+ * @param body the payload
  */
 @SuppressWarnings("ArrayRecordComponent") // read once, never compared
 public record MessageRow(long pos, String id, long sentMs, long storedMs, Map<String, String> all, byte[] body) {
 
     /**
-     * Reads one.
+     * Creates a row from column values.
      *
-     * @param pos      its position
-     * @param id       its name
-     * @param sentMs   when it was made
-     * @param storedMs when it was stored
-     * @param props    its properties as JSON
-     * @param body     what it says
-     * @return the row
+     * @param props the properties as JSON
      */
     public static MessageRow of(long pos, String id, long sentMs, long storedMs, String props, byte[] body) {
         return new MessageRow(pos, id, sentMs, storedMs, PropertiesJson.read(props), body);
     }
 
-    /**
-     * What keeps it in order with others.
-     *
-     * @return its ordering group; empty without one
-     */
+    /** Returns the ordering group, or an empty string. */
     public String orderingGroup() {
         return all.getOrDefault(PropertyNames.SHARDING_KEY, "");
     }
 
     /**
-     * As the API knows it.
+     * Converts the row to an API message.
      *
-     * @param part    where it lies
-     * @param attempt which one this is, besides those that the message tells of itself
-     * @param group   the number of the group that gets it; 0 for who only reads
-     * @return the message
+     * @param attempt the delivery count, to which the retries recorded in the message are added
+     * @param group the id of the receiving group; 0 for a read without a group
      */
     public StoredMessage message(Part part, int attempt, int group) {
         Map<String, String> own = new LinkedHashMap<>(all);

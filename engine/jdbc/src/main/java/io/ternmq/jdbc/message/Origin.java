@@ -4,20 +4,16 @@ import io.ternmq.protocol.message.PropertyNames;
 import java.util.Map;
 
 /**
- * Where a message came from, for whoever answers it or gives it back.
+ * The source of a delivered message, needed to reply to it or send it back.
  *
- * @param group the number of the group that got it; 0 for who only reads
- * @param part  the number of its partition
- * @param pos   its position there
- * @param all   its properties, those of the queue too
+ * @param group the id of the receiving group; 0 for a read without a group
+ * @param part the partition id
+ * @param pos its offset
+ * @param all its user and system properties
  */
 public record Origin(int group, int part, long pos, Map<String, String> all) {
 
-    /**
-     * Where its group got it first: what is sent back lies somewhere else.
-     *
-     * @return {@code part:pos}
-     */
+    /** Returns {@code part:pos} of the original delivery, which differs for a message from the retry topic. */
     public String first() {
         return all.getOrDefault(PropertyNames.ORIGIN_MESSAGE_ID, part + ":" + pos);
     }

@@ -35,7 +35,10 @@ final class PropertiesJson {
         return text.toString();
     }
 
-    /** Anybody may have written the row: what is no text is taken as it stands there, and what cannot be read at all is left out. */
+    /**
+     * Lenient, because any SQL client may have written the row: non-string scalars are read as text, and anything else
+     * is skipped.
+     */
     static Map<String, String> read(String text) {
         Map<String, String> properties = new LinkedHashMap<>();
         if (text.equals(NONE)) {

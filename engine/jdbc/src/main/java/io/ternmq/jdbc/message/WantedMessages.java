@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** Which messages of a topic are wanted. */
+/** Compiles message filters to row predicates. */
 public final class WantedMessages {
 
     private static final String EVERYTHING = "*";
@@ -18,11 +18,9 @@ public final class WantedMessages {
     private WantedMessages() {}
 
     /**
-     * Understands a filter.
+     * Returns a thread-safe predicate for the filter.
      *
-     * @param filter as the application gave it
-     * @return looks at messages; any thread may ask it
-     * @throws InvalidRequestException when it cannot be understood; it says why
+     * @throws InvalidRequestException if the filter is invalid
      */
     public static Predicate<MessageRow> by(Filter filter) {
         if (filter.kind() == Filter.Kind.SQL) {

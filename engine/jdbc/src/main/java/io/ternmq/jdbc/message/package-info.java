@@ -1,4 +1,4 @@
-/** Messages as rows: their properties are JSON, so that anybody can look at them with SQL. */
+/** Maps messages to rows. Properties are stored as JSON, so that they can be inspected with SQL. */
 @NullMarked
 package io.ternmq.jdbc.message;
 

@@ -16,34 +16,29 @@ import java.util.List;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Reads log tables. Immutable; on the thread of whoever has the connection. */
+/** Reads log tables. Immutable; runs on the thread that holds the connection. */
 public final class LogReader {
 
-    /** Larger bodies are read one by one, so that an answer of many messages stays small. */
+    /** Larger bodies are read individually, so that a result set with many messages stays small. */
     private static final int BODY_INLINE_MAX = 16 << 10;
 
     private static final long BODIES_BYTES_MAX = 4 << 20;
 
     private final Dialect dialect;
 
-    /**
-     * Reads one database.
-     *
-     * @param dialect of it
-     */
     public LogReader(Dialect dialect) {
         this.dialect = dialect;
     }
 
     /**
-     * What one look found.
+     * The result of one fetch.
      *
-     * @param log  the number of the log that new messages go to
-     * @param rows of each want, in order and without a gap, though the first may lie behind what was wanted
+     * @param log the number of the current log
+     * @param rows the rows of each range, in order and contiguous; the first may be beyond the requested offset
      */
     record Look(long log, List<List<MessageRow>> rows) {}
 
-    /** Reads for many at once. Each gets what one log table has. */
+    /** Fetches several ranges with one statement. Each range is read from a single log table. */
     Look look(Connection connection, List<Want> wants) throws SQLException {
         List<Span> spans = new ArrayList<>();
         StringBuilder text = new StringBuilder(
@@ -88,7 +83,7 @@ public final class LogReader {
         return new Look(log, rows);
     }
 
-    /** A row whose body may be missing yet. */
+    /** A row whose body may not be loaded yet. */
     @SuppressWarnings("ArrayRecordComponent") // read once, never compared
     private record Found(
             long pos, String id, long sentMs, long storedMs, String props, long size, byte @Nullable [] body) {
@@ -105,9 +100,7 @@ public final class LogReader {
         }
     }
 
-    /**
-     * Ends before the first position that is missing: MariaDB may show a commit before the one that came first.
-     */
+    /** Stops at the first gap, because MariaDB may make commits visible out of order. */
     private List<MessageRow> whole(Connection connection, Part part, Span span, List<Found> found) throws SQLException {
         found.sort(Comparator.comparingLong(Found::pos));
         List<MessageRow> whole = new ArrayList<>(found.size());
@@ -123,7 +116,7 @@ public final class LogReader {
             if (body == null) {
                 body = body(connection, part, span, each.pos());
             }
-            if (body == null) { // its log was emptied just now
+            if (body == null) { // its log table was just emptied
                 break;
             }
             whole.add(MessageRow.of(each.pos(), each.id(), each.sentMs(), each.storedMs(), each.props(), body));
@@ -142,14 +135,7 @@ public final class LogReader {
         }
     }
 
-    /**
-     * Reads what one log table has.
-     *
-     * @param connection any
-     * @param want       what
-     * @return in order, without a gap; none when the first is not there yet
-     * @throws SQLException when it cannot be read
-     */
+    /** Reads contiguous rows from one log table; empty if the first requested row is not there yet. */
     public List<MessageRow> read(Connection connection, Want want) throws SQLException {
         List<MessageRow> rows = look(connection, List.of(want)).rows().get(0);
         return rows.isEmpty()
@@ -158,15 +144,7 @@ public final class LogReader {
                 : rows;
     }
 
-    /**
-     * Reads one message.
-     *
-     * @param connection any
-     * @param part       its partition
-     * @param position   its position
-     * @return null when it is there no longer
-     * @throws SQLException when it cannot be read
-     */
+    /** Reads one message; null if it was deleted. */
     public @Nullable MessageRow one(Connection connection, Part part, long position) throws SQLException {
         if (position < part.begin()) {
             return null;
@@ -176,14 +154,7 @@ public final class LogReader {
         return rows.isEmpty() ? null : rows.get(0);
     }
 
-    /**
-     * What a partition has.
-     *
-     * @param connection any
-     * @param part       which
-     * @return its first position, and the one behind its last
-     * @throws SQLException when it cannot be read
-     */
+    /** Returns a partition's first offset and its exclusive end offset. */
     public OffsetRange range(Connection connection, Part part) throws SQLException {
         Span last = part.last();
         String select = dialect.sql("SELECT max(pos) FROM " + table(last) + " WHERE part = ?");
@@ -198,13 +169,10 @@ public final class LogReader {
     }
 
     /**
-     * Finds a time by halving: messages are stored in the order of their positions.
+     * Returns the offset of the first message stored at or after a time, or the end offset. Uses binary search, since
+     * store times follow offset order.
      *
-     * @param connection any
-     * @param part       in which partition
-     * @param timeMs     by the database's clock
-     * @return the position of the first message that was stored then or later; the end when there is none
-     * @throws SQLException when it cannot be read
+     * @param timeMs by the database clock
      */
     public long positionAt(Connection connection, Part part, long timeMs) throws SQLException {
         OffsetRange range = range(connection, part);
@@ -221,15 +189,7 @@ public final class LogReader {
         return low;
     }
 
-    /**
-     * When a message was stored.
-     *
-     * @param connection any
-     * @param part       its partition
-     * @param position   its position
-     * @return milliseconds by the database's clock; {@link Long#MIN_VALUE} when it is there no longer
-     * @throws SQLException when it cannot be read
-     */
+    /** Returns when a message was stored, by the database clock; {@link Long#MIN_VALUE} if it was deleted. */
     public long storedMs(Connection connection, Part part, long position) throws SQLException {
         String select =
                 dialect.sql("SELECT stored_at FROM " + table(part.spanOf(position)) + " WHERE part = ? AND pos = ?");
@@ -243,15 +203,11 @@ public final class LogReader {
     }
 
     /**
-     * Finds a message that may have been stored. Returns when no transaction that began before may still store it, which may take as long as a
-     * full disk holds up its commit.
+     * Finds a message whose send had an unknown outcome. Blocks until no earlier transaction can still store it, which
+     * lasts as long as a full disk delays that commit.
      *
-     * @param connection any
-     * @param part       its partition
-     * @param id         its name
-     * @param sentAgoMs  how long ago it was sent at most; asked once all transactions have ended
-     * @return where it is; null when it was not stored
-     * @throws SQLException when it cannot be read
+     * @param sentAgoMs an upper bound on the time since the send; evaluated after those transactions have ended
+     * @return its position, or null if it was not stored
      */
     public @Nullable Placed find(Connection connection, Part part, String id, LongSupplier sentAgoMs)
             throws SQLException {
@@ -267,14 +223,10 @@ public final class LogReader {
     }
 
     /**
-     * Finds a message that was stored since some time.
+     * Finds a message by id among those stored since a time.
      *
-     * @param connection any
-     * @param part       its partition
-     * @param id         its name
-     * @param sinceMs    by the database's clock
-     * @return where it is; null when it is not there
-     * @throws SQLException when it cannot be read
+     * @param sinceMs by the database clock
+     * @return its position, or null if it is not found
      */
     public @Nullable Placed findSince(Connection connection, Part part, String id, long sinceMs) throws SQLException {
         long from = positionAt(connection, part, sinceMs);

@@ -20,8 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Looks for new messages on behalf of all who want some in this process, with one statement: at once while there is more, then after 5, 10, 20 ms
- * and so on. Any thread may call its public methods; the rest runs on the session's thread.
+ * Polls for new messages for all subscribers in this process with one statement: immediately while rows keep coming,
+ * then backing off to 5, 10, 20 ms and so on. Public methods are thread-safe; the rest runs on the session thread.
  */
 public final class LogTail {
 
@@ -31,7 +31,7 @@ public final class LogTail {
     private static final Duration AWAY_PAUSE = Duration.ofSeconds(1);
     private static final int WANTS_MAX = 32;
 
-    /** A position that is missing for so long is not on its way: somebody deleted the row. */
+    /** An offset that is missing for this long is not an uncommitted row: it was deleted. */
     private static final long MISSING_NANOS = Duration.ofSeconds(2).toNanos();
 
     private final Session session;
@@ -46,42 +46,28 @@ public final class LogTail {
     private @Nullable Scheduled next;
     private boolean isAsked;
 
-    /** Somebody who reads a partition. Called on the session's thread; must not block. */
+    /** A reader of one partition. Called on the session thread; must not block. */
     public interface Reading {
 
-        /**
-         * What it wants now.
-         *
-         * @return null for nothing
-         */
+        /** Returns the range to fetch next, or null for none. */
         @Nullable
         Want want();
 
         /**
-         * Gets messages.
+         * Receives the fetched rows.
          *
-         * @param want as it was
-         * @param rows at least one, the first of them perhaps behind what was wanted: what lay before is no more
+         * @param want the requested range
+         * @param rows not empty; the first may be beyond the requested offset if earlier messages were deleted
          */
         void found(Want want, List<MessageRow> rows);
 
-        /**
-         * Cannot get any, for now.
-         *
-         * @param cause why
-         */
+        /** Called when a poll fails; polling continues. */
         default void failed(TernMQException cause) {}
     }
 
     /**
-     * Reads for nobody yet.
-     *
-     * @param session  has a connection of its own
-     * @param log      reads
-     * @param topics   know where partitions are
-     * @param schedule does something later
-     * @param nanoTime measures time
-     * @param pauseMax between looks that find nothing
+     * @param session has a dedicated connection
+     * @param pauseMax the maximum interval between empty polls
      */
     public LogTail(
             Session session,
@@ -98,26 +84,16 @@ public final class LogTail {
         this.pauseMax = pauseMax;
     }
 
-    /**
-     * Reads for somebody from now on.
-     *
-     * @param reading who it is
-     */
     public void add(Reading reading) {
         readings.add(reading);
         wake();
     }
 
-    /**
-     * Reads for somebody no longer.
-     *
-     * @param reading who it was
-     */
     public void remove(Reading reading) {
         readings.remove(reading);
     }
 
-    /** Looks soon: somebody wants something new, or there is something new. */
+    /** Polls as soon as possible, because a subscriber's range has changed or a message was stored. */
     public synchronized void wake() {
         pause = FIRST_PAUSE;
         if (isAsked || readings.isEmpty()) {
@@ -142,7 +118,7 @@ public final class LogTail {
 
     private void look() {
         synchronized (this) {
-            isAsked = false; // whoever wants something from now on asks anew
+            isAsked = false; // a wake-up from now on submits another poll
         }
         try {
             lookForAll();
@@ -202,7 +178,7 @@ public final class LogTail {
         return true;
     }
 
-    /** What a transaction has stored comes within a moment. What was deleted never does. */
+    /** A committed row becomes visible within moments; a deleted one never does. */
     private boolean isLost(Reading reading, Want want, long first) {
         Long since = missingSince.putIfAbsent(reading, nanoTime.getAsLong());
         missingSince.keySet().retainAll(readings);
@@ -217,14 +193,14 @@ public final class LogTail {
         return true;
     }
 
-    /** Partitions move on to another log some times a week, and old logs are emptied. */
+    /** Partitions roll over to a new log table a few times a week, and old tables are emptied. */
     private void followLog(List<Want> wants, long newest) {
         for (Want want : wants) {
             Part part = want.part();
             boolean isBehind = part.log() < newest;
             boolean isPastSpan = want.from() >= part.begin() && !missingSince.isEmpty();
             if (isBehind || isPastSpan) {
-                session.now("looking for topic '" + part.partition().topic() + "'", connection -> {
+                session.now("refreshing topic '" + part.partition().topic() + "'", connection -> {
                     topics.refresh(connection, part.partition().topic());
                     return true;
                 });

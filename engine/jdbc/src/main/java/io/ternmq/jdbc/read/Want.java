@@ -3,10 +3,9 @@ package io.ternmq.jdbc.read;
 import io.ternmq.jdbc.topic.Part;
 
 /**
- * What is to be read of a partition.
+ * A range of messages to read from a partition.
  *
- * @param part  which
- * @param from  the position of the first message
- * @param count at most so many
+ * @param from the first offset
+ * @param count the maximum number of messages
  */
 public record Want(Part part, long from, int count) {}

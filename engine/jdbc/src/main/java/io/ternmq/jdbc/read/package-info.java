@@ -1,4 +1,4 @@
-/** Reading the log, and waiting for what is not there yet. Start at {@link io.ternmq.jdbc.read.LogTail}. */
+/** Reads the log tables and polls for new messages. Start at {@link io.ternmq.jdbc.read.LogTail}. */
 @NullMarked
 package io.ternmq.jdbc.read;
 

@@ -8,16 +8,10 @@ import java.nio.charset.StandardCharsets;
 public final class PrintSchema {
 
     private static final String USAGE =
-            "usage: java -jar ternmq-jdbc.jar schema postgresql|mysql [--prefix tern_] [--from VERSION]\n"
-                    + "  prints the statements that make the tables of TernMQ; mysql is also for MariaDB";
+            "usage: java -jar ternmq-jdbc.jar schema postgresql|mysql [--prefix tern_] [--from " + "VERSION]\n  prints the statements that create the tables of TernMQ; mysql is also for " + "MariaDB";
 
     private PrintSchema() {}
 
-    /**
-     * Prints, or says how it is used.
-     *
-     * @param args as of the command line
-     */
     public static void main(String[] args) {
         PrintStream out = new PrintStream(System.out, true, StandardCharsets.UTF_8);
         try {
@@ -30,11 +24,9 @@ public final class PrintSchema {
     }
 
     /**
-     * Makes the script.
+     * Returns the SQL script for the command-line arguments.
      *
-     * @param args as of the command line
-     * @return statements, with comments
-     * @throws IllegalArgumentException when the arguments cannot be understood
+     * @throws IllegalArgumentException if the arguments are invalid
      */
     public static String script(String... args) {
         if (args.length < 2 || !args[0].equals("schema") || !SchemaScripts.FAMILIES.contains(args[1])) {

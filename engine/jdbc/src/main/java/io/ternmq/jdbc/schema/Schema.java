@@ -24,7 +24,7 @@ public final class Schema {
 
     private static final int ATTEMPTS_MAX = 5;
 
-    /** MySQL and MariaDB: the procedure exists already; it does not exist. */
+    /** MySQL and MariaDB error codes. */
     private static final int PROCEDURE_EXISTS = 1304;
 
     private static final int PROCEDURE_MISSING = 1305;
@@ -35,13 +35,6 @@ public final class Schema {
     private final int newest;
     private final boolean isPostgres;
 
-    /**
-     * Creates an instance for one set of tables.
-     *
-     * @param source  opens connections
-     * @param dialect of the database
-     * @param prefix  of all names
-     */
     public Schema(ConnectionSource source, Dialect dialect, String prefix) {
         this.source = source;
         this.dialect = dialect;
@@ -50,12 +43,7 @@ public final class Schema {
         this.isPostgres = dialect.family().equals("postgresql");
     }
 
-    /**
-     * As {@link #prepare(Connection, boolean)}, on a new connection.
-     *
-     * @param makes whether to create what is missing
-     * @return the schema version
-     */
+    /** Like {@link #prepare(Connection, boolean)}, on a new connection. */
     public int prepare(boolean makes) {
         try (Connection connection = source.open()) {
             connection.setAutoCommit(true);
@@ -144,7 +132,7 @@ public final class Schema {
         }
     }
 
-    /** @return the version that was reached with the user's privileges */
+    /** Returns the version that could be reached with the user's privileges. */
     private int upgrade(Connection connection, int from) throws SQLException {
         try {
             if (isPostgres) {

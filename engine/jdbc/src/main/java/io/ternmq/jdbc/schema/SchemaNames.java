@@ -2,7 +2,7 @@ package io.ternmq.jdbc.schema;
 
 import java.util.regex.Pattern;
 
-/** What tables may be called: their names stand in statements as they are. */
+/** Validates table name prefixes, which are inserted into SQL unquoted. */
 public final class SchemaNames {
 
     private static final Pattern PREFIX = Pattern.compile("[a-z][a-z0-9_]{0,29}");
@@ -10,11 +10,9 @@ public final class SchemaNames {
     private SchemaNames() {}
 
     /**
-     * Refuses a prefix that is none.
+     * Returns the prefix if it is valid.
      *
-     * @param prefix what names are to begin with
-     * @return the same
-     * @throws IllegalArgumentException when it cannot stand in a statement
+     * @throws IllegalArgumentException otherwise
      */
     public static String checkedPrefix(String prefix) {
         if (!PREFIX.matcher(prefix).matches()) {

@@ -11,10 +11,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** The scripts that make the schema: one for each version and family of databases. Changes only add. */
+/** The schema migration scripts, one per version and database family. Migrations are additive only. */
 final class SchemaScripts {
 
-    /** What this version of the engine needs. A schema may be newer. */
+    /** The oldest schema version that this engine supports. Newer schemas are accepted. */
     static final int VERSION_MIN = 1;
 
     /** The newest version for each family of databases. */
@@ -22,28 +22,20 @@ final class SchemaScripts {
 
     static final Set<String> FAMILIES = NEWEST.keySet();
 
-    /** In a script: the number of a log table; the statement is repeated for each. */
+    /** Placeholder for the log table number; a statement that contains it is repeated for each table. */
     private static final String LOG_NUMBER = "${n}";
 
     private SchemaScripts() {}
 
-    /**
-     * How far the scripts lead.
-     *
-     * @param family one of {@link #FAMILIES}
-     * @return the version that this engine makes
-     */
     static int newest(String family) {
         return NEWEST.getOrDefault(family, VERSION_MIN);
     }
 
     /**
-     * What leads from one version to the next.
+     * Returns the statements that migrate to a version from the previous one, each with its preceding comment.
      *
-     * @param family  one of {@link #FAMILIES}
-     * @param version 1 or more; the one that it leads to
-     * @param prefix  of all names
-     * @return statements, each with the comment before it
+     * @param family one of {@link #FAMILIES}
+     * @param version 1 or more
      */
     static List<String> statements(String family, int version, String prefix) {
         List<String> statements = new ArrayList<>();
@@ -60,7 +52,6 @@ final class SchemaScripts {
         return statements;
     }
 
-    /** @return whether there is nothing to be done */
     static boolean isComment(String statement) {
         return statement.lines().allMatch(line -> line.startsWith("--"));
     }

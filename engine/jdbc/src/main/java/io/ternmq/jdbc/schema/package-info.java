@@ -1,4 +1,4 @@
-/** The tables and functions in the database, as scripts by version. Start at {@link io.ternmq.jdbc.schema.Schema}. */
+/** The database tables and functions, as versioned scripts. Start at {@link io.ternmq.jdbc.schema.Schema}. */
 @NullMarked
 package io.ternmq.jdbc.schema;
 

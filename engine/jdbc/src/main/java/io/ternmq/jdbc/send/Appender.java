@@ -32,8 +32,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Appends what all threads of this process send, for any partitions, in one transaction at a time; what comes meanwhile is the next.
- * Any thread may call {@link #append}; the rest runs on the session's thread.
+ * Group commit: appends the sends of all threads, for any partitions, one transaction at a time; sends that arrive
+ * meanwhile form the next batch. {@link #append} is thread-safe; the rest runs on the session thread.
  */
 public final class Appender {
 
@@ -42,20 +42,23 @@ public final class Appender {
     private static final int BATCH_COUNT_MAX = 512;
     private static final long BATCH_BYTES_MAX = 4 << 20;
 
-    /** What one caller sends at once goes to the database in one statement, whose size the server limits. */
+    /** One send call becomes one statement, whose size the server limits. */
     private static final long SEND_BYTES_MAX = 8 << 20;
 
     private static final int WAITING_COUNT_MAX = 20_000;
     private static final long WAITING_BYTES_MAX = 64 << 20;
     private static final int TRIES_MAX = 5;
 
-    /** A statement that costs the connection this often is the cause, for example because a proxy limits its size. */
+    /**
+     * A statement that breaks the connection this often is assumed to be the cause, for example because a proxy limits
+     * its size.
+     */
     private static final int RESENDS_MAX = 2;
 
-    /** Clocks of computers run apart by less than this in a minute. */
+    /** An upper bound on the clock drift between machines within a minute. */
     private static final long SLACK_MS = 5_000;
 
-    /** So long it is looked for what became of a batch whose answer was lost. */
+    /** How long to keep checking the outcome of a batch whose response was lost. */
     private static final long SEARCH_NANOS = Duration.ofSeconds(10).toNanos();
 
     private final Session session;
@@ -70,19 +73,19 @@ public final class Appender {
     private long waitingBytes;
     private boolean isAsked;
 
-    /** Is told what was stored. */
+    /** Notified when messages are stored. */
     @FunctionalInterface
     public interface Listener {
 
         /**
-         * There are new messages. On the appender's thread.
+         * Called on the appender's thread.
          *
-         * @param parts the numbers of their partitions
+         * @param parts the ids of the partitions with new messages
          */
         void stored(Iterable<Integer> parts);
     }
 
-    /** Messages that one caller sends to one partition, all or none. */
+    /** One caller's messages for one partition, stored atomically. */
     private record Sending(
             Partition partition,
             List<NewMessage> messages,
@@ -91,15 +94,9 @@ public final class Appender {
             CompletableFuture<Placed> placed) {}
 
     /**
-     * Begins.
-     *
-     * @param session  has a connection of its own
-     * @param dialect  of the database
-     * @param topics   know where partitions are
-     * @param log      finds what was stored without an answer
-     * @param wakeups  wake callers together
-     * @param listener is told what was stored
-     * @param nanoTime measures time
+     * @param session has a dedicated connection
+     * @param log finds batches whose response was lost
+     * @param wakeups batches the wake-ups of callers
      */
     public Appender(
             Session session,
@@ -118,13 +115,7 @@ public final class Appender {
         this.nanoTime = nanoTime;
     }
 
-    /**
-     * Appends messages, all or none.
-     *
-     * @param partition where
-     * @param messages  at least one
-     * @return completes when they are stored
-     */
+    /** Appends one or more messages atomically. The future completes when they are stored. */
     public CompletableFuture<Placed> append(Partition partition, List<NewMessage> messages) {
         long bytes = messages.stream().mapToLong(NewMessage::sizeBytes).sum();
         if (bytes > SEND_BYTES_MAX) {
@@ -139,7 +130,7 @@ public final class Appender {
         synchronized (this) {
             if (waitingCount >= WAITING_COUNT_MAX || waitingBytes >= WAITING_BYTES_MAX) {
                 throw new BusyException("sends: " + waitingCount + " messages with " + waitingBytes
-                        + " bytes wait for the database already");
+                        + " bytes are already waiting for the database");
             }
             waiting.add(sending);
             waitingCount += messages.size();
@@ -187,7 +178,7 @@ public final class Appender {
             fail(batch, new OutcomeUnknownException("storing the message failed: " + e, e));
             throw e;
         } finally {
-            askForTurn(); // behind others who use the session
+            askForTurn(); // requeued, so that other users of the session get a turn
         }
     }
 
@@ -215,7 +206,7 @@ public final class Appender {
         return batch;
     }
 
-    /** Partitions are in one log but for the moment when they move on: then those of each log are a batch. */
+    /** All partitions use the same log table except during a rollover; then each log table gets its own batch. */
     private void store(List<Sending> batch) {
         List<Sending> left = batch;
         for (int tries = 1; !left.isEmpty() && tries <= TRIES_MAX; tries++) {
@@ -232,7 +223,7 @@ public final class Appender {
             left = moved;
         }
         left.forEach(each -> each.placed()
-                .completeExceptionally(new BusyException("partition " + each.partition() + " moves to another log")));
+                .completeExceptionally(new BusyException("partition " + each.partition() + " is rolling over to another log table")));
     }
 
     private @Nullable Part partOf(Sending sending) {
@@ -246,18 +237,18 @@ public final class Appender {
 
     private void lookAgain(String topic) {
         try {
-            session.now("looking for topic '" + topic + "'", connection -> {
+            session.now("refreshing topic '" + topic + "'", connection -> {
                 topics.refresh(connection, topic);
                 return true;
             });
         } catch (TernMQException e) {
-            LOG.debug("Topic '{}' could not be looked at: {}", topic, e.toString());
+            LOG.debug("Failed to refresh topic '{}': {}", topic, e.toString());
         }
     }
 
     /**
-     * @param resends how often the batch may be sent again after a lost connection
-     * @return those whose partitions are not in this log
+     * @param resends how often the batch may be resent after a lost connection
+     * @return the sends whose partitions are not in this log table
      */
     private List<Sending> store(long number, List<Sending> batch, int resends) {
         List<PartMessage> rows = new ArrayList<>();
@@ -286,7 +277,7 @@ public final class Appender {
         }
     }
 
-    /** One message that the database does not take does not keep others out. */
+    /** Retries the sends individually, so that one rejected message does not fail the others. */
     private List<Sending> refused(long number, List<Sending> batch, SQLException e) {
         if (batch.size() == 1) {
             fail(batch, SqlFailures.of("sending to '" + batch.get(0).partition().topic() + "'", e));
@@ -318,11 +309,11 @@ public final class Appender {
     }
 
     /**
-     * The answer was lost: the batch is stored as a whole or not at all. It is looked for under the lock of a partition, behind which no earlier
-     * transaction is left.
+     * Resolves a batch whose response was lost; it was stored either completely or not at all. The lookup takes the
+     * partition's lock, so no earlier transaction can still be running.
      */
     private List<Sending> search(long number, List<Sending> batch, long sentNanos, SQLException lost, int resends) {
-        LOG.info("An answer of the database was lost; looking for {} sends: {}", batch.size(), lost.toString());
+        LOG.info("A database response was lost; checking the outcome of {} sends: {}", batch.size(), lost.toString());
         long beganNanos = nanoTime.getAsLong();
         while (nanoTime.getAsLong() - beganNanos < SEARCH_NANOS) {
             try {
@@ -349,11 +340,11 @@ public final class Appender {
                 }
                 return resends > 0 ? store(number, batch, resends - 1) : refused(number, batch, lost);
             } catch (SQLException e) {
-                LOG.debug("The database is still away: {}", e.toString());
+                LOG.debug("The database is still unreachable: {}", e.toString());
                 Pauses.rest();
             }
         }
-        fail(batch, new OutcomeUnknownException("the database went away while it stored the message", lost));
+        fail(batch, new OutcomeUnknownException("the database connection was lost while the message was being stored", lost));
         return List.of();
     }
 
@@ -361,7 +352,7 @@ public final class Appender {
         wakeups.together(() -> batch.forEach(each -> each.placed().completeExceptionally(e)));
     }
 
-    /** Fails what is not begun. */
+    /** Fails the sends that are still queued. */
     public void close() {
         failWaiting(new ClosedException("the queue is closed"));
     }

@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Decides when the mover may skip locked rows. A mover of an earlier release also locks rows for a moment when it is not its turn, and
- * skipping those would reorder messages. So only rows that stay locked are skipped. Not thread-safe.
+ * Decides when the outbox relay may skip locked rows. Earlier releases briefly lock rows even without holding the
+ * relay lock, and skipping those would reorder messages. So only rows that stay locked are skipped. Not thread-safe.
  */
 final class LockedRows {
 

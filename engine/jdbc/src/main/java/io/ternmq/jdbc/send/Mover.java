@@ -25,8 +25,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Moves messages that wait no longer to the log. Every process looks now and then, and soon after it has sent some itself; one moves at a time, so that
- * order holds. Any thread may call the public methods; the rest runs on the session's thread.
+ * Moves due messages from {@code tern_waiting} to the log. Every process polls periodically, and sooner after its own
+ * sends; only one moves at a time, which preserves order. Public methods are thread-safe; the rest runs on the session
+ * thread.
  */
 public final class Mover {
 
@@ -38,8 +39,8 @@ public final class Mover {
     private static final long RETRY_MS = 20;
 
     /**
-     * What commits late lies behind the place where moving is, among rows that are gone and still cost time. So a look begins a second back, and one at
-     * everything follows after so many times its own cost.
+     * A row that commits late lies before the relay's position, among dead rows that are slow to scan. So each poll
+     * starts one second back, and a full scan runs at an interval proportional to its own cost.
      */
     private static final long BACK_MS = 1_000;
 
@@ -63,15 +64,8 @@ public final class Mover {
     private boolean isFailing;
 
     /**
-     * Begins at {@link #start}.
-     *
-     * @param session  has a connection
-     * @param dialect  of the database
-     * @param clock    the database's
-     * @param listener is told what was moved
-     * @param schedule does something later
-     * @param nanoTime measures time
-     * @param pauseMax between looks
+     * @param listener notified of moved messages
+     * @param pauseMax the maximum poll interval
      */
     public Mover(
             Session session,
@@ -91,12 +85,12 @@ public final class Mover {
         this.allAgainNanos = nanoTime.getAsLong();
     }
 
-    /** Looks from now on. */
+    /** Starts polling. */
     public void start() {
         expect();
     }
 
-    /** Looks soon, and often for a while: something was sent that will wait for a moment only. */
+    /** Polls soon and frequently for a while, because a message was sent that is due immediately. */
     public synchronized void expect() {
         pause = FIRST_PAUSE;
         if (next == null || nextNanos - nanoTime.getAsLong() > pause.toNanos()) {
@@ -105,9 +99,9 @@ public final class Mover {
     }
 
     /**
-     * Looks when something comes due that this process has stored.
+     * Schedules a poll for the due time of a message that this process has stored.
      *
-     * @param dueMs by the database's clock
+     * @param dueMs by the database clock
      */
     public synchronized void expect(long dueMs) {
         // Never later than the regular poll: during a pass nothing is scheduled, so this becomes the next pass.
@@ -144,7 +138,7 @@ public final class Mover {
         }
         Duration nextPass = AWAY_PAUSE;
         try {
-            long soonestMs = session.now("looking for messages that are due", this::move);
+            long soonestMs = session.now("moving due messages", this::move);
             Duration after;
             synchronized (this) {
                 after = pause;
@@ -155,7 +149,7 @@ public final class Mover {
             isFailing = false;
         } catch (TernMQException e) {
             if (!isFailing && !session.isClosed()) {
-                LOG.warn("Messages that are due could not be moved; retrying: {}", e.toString());
+                LOG.warn("Failed to move due messages to the log, retrying: {}", e.toString());
             }
             isFailing = true;
         } finally {
@@ -163,7 +157,7 @@ public final class Mover {
         }
     }
 
-    /** Somebody may have asked for an earlier look meanwhile. */
+    /** Keeps an earlier poll that was requested meanwhile. */
     private synchronized void rest(Duration after) {
         if (next == null || nextNanos - nanoTime.getAsLong() > after.toNanos()) {
             later(after);
@@ -172,7 +166,7 @@ public final class Mover {
 
     private record Due(DueMessage message, long dueMs, long log) {}
 
-    /** @return the due time of the next message that was seen; {@link Long#MAX_VALUE} for none */
+    /** Returns the due time of the next known message, or {@link Long#MAX_VALUE} if there is none. */
     private long move(Connection connection) throws SQLException {
         long beganNanos = nanoTime.getAsLong();
         boolean isAll = beganNanos - allAgainNanos >= 0;
@@ -211,7 +205,7 @@ public final class Mover {
         }
     }
 
-    /** @return the number of messages moved; -1 if they have to be tried again before any later ones */
+    /** Returns the number of messages moved, or -1 if they must be retried before any later ones. */
     private int move(Connection connection, long log, List<Due> due) throws SQLException {
         List<DueMessage> messages = due.stream().map(Due::message).toList();
         int moved = dialect.move(connection, log, messages);

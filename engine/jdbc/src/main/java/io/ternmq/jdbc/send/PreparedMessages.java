@@ -26,22 +26,25 @@ import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Messages that nobody sees until they are decided. What a crash left undecided is asked of whoever has the producer group. Thread-safe. */
+/**
+ * Half messages of transactional sends, invisible until committed. Those left pending by a crash are checked with any
+ * process of the producer group. Thread-safe.
+ */
 public final class PreparedMessages {
 
     private static final Logger LOG = LoggerFactory.getLogger(PreparedMessages.class);
 
-    /** So long whoever prepared a message has time to decide. */
+    /** The producer has this long to commit or roll back before the first check. */
     private static final long FIRST_ASKED_MS = 6_000;
 
     private static final long ASKED_AGAIN_MS = 30_000;
 
-    /** After so many questions without an answer a message is left to an operator. */
+    /** After this many inconclusive checks, a message is left to an operator. */
     private static final int ASKED_MAX = 15;
 
     private static final int QUESTIONS_MAX = 16;
 
-    /** No question comes as late: the end of the year 9999. */
+    /** A check time that is never reached: the end of the year 9999. */
     private static final long NEVER_MS = 253_402_300_799_999L;
 
     private final WaitingMessages waiting;
@@ -49,14 +52,6 @@ public final class PreparedMessages {
     private final DatabaseClock clock;
     private final Dialect dialect;
 
-    /**
-     * Begins.
-     *
-     * @param waiting keeps them
-     * @param mover   brings them to the log
-     * @param clock   the database's
-     * @param dialect of the database
-     */
     public PreparedMessages(WaitingMessages waiting, Mover mover, DatabaseClock clock, Dialect dialect) {
         this.waiting = waiting;
         this.mover = mover;
@@ -65,12 +60,10 @@ public final class PreparedMessages {
     }
 
     /**
-     * Stores a message that nobody sees.
+     * Stores an invisible half message.
      *
-     * @param part    where it will go
-     * @param group   who may be asked about it
-     * @param message the message
-     * @return to be decided
+     * @param part its destination
+     * @param group the producer group that handles its transaction checks
      */
     public CompletableFuture<HalfMessage> prepare(Part part, String group, NewMessage message) {
         return waiting.put(part.id(), clock.nowMs() + FIRST_ASKED_MS, Optional.of(group), message)
@@ -98,7 +91,7 @@ public final class PreparedMessages {
             return PreparedMessages.this.decide(seq, id, decision).thenAccept(isDecided -> {
                 if (!isDecided) {
                     throw new CompletionException(new OutcomeUnknownException(
-                            "message " + id + " was decided before, perhaps by the checker"));
+                            "message " + id + " was already committed or rolled back, perhaps by the checker"));
                 }
             });
         }
@@ -117,22 +110,21 @@ public final class PreparedMessages {
     private record Question(long seq, long dueMs, int asked, int part, Partition partition, MessageRow row) {}
 
     /**
-     * Asks about messages of a group that nobody has decided in time.
+     * Runs the transaction check for a group's overdue half messages.
      *
-     * @param session looks for them
-     * @param aside   runs the checker
-     * @param group   whose messages
-     * @param checker knows what became of the work
+     * @param session queries the messages
+     * @param aside runs the checker
+     * @param checker returns the outcome of the local transaction
      */
     public void ask(Session session, Session aside, String group, Function<StoredMessage, Decision> checker) {
         CompletableFuture<Boolean> unused = session.ask(
-                        "looking for undecided messages", connection -> questions(connection, group))
+                        "listing pending transactional messages", connection -> questions(connection, group))
                 .thenApply(questions -> {
                     questions.forEach(each -> aside.execute(() -> ask(each, checker)));
                     return true;
                 })
                 .exceptionally(failure -> {
-                    LOG.debug("Undecided messages could not be looked for: {}", failure.toString());
+                    LOG.debug("Failed to list pending transactional messages: {}", failure.toString());
                     return false;
                 });
     }
@@ -145,7 +137,7 @@ public final class PreparedMessages {
                     decide(question.seq(), question.row().id(), decision);
         } else if (question.asked() + 1 >= ASKED_MAX) {
             LOG.error(
-                    "Nobody knows what became of message {} to '{}', after {} questions: it is left in tern_waiting, seq {}",
+                    "The transaction outcome of message {} to '{}' is unknown after {} checks; it is left in " + "tern_waiting, seq {}",
                     question.row().id(),
                     question.partition().topic(),
                     ASKED_MAX,
@@ -153,7 +145,7 @@ public final class PreparedMessages {
         }
     }
 
-    /** Of several processes one gets each question. */
+    /** Claims the due checks, so that each one runs in only one process. */
     private List<Question> questions(Connection connection, String group) throws SQLException {
         List<Question> found = new ArrayList<>();
         String select =

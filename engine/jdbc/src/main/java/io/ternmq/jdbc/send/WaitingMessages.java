@@ -21,7 +21,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** Stores messages that are not for the log yet: delayed and prepared ones. Those that are sent together are stored together. Thread-safe. */
+/** Stores delayed and half messages in {@code tern_waiting}, batching concurrent sends. Thread-safe. */
 public final class WaitingMessages {
 
     private static final int BATCH_COUNT_MAX = 64;
@@ -37,12 +37,6 @@ public final class WaitingMessages {
     private record Putting(
             int part, long dueMs, Optional<String> half, NewMessage message, CompletableFuture<Long> seq) {}
 
-    /**
-     * Begins.
-     *
-     * @param session has a connection
-     * @param dialect of the database
-     */
     public WaitingMessages(Session session, Dialect dialect) {
         this.session = session;
         this.dialect = dialect;
@@ -51,11 +45,10 @@ public final class WaitingMessages {
     /**
      * Stores a message.
      *
-     * @param part    where it will go
-     * @param dueMs   when; of a prepared one, when to ask what became of it
-     * @param half    who prepared it; empty for a delayed one
-     * @param message the message
-     * @return completes with its number
+     * @param part the destination partition
+     * @param dueMs the due time or, for a half message, the time of its first check
+     * @param half the producer group of a half message; empty for a delayed message
+     * @return its row key
      */
     public CompletableFuture<Long> put(int part, long dueMs, Optional<String> half, NewMessage message) {
         dialect.checkSize(List.of(message));
@@ -63,7 +56,7 @@ public final class WaitingMessages {
         boolean asks;
         synchronized (this) {
             if (puttings.size() >= WAITING_MAX) {
-                throw new BusyException("delayed messages: " + WAITING_MAX + " wait for the database already");
+                throw new BusyException("delayed messages: " + WAITING_MAX + " are already waiting for the database");
             }
             puttings.add(putting);
             asks = !isAsked;
@@ -130,10 +123,10 @@ public final class WaitingMessages {
         }
     }
 
-    /** Where the answer is lost the batch is there as a whole or not at all, so it is looked for before it is stored again. */
+    /** If the response is lost, the batch was stored either completely or not at all, so a retry looks it up first. */
     private List<Long> stored(List<Putting> batch) {
         AtomicBoolean isTried = new AtomicBoolean();
-        return session.now("storing messages for later", connection -> {
+        return session.now("storing delayed or transactional messages", connection -> {
             if (isTried.getAndSet(true)) {
                 List<Long> found = find(connection, batch);
                 if (found.size() == batch.size()) {
@@ -216,12 +209,9 @@ public final class WaitingMessages {
     }
 
     /**
-     * Stores a message within somebody's transaction. On the thread whose connection it is.
+     * Stores a message within the caller's transaction, on the caller's thread.
      *
-     * @param connection not in autocommit
-     * @param part       where it will go
-     * @param delayMs    how long after now
-     * @param message    the message
+     * @param connection not in auto-commit mode
      */
     public void join(Connection connection, int part, long delayMs, NewMessage message) {
         dialect.checkSize(List.of(message));
@@ -249,13 +239,11 @@ public final class WaitingMessages {
     public record JoinedRow(long seq, long transaction) {}
 
     /**
-     * Stores a delayed message within a caller's transaction, on the caller's thread.
+     * Stores a delayed message within the caller's transaction, on the caller's thread.
      *
      * @param connection not in auto-commit mode
-     * @param part       the id of its partition
-     * @param dueMs      its due time, by the database's clock
-     * @param message    the message
-     * @return what a recall needs
+     * @param dueMs its due time, by the database clock
+     * @return the data needed for a recall
      */
     public JoinedRow joinDelayed(Connection connection, int part, long dueMs, NewMessage message) {
         dialect.checkSize(List.of(message));
@@ -275,31 +263,19 @@ public final class WaitingMessages {
         }
     }
 
-    /**
-     * Lets a prepared message go to the log.
-     *
-     * @param seq its number
-     * @param id  its name
-     * @return false when it was decided before
-     */
+    /** Commits a half message. Completes with false if it was already committed or rolled back. */
     public CompletableFuture<Boolean> commit(long seq, String id) {
         return decide("UPDATE tern_waiting SET half = NULL, due = $now WHERE", seq, id, "half IS NOT NULL");
     }
 
-    /**
-     * Forgets a prepared message.
-     *
-     * @param seq its number
-     * @param id  its name
-     * @return false when it was decided before
-     */
+    /** Deletes a half message. Completes with false if it was already committed or rolled back. */
     public CompletableFuture<Boolean> rollBack(long seq, String id) {
         return decide("DELETE FROM tern_waiting WHERE", seq, id, "half IS NOT NULL");
     }
 
     private CompletableFuture<Boolean> decide(String what, long seq, String id, String condition) {
         String update = dialect.sql(what + " seq = ? AND id = ? AND " + condition);
-        return session.ask("deciding about message " + id, connection -> {
+        return session.ask("ending the transaction of message " + id, connection -> {
             try (PreparedStatement statement = connection.prepareStatement(update)) {
                 statement.setLong(1, seq);
                 statement.setString(2, id);

@@ -1,4 +1,4 @@
-/** Messages on their way into the log. Start at {@link io.ternmq.jdbc.send.Appender}. */
+/** The send path into the log. Start at {@link io.ternmq.jdbc.send.Appender}. */
 @NullMarked
 package io.ternmq.jdbc.send;
 

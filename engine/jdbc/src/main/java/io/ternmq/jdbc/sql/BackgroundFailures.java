@@ -20,24 +20,15 @@ public final class BackgroundFailures {
 
     private record Failure(String text, long nanos) {}
 
-    /**
-     * Begins without a failure.
-     *
-     * @param nanoTime a monotonic clock
-     */
     public BackgroundFailures(LongSupplier nanoTime) {
         this.nanoTime = nanoTime;
     }
 
-    /**
-     * Runs a task at the top of a thread.
-     *
-     * @param task whatever it throws is recorded
-     */
+    /** Runs a task and records anything that it throws. */
     public void guard(Runnable task) {
         try {
             task.run();
-        } catch (RuntimeException | Error e) { // the top of the thread
+        } catch (RuntimeException | Error e) { // last-resort handler of the thread
             record(e);
         }
     }
@@ -48,11 +39,7 @@ public final class BackgroundFailures {
         latest = new Failure("background task failed: " + failure + " on thread " + thread, nanoTime.getAsLong());
     }
 
-    /**
-     * Describes the latest failure.
-     *
-     * @return empty if there was none in the last two minutes
-     */
+    /** Describes the latest failure; empty if there was none in the last two minutes. */
     public Optional<String> recent() {
         return Optional.ofNullable(latest)
                 .filter(failure -> nanoTime.getAsLong() - failure.nanos() < REPORTED_NANOS)

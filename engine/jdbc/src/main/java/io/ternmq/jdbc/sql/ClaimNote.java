@@ -1,13 +1,11 @@
 package io.ternmq.jdbc.sql;
 
 /**
- * How a group stands in a partition, as its owner notes it.
+ * A checkpoint of a group's progress in a partition, written by its owner.
  *
- * @param group which group
- * @param part  which partition
- * @param epoch of the owner's claim
- * @param done  the first position that is not done
- * @param mark  nothing from there on was handed out
- * @param open  what was handed out before, and is not done
+ * @param epoch the epoch of the owner's claim
+ * @param done the committed offset
+ * @param mark the delivery limit: nothing at or beyond it was delivered
+ * @param open the unacknowledged messages, in text form
  */
 public record ClaimNote(int group, int part, long epoch, long done, long mark, String open) {}

@@ -8,10 +8,9 @@ import java.sql.SQLException;
 public interface ConnectionSource {
 
     /**
-     * Opens one.
+     * Opens a connection, which the caller must close.
      *
-     * @return to be closed by the caller
-     * @throws SQLException when the database cannot be reached, or does not want us
+     * @throws SQLException if the database is unreachable or rejects the login
      */
     Connection open() throws SQLException;
 }

@@ -6,27 +6,18 @@ import java.sql.SQLException;
 public interface Connections {
 
     /**
-     * Waits for a connection.
+     * Blocks until a connection is available. The caller must release or discard it.
      *
-     * @return to be released or discarded
-     * @throws SQLException when the database cannot be reached
+     * @throws SQLException if the database is unreachable
      */
     Loan take() throws SQLException;
 
-    /**
-     * Returns a connection after use.
-     *
-     * @param loan from {@link #take}
-     */
+    /** Returns a connection after use. */
     void release(Loan loan);
 
-    /**
-     * Closes a connection that is broken.
-     *
-     * @param loan from {@link #take}
-     */
+    /** Closes a broken connection. */
     void discard(Loan loan);
 
-    /** Closes a connection that is kept for the calling session alone. */
+    /** Closes the calling session's dedicated connection, if it has one. */
     default void disconnect() {}
 }

@@ -3,7 +3,7 @@ package io.ternmq.jdbc.sql;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-/** The time of the database, asked for now and then and counted on in between. Thread-safe. */
+/** The database's time, sampled periodically and extrapolated with the local monotonic clock. Thread-safe. */
 public final class DatabaseClock {
 
     private final LongSupplier nanoTime;
@@ -11,41 +11,24 @@ public final class DatabaseClock {
 
     private record Seen(long databaseMs, long nanos) {}
 
-    /**
-     * Begins with a first answer.
-     *
-     * @param nanoTime   measures time
-     * @param databaseMs the time of the database, in milliseconds since 1970
-     */
+    /** @param databaseMs the first sample, in epoch milliseconds */
     public DatabaseClock(LongSupplier nanoTime, long databaseMs) {
         this.nanoTime = nanoTime;
         this.seen = new Seen(databaseMs, nanoTime.getAsLong());
     }
 
-    /**
-     * Takes another answer.
-     *
-     * @param databaseMs which has just come
-     */
+    /** Records a sample that was just received. */
     public void set(long databaseMs) {
         seen = new Seen(databaseMs, nanoTime.getAsLong());
     }
 
-    /**
-     * Tells the time.
-     *
-     * @return milliseconds since 1970, by the database's clock
-     */
+    /** Returns the estimated database time in epoch milliseconds. */
     public long nowMs() {
         Seen last = seen;
         return last.databaseMs() + TimeUnit.NANOSECONDS.toMillis(nanoTime.getAsLong() - last.nanos());
     }
 
-    /**
-     * How long ago the database was last heard of.
-     *
-     * @return milliseconds, also those in which this process stood still
-     */
+    /** Returns the milliseconds since the last sample, including any time this process was paused. */
     public long silentMs() {
         return TimeUnit.NANOSECONDS.toMillis(nanoTime.getAsLong() - seen.nanos());
     }

@@ -5,7 +5,10 @@ import java.time.Duration;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** A connection that one session keeps open, where there is no pool to return it to. Confined to the session's thread. */
+/**
+ * A connection that one session keeps open when there is no pool. Connects on first use. Confined to the session
+ * thread.
+ */
 public final class DedicatedConnection implements Connections {
 
     private static final long LIFETIME_NANOS = Duration.ofMinutes(30).toNanos();
@@ -18,12 +21,6 @@ public final class DedicatedConnection implements Connections {
     private @Nullable SQLException failure;
     private long failedNanos;
 
-    /**
-     * Connects on first use.
-     *
-     * @param source   opens connections
-     * @param nanoTime a monotonic clock
-     */
     public DedicatedConnection(Loan.Source source, LongSupplier nanoTime) {
         this.source = source;
         this.nanoTime = nanoTime;

@@ -9,65 +9,45 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * What differs between databases. Each of these is one transaction that does not wait for this process. Thread-safe.
+ * The database-specific SQL. Each operation is one transaction that never waits for this process, and takes a
+ * connection in auto-commit mode. Thread-safe.
  */
 public interface Dialect {
 
-    /** So many log tables there are; number N lies in the table N mod this. */
+    /** The number of log tables; log N is stored in table N modulo this. */
     int LOG_TABLES = 8;
 
-    /** What the names of all tables begin with in the sources, whatever they begin with in the database. */
+    /** The table name prefix used in the source code; replaced by the configured one. */
     String PREFIX = "tern_";
 
     /** The primary key of {@code tern_once}. */
     List<String> ONCE_KEY = List.of("grp", "part", "pos");
 
-    /**
-     * Which schema scripts are for it.
-     *
-     * @return {@code postgresql} or {@code mysql}
-     */
+    /** Returns the schema script family: {@code postgresql} or {@code mysql}. */
     String family();
 
     /**
-     * Makes a statement of one that is written for all databases.
+     * Translates a portable statement for this database.
      *
-     * @param text with names that begin with {@link #PREFIX}, and {@code $now} for the time in milliseconds; {@code $progress} stands for
-     *             tern_claim, and {@code $present} for tern_process, with what was noted last
-     * @return for this database
+     * @param text uses {@link #PREFIX} in names, {@code $now} for the time in milliseconds, {@code $progress} for
+     *     tern_claim with the latest checkpoints and {@code $present} for tern_process with the latest heartbeats
      */
     String sql(String text);
 
-    /**
-     * An insertion that does nothing where the key is there already.
-     *
-     * @param text begins with {@code INSERT INTO}
-     * @return for this database
-     */
+    /** Translates an {@code INSERT INTO} statement into one that ignores duplicate keys. */
     String insertNew(String text);
 
     /**
-     * Sets a new connection up.
+     * Initializes a new connection.
      *
-     * @param connection commits each statement by itself
-     * @throws SQLException also where the connection is not fit for us; its message says what to change
+     * @throws SQLException also if the connection is unsuitable; the message says what to change
      */
     void begin(Connection connection) throws SQLException;
 
-    /**
-     * Leaves a connection as it was found.
-     *
-     * @param connection will be closed, perhaps by giving it back to a pool
-     * @throws SQLException when it is broken
-     */
+    /** Restores a connection's settings before it is closed or returned to a pool. */
     void end(Connection connection) throws SQLException;
 
-    /**
-     * Ends what a statement may have left open that failed.
-     *
-     * @param connection is used again
-     * @throws SQLException when it is broken
-     */
+    /** Rolls back anything that a failed statement left open, so that the connection can be reused. */
     void afterFailure(Connection connection) throws SQLException;
 
     /**
@@ -78,11 +58,7 @@ public interface Dialect {
      */
     default void checkServer(Connection connection) throws SQLException {}
 
-    /**
-     * The limit of a batch.
-     *
-     * @return the largest sum of {@link NewMessage#encodedBytesMax} that certainly fits in one statement
-     */
+    /** Returns the largest sum of {@link NewMessage#encodedBytesMax} that is guaranteed to fit in one statement. */
     default long statementBytesMax() {
         return Long.MAX_VALUE;
     }
@@ -96,13 +72,12 @@ public interface Dialect {
     default void checkSize(List<NewMessage> messages) {}
 
     /**
-     * Deletes rows without waiting for any transaction of the application. Rows that one has locked are left.
+     * Deletes rows without waiting for application transactions; locked rows are skipped.
      *
-     * @param connection in auto-commit mode
-     * @param table      its name with the default prefix
-     * @param key        the columns of its primary key, all integers
-     * @param condition  selects the rows; as for {@link #sql}
-     * @throws SQLException as the driver throws it; some rows may be deleted by then
+     * @param table its name with the default prefix
+     * @param key the columns of its primary key, all integers
+     * @param condition selects the rows; as for {@link #sql}
+     * @throws SQLException if it fails; some rows may already be deleted
      */
     default void deleteUnlocked(Connection connection, String table, List<String> key, String condition)
             throws SQLException {
@@ -116,93 +91,69 @@ public interface Dialect {
     /**
      * Appends messages.
      *
-     * @param connection commits each statement by itself
-     * @param log        the number of the log where their partitions are
-     * @param messages   at least one; those of one partition in order
-     * @return where they are, by partition; a partition is missing, and so are its messages, where it is in another log or gone
-     * @throws SQLException when nothing was stored, unless {@link SqlFailures#endsConnection}
+     * @param log the number of the partitions' current log
+     * @param messages at least one; in order within each partition
+     * @return the first offset by partition; a partition that was deleted or has rolled over is absent, and its
+     *     messages are not stored
+     * @throws SQLException if it fails; nothing was stored, unless {@link SqlFailures#endsConnection}
      */
     Map<Integer, Placed> append(Connection connection, long log, List<PartMessage> messages) throws SQLException;
 
     /**
-     * Moves messages that are due to the log.
+     * Moves due messages to the log.
      *
-     * @param connection commits each statement by itself
-     * @param log        the number of the log where their partitions are
-     * @param messages   at least one, in order
-     * @return how many; -1 when somebody else does so at this moment, or the log is another one by now
-     * @throws SQLException when nothing was moved, unless {@link SqlFailures#endsConnection}
+     * @param log the number of the partitions' current log
+     * @param messages at least one, in order
+     * @return the number moved; -1 if another process is moving or the log has rolled over
+     * @throws SQLException if it fails; nothing was moved, unless {@link SqlFailures#endsConnection}
      */
     int move(Connection connection, long log, List<DueMessage> messages) throws SQLException;
 
     /**
-     * Finds the messages that {@link #move} could move now. The others are gone, postponed, or locked by a transaction that is
-     * cancelling them.
+     * Finds the messages that {@link #move} could move now. The others are deleted, postponed, or locked by a
+     * transaction that is cancelling them.
      *
-     * @param connection in auto-commit mode
-     * @param messages   at least one
+     * @param messages at least one
      * @return their keys; empty if another process is moving, or if {@code move} skips such messages by itself
-     * @throws SQLException as the driver throws it
      */
     default Optional<Set<Long>> movable(Connection connection, List<DueMessage> messages) throws SQLException {
         return Optional.empty();
     }
 
-    /**
-     * Has all partitions that are in one log go on in another one.
-     *
-     * @param connection commits each statement by itself
-     * @param log        the number of the old log
-     * @param following  the number of the new one
-     * @return how many partitions
-     * @throws SQLException when it could not be done
-     */
+    /** Rolls all partitions of a log over to a new log, and returns their number. */
     int turn(Connection connection, long log, long following) throws SQLException;
 
     /**
-     * Notes how groups stand.
+     * Stores checkpoints of group progress.
      *
-     * @param connection commits each statement by itself
-     * @param notes      at least one
-     * @return for each note whether the claim was still the owner's; what was not is not noted
-     * @throws SQLException when nothing was noted, unless {@link SqlFailures#endsConnection}
+     * @param notes at least one
+     * @return for each checkpoint, whether its epoch was current; stale ones are not stored
+     * @throws SQLException if it fails; nothing was stored, unless {@link SqlFailures#endsConnection}
      */
     boolean[] note(Connection connection, List<ClaimNote> notes) throws SQLException;
 
     /**
-     * Whether notes and heartbeats are rows of their own, in tern_note and tern_beat.
-     *
-     * @return false where they change the rows of tern_claim and tern_process
+     * Returns whether checkpoints and heartbeats are appended to tern_note and tern_beat, instead of updating
+     * tern_claim and tern_process.
      */
     boolean appendsNotes();
 
-    /**
-     * Has a claim say what its owner noted last, before it goes to another one.
-     *
-     * @param connection commits each statement by itself
-     * @param group      which group
-     * @param part       which partition
-     * @throws SQLException when it could not be done
-     */
+    /** Copies the owner's latest checkpoint into the claim row, before ownership changes. */
     void gather(Connection connection, int group, int part) throws SQLException;
 
     /**
-     * Says that a process is there.
+     * Writes a process's heartbeat.
      *
-     * @param connection commits each statement by itself
-     * @param process    which one
-     * @param leaseMs    for how long it counts as present from now on
-     * @return false when it has no row in tern_process
-     * @throws SQLException when nothing was said, unless {@link SqlFailures#endsConnection}
+     * @param leaseMs how long the process counts as alive from now on
+     * @return false if it has no row in tern_process
+     * @throws SQLException if it fails; nothing was written, unless {@link SqlFailures#endsConnection}
      */
     boolean beat(Connection connection, String process, long leaseMs) throws SQLException;
 
     /**
-     * Empties a table without waiting long for others who use it.
+     * Truncates a table with a short lock timeout.
      *
-     * @param connection commits each statement by itself
-     * @param table      its name in the sources
-     * @throws SQLException when it could not be emptied now
+     * @param table its name with the default prefix
      */
     void truncate(Connection connection, String table) throws SQLException;
 }

@@ -1,9 +1,9 @@
 package io.ternmq.jdbc.sql;
 
 /**
- * A message that waits no longer.
+ * A message that is due for delivery.
  *
- * @param seq  its number among those that wait
- * @param part where it goes
+ * @param seq its key in {@code tern_waiting}
+ * @param part the destination partition
  */
 public record DueMessage(long seq, int part) {}

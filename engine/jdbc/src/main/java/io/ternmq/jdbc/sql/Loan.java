@@ -12,7 +12,7 @@ public final class Loan implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(Loan.class);
 
-    /** Detects a database that has gone without closing its sockets. */
+    /** Detects a database that has died without closing its sockets. */
     private static final int NETWORK_TIMEOUT_MS = 30_000;
 
     private final Connection connection;
@@ -27,12 +27,7 @@ public final class Loan implements AutoCloseable {
     @FunctionalInterface
     public interface Source {
 
-        /**
-         * Opens one; blocks as long as the driver or the pool does.
-         *
-         * @return to be closed by the caller
-         * @throws SQLException when there is no connection
-         */
+        /** Opens a connection, which the caller must close. Blocks as long as the driver or the pool does. */
         Loan open() throws SQLException;
     }
 
@@ -40,13 +35,7 @@ public final class Loan implements AutoCloseable {
         this.connection = connection;
     }
 
-    /**
-     * Takes over a connection and puts it in auto-commit mode.
-     *
-     * @param connection closed if this fails
-     * @return to be closed by the caller
-     * @throws SQLException when the connection is broken
-     */
+    /** Takes ownership of a connection and puts it in auto-commit mode. The connection is closed if this fails. */
     public static Loan of(Connection connection) throws SQLException {
         Loan loan = new Loan(connection);
         return loan.change(() -> {
@@ -62,9 +51,7 @@ public final class Loan implements AutoCloseable {
 
     /**
      * Keeps PostgreSQL's driver from naming prepared statements, which do not survive a pooler in transaction mode.
-     *
-     * @return this; closed if it fails
-     * @throws SQLException when the connection is broken
+     * Closes the connection on failure.
      */
     public Loan withUnnamedStatements() throws SQLException {
         return change(() -> {
@@ -77,13 +64,7 @@ public final class Loan implements AutoCloseable {
         });
     }
 
-    /**
-     * Sets READ COMMITTED, unless it is set, and whatever the dialect needs.
-     *
-     * @param dialect of the database
-     * @return this; closed if it fails
-     * @throws SQLException when the connection is broken or unsuitable
-     */
+    /** Sets READ COMMITTED and applies the dialect's settings. Closes the connection on failure. */
     public Loan with(Dialect dialect) throws SQLException {
         return change(() -> {
             int isolation = connection.getTransactionIsolation();
@@ -106,11 +87,6 @@ public final class Loan implements AutoCloseable {
         }
     }
 
-    /**
-     * The connection.
-     *
-     * @return valid until this is closed
-     */
     public Connection connection() {
         return connection;
     }

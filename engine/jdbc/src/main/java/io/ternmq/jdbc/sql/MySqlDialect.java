@@ -134,7 +134,7 @@ public final class MySqlDialect implements Dialect {
     @Override
     public Optional<Set<Long>> movable(Connection connection, List<DueMessage> messages) throws SQLException {
         String seqs = messages.stream().map(each -> Long.toString(each.seq())).collect(Collectors.joining(", "));
-        // The mover's row comes first in the join: without its lock there is no result and no row is touched.
+        // The relay's lock row comes first in the join: without that lock there is no result and no row is touched.
         String select = "SELECT w.seq FROM tern_chore c LEFT JOIN tern_waiting w FORCE INDEX (PRIMARY) ON w.seq IN ("
                 + seqs + ") AND w.half IS NULL AND w.due <= $now + " + CLOCK_SLACK_MS
                 + " WHERE c.name = 'move' FOR UPDATE SKIP LOCKED";
@@ -155,7 +155,7 @@ public final class MySqlDialect implements Dialect {
 
     @Override
     public int turn(Connection connection, long log, long following) throws SQLException {
-        // What is assigned first is seen by what follows, so the order matters.
+        // MySQL evaluates assignments left to right, so their order matters.
         String update = "UPDATE tern_part SET earlier = LTRIM(CONCAT(earlier, ' ', log, ':', `first`)),"
                 + " `first` = `next`, log = ? WHERE log = ?";
         try (PreparedStatement statement = connection.prepareStatement(sql(update))) {
@@ -209,7 +209,7 @@ public final class MySqlDialect implements Dialect {
         }
     }
 
-    /** What is changed again and again is found as quickly as before: old versions are kept elsewhere. */
+    /** InnoDB keeps old row versions in the undo log, so repeated updates do not slow down lookups. */
     @Override
     public boolean appendsNotes() {
         return false;
@@ -217,7 +217,7 @@ public final class MySqlDialect implements Dialect {
 
     @Override
     public void gather(Connection connection, int group, int part) {
-        // notes are in the claims themselves
+        // checkpoints are written directly to the claim rows
     }
 
     @Override

@@ -44,7 +44,9 @@ final class MySqlProcedures implements MySqlLogWriter {
             counts = new int[slot];
         }
 
-        /** Begins the JSON array of a message with its partition, the slot of that, and its index among the messages there. */
+        /**
+         * Starts a message's JSON array with its partition, that partition's slot, and its index within the partition.
+         */
         StringBuilder add(StringBuilder json, int part) {
             int slot = slots.getOrDefault(part, 0);
             json.append(json.isEmpty() ? "[[" : ",[").append(part).append(',');

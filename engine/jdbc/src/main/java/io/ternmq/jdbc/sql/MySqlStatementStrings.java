@@ -111,10 +111,10 @@ final class MySqlStatementStrings implements MySqlLogWriter {
     }
 
     /**
-     * The next position of each partition becomes a variable, or nothing where it is not in this log. To change a row is to lock it; what is read
-     * afterwards is not locked, so that it may be read at once.
+     * Locks each partition by updating its row, then reads its next offset into a variable with a non-locking read.
+     * The variable is null if the partition is not in this log.
      *
-     * @param condition makes it fail where it is null, as {@code  + @x}; empty for none
+     * @param condition an operand such as {@code + @x} that makes the update fail if it is null; empty for none
      */
     private static void lock(StringBuilder text, Map<Integer, Integer> counts, long log, String condition) {
         counts.forEach((part, count) -> text.append("UPDATE tern_part SET `next` = `next` + ")
@@ -160,17 +160,17 @@ final class MySqlStatementStrings implements MySqlLogWriter {
         return placed;
     }
 
-    /** Goes through the results of a string whose last statement alone yields rows. */
+    /** Skips to the result set of a multi-statement string in which only the last statement returns rows. */
     private static ResultSet lastRows(PreparedStatement statement) throws SQLException {
         boolean isRows = statement.execute();
         while (!isRows) {
             isRows = statement.getMoreResults();
             if (!isRows && statement.getUpdateCount() < 0) {
-                throw new SQLException("no rows came (expected: those of the last statement)");
+                throw new SQLException("no result set (expected: the rows of the last statement)");
             }
         }
         return Optional.ofNullable(statement.getResultSet())
-                .orElseThrow(() -> new SQLException("no rows came (expected: those of the last statement)"));
+                .orElseThrow(() -> new SQLException("no result set (expected: the rows of the last statement)"));
     }
 
     @Override

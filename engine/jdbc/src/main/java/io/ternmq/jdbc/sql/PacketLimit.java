@@ -12,7 +12,7 @@ import java.util.List;
 /** MySQL's {@code max_allowed_packet}. The server closes a connection that exceeds it, so sizes are checked first. Thread-safe. */
 final class PacketLimit {
 
-    /** Room for the text of a statement, and for that of each message in it. */
+    /** Overhead of the SQL text, per statement and per message. */
     private static final int STATEMENT_BYTES = 2_048;
 
     private static final int MESSAGE_BYTES = 192;

@@ -1,9 +1,8 @@
 package io.ternmq.jdbc.sql;
 
 /**
- * A message and its partition.
+ * A message and its destination.
  *
- * @param part    the partition's number in the database
- * @param message the message
+ * @param part the partition's id in the database
  */
 public record PartMessage(int part, NewMessage message) {}

@@ -1,9 +1,9 @@
 package io.ternmq.jdbc.sql;
 
 /**
- * Where messages of one partition were stored, one behind the other.
+ * Where consecutive messages of one partition were stored.
  *
- * @param first    position of the first
- * @param storedMs when, by the database's clock
+ * @param first the offset of the first message
+ * @param storedMs the store time, by the database clock
  */
 public record Placed(long first, long storedMs) {}

@@ -51,12 +51,6 @@ public final class PooledConnections implements Connections, AutoCloseable {
     private long failedNanos;
     private boolean closed;
 
-    /**
-     * Borrows on first use.
-     *
-     * @param source   borrows from the pool
-     * @param nanoTime a monotonic clock
-     */
     public PooledConnections(Loan.Source source, LongSupplier nanoTime) {
         this.source = source;
         this.nanoTime = nanoTime;
@@ -110,7 +104,7 @@ public final class PooledConnections implements Connections, AutoCloseable {
             loan = source.open();
         } catch (SQLException e) {
             failed = e;
-        } catch (RuntimeException | Error e) { // the top of the thread: sessions wait for the result
+        } catch (RuntimeException | Error e) { // last-resort handler: sessions wait for the result
             failed = new SQLException("the DataSource failed: " + e, e);
         }
         synchronized (this) {
@@ -144,7 +138,7 @@ public final class PooledConnections implements Connections, AutoCloseable {
         return borrowedNanos.size() > 1 && hasPassed(EXTRA_LOAN, borrowedNanos.getOrDefault(loan, 0L));
     }
 
-    /** The idle connections go too: they lead to the same server. */
+    /** Also discards the idle connections, since they lead to the same server. */
     @Override
     public void discard(Loan loan) {
         synchronized (this) {

@@ -12,17 +12,15 @@ import java.util.Map;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 
-/** PostgreSQL: functions of the schema do what takes several statements. */
+/** The PostgreSQL dialect. Multi-statement operations are functions in the schema. */
 public final class PostgresDialect implements Dialect {
 
     private final String prefix;
     private final PostgresNotes notes;
 
     /**
-     * Speaks to tables whose names begin with something.
-     *
-     * @param prefix  such as {@code tern_}
-     * @param version of their schema; 1 has no tables for notes
+     * @param prefix the table name prefix, such as {@code tern_}
+     * @param version the schema version; 1 has no checkpoint tables
      */
     public PostgresDialect(String prefix, int version) {
         this.prefix = prefix;
@@ -49,7 +47,7 @@ public final class PostgresDialect implements Dialect {
 
     @Override
     public void begin(Connection connection) {
-        // as it comes
+        // needs no setup
     }
 
     @Override
@@ -59,7 +57,7 @@ public final class PostgresDialect implements Dialect {
 
     @Override
     public void afterFailure(Connection connection) {
-        // each statement is a transaction of its own, which has ended
+        // each statement is its own transaction, which has already ended
     }
 
     @Override
@@ -114,7 +112,7 @@ public final class PostgresDialect implements Dialect {
 
     @Override
     public int move(Connection connection, long log, List<DueMessage> messages) throws SQLException {
-        // The rows are locked after the mover's lock, so only rows that a transaction is cancelling are skipped.
+        // The rows are locked after the relay's lock, so only rows that a transaction is cancelling are skipped.
         String call = sql("SELECT tern_move_" + log % LOG_TABLES + "(?, ARRAY(SELECT w.seq FROM tern_waiting w"
                 + " WHERE w.seq = ANY (?) AND c.name = 'move' FOR UPDATE SKIP LOCKED), ?)"
                 + " FROM (SELECT name FROM tern_chore WHERE name = 'move' FOR UPDATE SKIP LOCKED) c");

@@ -19,7 +19,7 @@ public final class PostgresDriver {
         this.connection = connection;
     }
 
-    /** @return null for a connection of another driver */
+    /** Returns null for a connection of another driver. */
     static @Nullable PostgresDriver of(Connection connection) throws SQLException {
         for (Class<?> origin : new Class<?>[] {connection.getClass(), PostgresDriver.class}) {
             try {

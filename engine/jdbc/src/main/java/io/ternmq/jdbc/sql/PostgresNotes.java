@@ -10,9 +10,9 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 
 /**
- * What processes note every few seconds: how groups stand, and that they are there. PostgreSQL keeps all versions of a row that an open transaction
- * might see, and whoever looks for the row passes them all. So each note is a new row with a higher key, which is found from the end, and the one
- * before it is deleted by its key. Immutable.
+ * Writes progress checkpoints and heartbeats on PostgreSQL. MVCC retains every row version that an open transaction
+ * might see, and a lookup scans them all. So each write inserts a new row with a higher key, which is found by a
+ * backward scan, and deletes its predecessor by key. Immutable.
  */
 final class PostgresNotes {
 
@@ -25,8 +25,8 @@ final class PostgresNotes {
     private final UnaryOperator<String> sql;
 
     /**
-     * @param areAppended whether the schema has tables for them
-     * @param sql         makes statements of the sources those of the database
+     * @param areAppended whether the schema has the append-only tables
+     * @param sql translates portable statements
      */
     PostgresNotes(boolean areAppended, UnaryOperator<String> sql) {
         this.areAppended = areAppended;
@@ -37,7 +37,7 @@ final class PostgresNotes {
         return areAppended;
     }
 
-    /** As {@link Dialect#note}. */
+    /** See {@link Dialect#note}. */
     boolean[] note(Connection connection, List<ClaimNote> notes) throws SQLException {
         String update = areAppended ? "SELECT tern_keep_notes(?, ?, ?, ?, ?, ?)" : UPDATE;
         boolean[] noted = new boolean[notes.size()];
@@ -57,7 +57,7 @@ final class PostgresNotes {
         return noted;
     }
 
-    /** As {@link Dialect#gather}. */
+    /** See {@link Dialect#gather}. */
     void gather(Connection connection, int group, int part) throws SQLException {
         if (!areAppended) {
             return;
@@ -72,7 +72,7 @@ final class PostgresNotes {
         }
     }
 
-    /** As {@link Dialect#beat}. */
+    /** See {@link Dialect#beat}. */
     boolean beat(Connection connection, String process, long leaseMs) throws SQLException {
         String beat = areAppended
                 ? "SELECT 1 WHERE tern_renew(?, ?)"

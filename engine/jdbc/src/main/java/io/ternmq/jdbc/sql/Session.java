@@ -17,8 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A thread that runs database work in order. It takes a connection for each unit of work. Any thread may call {@link #ask}; {@link #now}
- * is for the session's own thread.
+ * A thread that runs database work in order, acquiring a connection for each unit of work. {@link #ask} is
+ * thread-safe; {@link #now} is for the session's own thread.
  */
 public final class Session implements AutoCloseable {
 
@@ -38,31 +38,18 @@ public final class Session implements AutoCloseable {
     private volatile boolean closed;
 
     /**
-     * Work with a connection that commits each statement by itself.
+     * A unit of work on a connection in auto-commit mode.
      *
-     * @param <T> what it yields
+     * @param <T> the result type
      */
     @FunctionalInterface
     public interface Work<T> {
 
-        /**
-         * Does it.
-         *
-         * @param connection stays the session's
-         * @return what it yields
-         * @throws SQLException as the driver throws it
-         */
+        /** @param connection remains owned by the session */
         T with(Connection connection) throws SQLException;
     }
 
-    /**
-     * Begins without a connection.
-     *
-     * @param name     of the thread
-     * @param source   opens connections
-     * @param dialect  sets them up
-     * @param nanoTime measures time
-     */
+    /** Creates a session with a dedicated connection, opened on first use. */
     public Session(String name, ConnectionSource source, Dialect dialect, LongSupplier nanoTime) {
         this(
                 name,
@@ -72,15 +59,7 @@ public final class Session implements AutoCloseable {
                 nanoTime);
     }
 
-    /**
-     * Creates a session whose connections may be shared with others.
-     *
-     * @param name        of the thread
-     * @param connections supplies connections
-     * @param dialect     of the database
-     * @param failures    records unexpected exceptions
-     * @param nanoTime    a monotonic clock
-     */
+    /** Creates a session whose connections may be shared with other sessions. */
     public Session(
             String name, Connections connections, Dialect dialect, BackgroundFailures failures, LongSupplier nanoTime) {
         this.name = name;
@@ -97,12 +76,11 @@ public final class Session implements AutoCloseable {
     }
 
     /**
-     * Has something done that may be repeated, in the order of the calls.
+     * Queues retryable work, which runs in submission order.
      *
-     * @param what for messages, such as {@code reading topic 'orders'}
-     * @param work may run more than once, where the database undid it
-     * @param <T>  what it yields
-     * @return completes on the session's thread; fails with a {@link TernMQException}
+     * @param what the operation for error messages, such as {@code reading topic 'orders'}
+     * @param work may run more than once after a rollback or a lost connection
+     * @return completes on the session thread; fails with a {@link TernMQException}
      */
     public <T> CompletableFuture<T> ask(String what, Work<T> work) {
         CompletableFuture<T> result = new CompletableFuture<>();
@@ -110,7 +88,7 @@ public final class Session implements AutoCloseable {
             thread.execute(() -> {
                 try {
                     result.complete(now(what, work));
-                } catch (RuntimeException | Error e) { // the top of the thread: somebody waits for the future
+                } catch (RuntimeException | Error e) { // last-resort handler: a caller waits for the future
                     if (!(e instanceof TernMQException)) {
                         failures.record(e);
                     }
@@ -123,11 +101,7 @@ public final class Session implements AutoCloseable {
         return result;
     }
 
-    /**
-     * Runs something on the session's thread.
-     *
-     * @param task what it throws is logged, and reported by the health check
-     */
+    /** Runs a task on the session thread. Its exceptions are logged and reported by the health check. */
     public void execute(Runnable task) {
         try {
             thread.execute(() -> failures.guard(task));
@@ -139,17 +113,10 @@ public final class Session implements AutoCloseable {
     private TernMQException refusal(String what, RejectedExecutionException e) {
         return closed
                 ? new ClosedException(what + ": the queue is closed", e)
-                : new BusyException(what + ": " + WAITING_MAX + " requests to the database wait already", e);
+                : new BusyException(what + ": " + WAITING_MAX + " requests are already waiting for the database", e);
     }
 
-    /**
-     * As {@link #ask}, for the session's own thread.
-     *
-     * @param what for messages
-     * @param work may run more than once
-     * @param <T>  what it yields
-     * @return what it yields
-     */
+    /** The synchronous form of {@link #ask}, for the session thread only. */
     public <T> T now(String what, Work<T> work) {
         boolean hasReconnected = false;
         for (int tries = 1; ; tries++) {
@@ -166,18 +133,15 @@ public final class Session implements AutoCloseable {
                     throw SqlFailures.of(what, e);
                 }
                 hasReconnected |= isLost;
-                LOG.debug("{}: again after {}", what, e.toString());
+                LOG.debug("{}: retrying after {}", what, e.toString());
             }
         }
     }
 
     /**
-     * Does something once, on the session's own thread.
+     * Runs work without retries. Session thread only.
      *
-     * @param work is not repeated
-     * @param <T>  what it yields
-     * @return what it yields
-     * @throws SQLException as the driver throws it; what became of the work is not known where {@link SqlFailures#endsConnection}
+     * @throws SQLException from the driver; the outcome is unknown if {@link SqlFailures#endsConnection}
      */
     public <T> T once(Work<T> work) throws SQLException {
         Loan taken = loan != null ? loan : connections.take();
@@ -203,10 +167,8 @@ public final class Session implements AutoCloseable {
     }
 
     /**
-     * Takes the connection for the next call of {@link #once}, which must follow. A failure here means that nothing was sent.
-     *
-     * @return the connection
-     * @throws SQLException when there is none
+     * Acquires the connection for the next call of {@link #once}, which must follow. A failure here means that nothing
+     * was sent.
      */
     public Connection opened() throws SQLException {
         if (loan == null) {
@@ -227,29 +189,24 @@ public final class Session implements AutoCloseable {
         }
     }
 
-    /** Closes a connection that this session has to itself, until it is needed again. On the session's own thread. */
+    /** Closes this session's dedicated connection until it is needed again. Session thread only. */
     public void disconnect() {
         connections.disconnect();
     }
 
-    /**
-     * Tells long-running work to stop.
-     *
-     * @return true once closing has begun
-     */
+    /** Returns true once closing has begun, so that long-running work can stop. */
     public boolean isClosed() {
         return closed;
     }
 
-    /** Does what was asked before, and closes the connection. */
+    /** Completes the queued work and closes the connection. */
     @Override
     public void close() {
         close(CLOSE_TIME);
     }
 
     /**
-     * Closes sessions one after the other. Together they wait for a database that does not answer as long as one would, since who ends an
-     * application then waits for it.
+     * Closes sessions in order with one shared timeout, so that an unresponsive database delays shutdown only once.
      */
     public static void closeInTurn(Session... sessions) {
         closeInTurn(CLOSE_TIME, sessions);
@@ -269,16 +226,16 @@ public final class Session implements AutoCloseable {
         }
         closed = true;
         try {
-            thread.execute(this::disconnect); // not here: a database that does not answer holds this up as well
+            thread.execute(this::disconnect); // on the session thread, because an unresponsive database blocks this call too
         } catch (RejectedExecutionException full) {
-            LOG.debug("{}: {} requests wait; the connection is closed after them", name, WAITING_MAX);
+            LOG.debug("{}: {} requests are queued; the connection is closed after them", name, WAITING_MAX);
         }
         thread.shutdown();
         try {
             if (thread.awaitTermination(time.toNanos(), TimeUnit.NANOSECONDS)) {
-                disconnect(); // unless that is done
+                disconnect(); // a no-op if the queued disconnect has run
             } else {
-                LOG.warn("{}: the database does not answer, and is not waited for any longer", name);
+                LOG.warn("{}: the database does not respond; closing without waiting any longer", name);
                 thread.shutdownNow();
             }
         } catch (InterruptedException e) {

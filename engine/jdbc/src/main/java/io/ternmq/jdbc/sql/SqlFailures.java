@@ -9,13 +9,13 @@ import java.sql.SQLRecoverableException;
 import java.sql.SQLTransientConnectionException;
 import java.util.Set;
 
-/** What went wrong in the database, and what that means for the queue. */
+/** Classifies SQL exceptions and maps them to API exceptions. */
 public final class SqlFailures {
 
-    /** Deadlock and serialization failure: nothing was stored, and at once it may succeed. */
+    /** Deadlock and serialization failure: rolled back, so an immediate retry may succeed. */
     private static final Set<String> AGAIN = Set.of("40001", "40P01");
 
-    /** MySQL and MariaDB: a lock was waited for too long, a deadlock, a row that has changed since it was read. */
+    /** MySQL and MariaDB: lock wait timeout, deadlock, row changed since it was read. */
     private static final Set<Integer> AGAIN_CODES = Set.of(1205, 1213, 1020);
 
     /** PostgreSQL: read-only transaction, shut down, crashed, starting. */
@@ -29,61 +29,37 @@ public final class SqlFailures {
 
     private SqlFailures() {}
 
-    /**
-     * Whether the user lacks a right.
-     *
-     * @param e what the driver said
-     * @return true when it would succeed for another user
-     */
+    /** Returns whether the user lacks a privilege. */
     public static boolean isForbidden(SQLException e) {
         return state(e).equals("42501") || FORBIDDEN_CODES.contains(e.getErrorCode());
     }
 
     /**
-     * Whether a table does not exist. MySQL reports that as a missing privilege to a user without privileges on it.
-     *
-     * @param e the driver's exception
-     * @return true if the user sees no such table
+     * Returns whether a table does not exist. MySQL reports that as a missing privilege to a user without privileges
+     * on it.
      */
     public static boolean isMissingTable(SQLException e) {
         return state(e).equals("42P01") || e.getErrorCode() == 1146 || e.getErrorCode() == 1142;
     }
 
-    /**
-     * Whether a statement was larger than MySQL's {@code max_allowed_packet}.
-     *
-     * @param e the driver's exception
-     * @return true if the server or Connector/J said so; the statement was not executed
-     */
+    /** Returns whether a statement exceeded MySQL's {@code max_allowed_packet} and was therefore not executed. */
     public static boolean isTooLarge(SQLException e) {
         return e.getErrorCode() == 1153 || e.getClass().getSimpleName().equals("PacketTooBigException");
     }
 
-    /**
-     * Whether a statement gave up on a lock that another transaction holds.
-     *
-     * @param e the driver's exception
-     * @return true for a lock timeout, and for a failed {@code NOWAIT}
-     */
+    /** Returns whether the failure is a lock timeout or a failed {@code NOWAIT}. */
     public static boolean isLocked(SQLException e) {
         return state(e).equals("55P03") || e.getErrorCode() == 3572 || e.getErrorCode() == 1205;
     }
 
-    /**
-     * Whether it may succeed when it is tried again at once.
-     *
-     * @param e what the driver said
-     * @return true when the transaction was rolled back because of others
-     */
+    /** Returns whether the transaction was rolled back by a conflict, so that an immediate retry may succeed. */
     public static boolean isWorthRepeating(SQLException e) {
         return AGAIN.contains(state(e)) || AGAIN_CODES.contains(e.getErrorCode());
     }
 
     /**
-     * Whether the connection is of no more use, so that another one has to be opened, perhaps to another server.
-     *
-     * @param e what the driver said
-     * @return true also for a server that has become read-only: there is a new primary then
+     * Returns whether the connection must be replaced. Includes a server that has become read-only, which indicates a
+     * failover to a new primary.
      */
     public static boolean endsConnection(SQLException e) {
         String state = state(e);
@@ -96,11 +72,9 @@ public final class SqlFailures {
     }
 
     /**
-     * Says it in the words of the API.
+     * Translates a driver exception to an API exception.
      *
-     * @param what was to be done
-     * @param e    what the driver said
-     * @return to be thrown
+     * @param what the operation that failed
      */
     public static TernMQException of(String what, SQLException e) {
         if (isTooLarge(e)) {

@@ -1,10 +1,9 @@
 package io.ternmq.jdbc.topic;
 
 /**
- * A group.
+ * A consumer group.
  *
- * @param id       its number in the database, never given twice
- * @param name     its name
- * @param attempts how often a message is tried, unless its consumer says more
+ * @param id its database id; never reused
+ * @param attempts the maximum number of deliveries, unless a consumer sets a higher one
  */
 public record Group(int id, String name, int attempts) {}

@@ -2,16 +2,16 @@ package io.ternmq.jdbc.topic;
 
 import io.ternmq.InvalidRequestException;
 
-/** Which names topics and groups may have, as on a server, and the names that mean something. */
+/** The naming rules for topics and groups, the same as on a server, and the reserved names. */
 public final class Names {
 
-    /** What came back to a group whose members share partitions. */
+    /** Prefix of a group's retry topic, used by members that share partitions. */
     public static final String RETRY_PREFIX = "%RETRY%";
 
-    /** A group's dead letters. */
+    /** Prefix of a group's dead-letter topic. */
     public static final String DEAD_LETTER_PREFIX = "%DLQ%";
 
-    /** Answers to requests, on their way to who asked. */
+    /** The topic for responses to requests. */
     public static final String REPLIES = "%REPLY%";
 
     private static final int TOPIC_CHARS_MAX = 127;
@@ -28,7 +28,7 @@ public final class Names {
         check("group", group, DERIVED_CHARS_MAX - RETRY_PREFIX.length());
     }
 
-    /** @return whether operators are not shown it */
+    /** Returns whether the topic is hidden from topic listings. */
     static boolean isHidden(String topic) {
         return topic.startsWith("%"); // retries, dead letters and replies
     }

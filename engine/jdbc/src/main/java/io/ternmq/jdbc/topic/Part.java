@@ -5,28 +5,24 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A partition, as it was when it was last looked at. Immutable: where its messages lie changes some times a week.
+ * An immutable snapshot of a partition's metadata. The spans change a few times a week, at each rollover.
  *
- * @param id        its number in the database, never given twice
- * @param partition its name in the API
- * @param spans     where its messages lie, oldest first; at least one
+ * @param id its database id; never reused
+ * @param partition its API identity
+ * @param spans the log tables that hold its messages, oldest first; at least one
  */
 public record Part(int id, Partition partition, List<Span> spans) {
 
-    /** Keeps a copy. */
     public Part {
         spans = List.copyOf(spans);
     }
 
     /**
-     * Makes one of its row.
+     * Creates a partition from its row.
      *
-     * @param id        its number
-     * @param partition its name
-     * @param log       the number of the log where it is
-     * @param first     where it begins there
-     * @param earlier   where it began in earlier ones: {@code number:position number:position}
-     * @return the partition
+     * @param log the number of the current log
+     * @param first its first offset in that log
+     * @param earlier its first offsets in earlier logs: {@code number:position number:position}
      */
     static Part of(int id, Partition partition, long log, long first, String earlier) {
         List<Span> spans = new ArrayList<>();
@@ -41,39 +37,21 @@ public record Part(int id, Partition partition, List<Span> spans) {
         return new Part(id, partition, spans);
     }
 
-    /**
-     * Where new messages go.
-     *
-     * @return the number of a log
-     */
+    /** Returns the number of the log that receives new messages. */
     public long log() {
         return last().log();
     }
 
-    /**
-     * Where it begins.
-     *
-     * @return the position of its first message, if it has any
-     */
+    /** Returns the first retained offset. */
     public long begin() {
         return spans.get(0).begin();
     }
 
-    /**
-     * Where its newest messages lie.
-     *
-     * @return the last span
-     */
     public Span last() {
         return spans.get(spans.size() - 1);
     }
 
-    /**
-     * Where a message lies.
-     *
-     * @param position any; one before the beginning counts as the beginning
-     * @return its span
-     */
+    /** Returns the span that contains an offset, or the first span for an earlier offset. */
     public Span spanOf(long position) {
         for (int i = spans.size() - 1; i > 0; i--) {
             if (spans.get(i).begin() <= position) {
@@ -83,12 +61,7 @@ public record Part(int id, Partition partition, List<Span> spans) {
         return spans.get(0);
     }
 
-    /**
-     * Where a span ends.
-     *
-     * @param span one of {@link #spans}
-     * @return the position where the next one begins; {@link Long#MAX_VALUE} for the last
-     */
+    /** Returns the first offset of the following span; {@link Long#MAX_VALUE} for the last span. */
     public long endOf(Span span) {
         int next = spans.indexOf(span) + 1;
         return next < spans.size() ? spans.get(next).begin() : Long.MAX_VALUE;

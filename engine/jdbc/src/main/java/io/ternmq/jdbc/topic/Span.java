@@ -1,9 +1,9 @@
 package io.ternmq.jdbc.topic;
 
 /**
- * Messages of a partition that lie in one log table.
+ * The messages of a partition that are stored in one log table.
  *
- * @param log   the number of the log
- * @param begin their first position
+ * @param log the number of the log
+ * @param begin their first offset
  */
 public record Span(long log, long begin) {}

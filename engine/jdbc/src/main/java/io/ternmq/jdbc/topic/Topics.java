@@ -18,13 +18,16 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Topics and groups by name. Those that are used are remembered, and looked at again at each beat. Thread-safe. */
+/**
+ * The catalog of topics and groups. Entries in use are cached, and topics are refreshed at each heartbeat.
+ * Thread-safe.
+ */
 public final class Topics {
 
-    /** The name in partitions of who has them: the same in all processes. */
+    /** The broker name in all partitions of a database queue. */
     public static final String BROKER = "database";
 
-    /** A message is tried once, and so often again. */
+    /** Retries after the first delivery. */
     private static final int RETRIES = 16;
 
     private static final int PARTITIONS_MAX = 1_024;
@@ -40,25 +43,14 @@ public final class Topics {
     private final Map<String, CompletableFuture<List<Partition>>> writable = new ConcurrentHashMap<>();
     private final Map<String, Group> groups = new ConcurrentHashMap<>();
 
-    /**
-     * Knows nothing yet.
-     *
-     * @param session    looks
-     * @param dialect    of the database
-     * @param partitions of topics that come into being by being used
-     */
+    /** @param partitions the partition count of auto-created topics */
     public Topics(Session session, Dialect dialect, int partitions) {
         this.session = session;
         this.dialect = dialect;
         this.partitions = partitions;
     }
 
-    /**
-     * Which partitions are written to; a topic that does not exist is made.
-     *
-     * @param name which topic
-     * @return in order
-     */
+    /** Returns a topic's writable partitions in order, creating the topic if needed. */
     public CompletableFuture<List<Partition>> writable(String name) {
         CompletableFuture<List<Partition>> remembered = writable.get(name);
         if (remembered != null) {
@@ -72,22 +64,15 @@ public final class Topics {
                 .subList(0, Math.min(topic.writable(), topic.parts().size())));
     }
 
-    /**
-     * Finds a topic.
-     *
-     * @param name which
-     * @return null when it does not exist, or nobody has asked for it here
-     */
+    /** Returns the cached topic, or null if it does not exist or is not cached. */
     public @Nullable Topic remembered(String name) {
         return known.get(name);
     }
 
     /**
-     * Finds a partition.
+     * Returns the cached partition.
      *
-     * @param partition which
-     * @return the partition
-     * @throws InvalidRequestException when it does not exist, or nobody has asked for its topic here
+     * @throws InvalidRequestException if it does not exist or its topic is not cached
      */
     public Part part(Partition partition) {
         Topic topic = known.get(partition.topic());
@@ -99,12 +84,6 @@ public final class Topics {
         return topic.parts().get(partition.id());
     }
 
-    /**
-     * Finds a topic, or makes it.
-     *
-     * @param name which
-     * @return the topic
-     */
     public CompletableFuture<Topic> made(String name) {
         Topic remembered = known.get(name);
         if (remembered != null) {
@@ -115,7 +94,7 @@ public final class Topics {
         } catch (InvalidRequestException e) {
             return CompletableFuture.failedFuture(e);
         }
-        return session.ask("making topic '" + name + "'", connection -> {
+        return session.ask("creating topic '" + name + "'", connection -> {
             Topic found = load(connection, name);
             if (found != null) {
                 return found;
@@ -126,24 +105,13 @@ public final class Topics {
         });
     }
 
-    /**
-     * Looks a topic up.
-     *
-     * @param name which
-     * @return empty when it does not exist
-     */
+    /** Loads a topic from the database; empty if it does not exist. */
     public CompletableFuture<Optional<Topic>> find(String name) {
         return session.ask(
-                "looking for topic '" + name + "'", connection -> Optional.ofNullable(load(connection, name)));
+                "loading topic '" + name + "'", connection -> Optional.ofNullable(load(connection, name)));
     }
 
-    /**
-     * Makes a topic, or gives it other partitions. Those that are taken away are still read.
-     *
-     * @param name  which
-     * @param count how many
-     * @return the topic
-     */
+    /** Creates a topic or changes its partition count. Removed partitions remain readable. */
     public CompletableFuture<Topic> put(String name, int count) {
         try {
             Names.checkTopic(name);
@@ -165,15 +133,14 @@ public final class Topics {
         update(connection, dialect.sql("UPDATE tern_topic SET partitions = ? WHERE name = ?"), count, name);
         Topic topic = load(connection, name);
         if (topic == null) {
-            throw new InvalidRequestException("topic: '" + name + "' was deleted while it was made");
+            throw new InvalidRequestException("topic: '" + name + "' was deleted while it was being created");
         }
         return topic;
     }
 
     private void insert(Connection connection, String name, int count) throws SQLException {
         update(connection, dialect.insertNew("INSERT INTO tern_topic (name, partitions) VALUES (?, ?)"), name, count);
-        // One statement: a process that saw only some of the partitions would send a key to another one than the others
-        // do.
+        // One statement: a process that saw only some of the partitions would route keys differently from the others.
         String part = dialect.family().equals("mysql")
                 ? "INSERT INTO tern_part (topic, no, log, first, earlier, next) SELECT t.id, n.no, l.number, 0, '', 0"
                 : "INSERT INTO tern_part (topic, no, log, first, earlier) SELECT t.id, n.no, l.number, 0, ''";
@@ -190,10 +157,9 @@ public final class Topics {
     }
 
     /**
-     * Deletes a topic. Its messages lie there until their log is emptied, but nobody finds them any more.
+     * Deletes a topic. Its messages become unreachable, and remain until their log table is emptied.
      *
-     * @param name which
-     * @return false when it did not exist
+     * @return false if it did not exist
      */
     public CompletableFuture<Boolean> delete(String name) {
         return session.ask("deleting topic '" + name + "'", connection -> {
@@ -212,11 +178,7 @@ public final class Topics {
         });
     }
 
-    /**
-     * Which topics there are.
-     *
-     * @return names in order, without the queue's own
-     */
+    /** Lists the topic names in order, without system topics. */
     public CompletableFuture<List<String>> names() {
         return session.ask(
                 "listing topics",
@@ -225,11 +187,7 @@ public final class Topics {
                         .toList());
     }
 
-    /**
-     * Which topics there are, the queue's own included.
-     *
-     * @return names in order
-     */
+    /** Lists the topic names in order, including system topics. */
     public CompletableFuture<List<String>> allNames() {
         return session.ask("listing topics", connection -> names(connection, "tern_topic"));
     }
@@ -246,25 +204,14 @@ public final class Topics {
         return names;
     }
 
-    /**
-     * Looks again at all topics that are remembered. On the thread of whoever has the connection.
-     *
-     * @param connection any
-     * @throws SQLException when it cannot
-     */
+    /** Reloads all cached topics, on the thread that holds the connection. */
     public void refresh(Connection connection) throws SQLException {
         for (String name : List.copyOf(known.keySet())) {
             Topic unused = load(connection, name);
         }
     }
 
-    /**
-     * Looks at a topic again. On the thread of whoever has the connection.
-     *
-     * @param connection any
-     * @param name       which
-     * @throws SQLException when it cannot
-     */
+    /** Reloads one topic, on the thread that holds the connection. */
     public void refresh(Connection connection, String name) throws SQLException {
         Topic unused = load(connection, name);
     }
@@ -307,12 +254,6 @@ public final class Topics {
         writable.remove(name);
     }
 
-    /**
-     * Finds a group, or makes it.
-     *
-     * @param name which
-     * @return the group
-     */
     public CompletableFuture<Group> madeGroup(String name) {
         Group remembered = groups.get(name);
         if (remembered != null) {
@@ -323,7 +264,7 @@ public final class Topics {
         } catch (InvalidRequestException e) {
             return CompletableFuture.failedFuture(e);
         }
-        return session.ask("making group '" + name + "'", connection -> {
+        return session.ask("creating group '" + name + "'", connection -> {
             Group found = loadGroup(connection, name);
             if (found == null) {
                 String insertion = dialect.insertNew("INSERT INTO tern_grp (name, attempts) VALUES (?, ?)");
@@ -331,32 +272,22 @@ public final class Topics {
                 found = loadGroup(connection, name);
             }
             if (found == null) {
-                throw new InvalidRequestException("group: '" + name + "' was deleted while it was made");
+                throw new InvalidRequestException("group: '" + name + "' was deleted while it was being created");
             }
             return found;
         });
     }
 
-    /**
-     * Finds a group that was used here.
-     *
-     * @param name which
-     * @return its number; 0 for none
-     */
+    /** Returns the id of a cached group, or 0. */
     public int rememberedGroup(String name) {
         Group group = groups.get(name);
         return group == null ? 0 : group.id();
     }
 
-    /**
-     * Looks a group up.
-     *
-     * @param name which
-     * @return empty when it does not exist
-     */
+    /** Loads a group from the database; empty if it does not exist. */
     public CompletableFuture<Optional<Group>> findGroup(String name) {
         return session.ask(
-                "looking for group '" + name + "'", connection -> Optional.ofNullable(loadGroup(connection, name)));
+                "loading group '" + name + "'", connection -> Optional.ofNullable(loadGroup(connection, name)));
     }
 
     private @Nullable Group loadGroup(Connection connection, String name) throws SQLException {
@@ -375,20 +306,15 @@ public final class Topics {
         }
     }
 
-    /**
-     * Which groups there are.
-     *
-     * @return names in order
-     */
+    /** Lists the group names in order. */
     public CompletableFuture<List<String>> groupNames() {
         return session.ask("listing groups", connection -> names(connection, "tern_grp"));
     }
 
     /**
-     * Deletes a group with its progress.
+     * Deletes a group and its progress.
      *
-     * @param name which
-     * @return false when it did not exist
+     * @return false if it did not exist
      */
     public CompletableFuture<Boolean> deleteGroup(String name) {
         return session.ask("deleting group '" + name + "'", connection -> {
@@ -403,7 +329,7 @@ public final class Topics {
         });
     }
 
-    /** @param column says whose number it is */
+    /** @param column {@code grp} or {@code part}, depending on what the number identifies */
     private void forgetProgress(Connection connection, String column, int number) throws SQLException {
         dialect.deleteUnlocked(connection, "tern_once", Dialect.ONCE_KEY, column + " = " + number);
         List<String> tables = new ArrayList<>(List.of("tern_claim", "tern_answered"));

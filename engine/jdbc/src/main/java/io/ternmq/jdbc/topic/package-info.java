@@ -1,4 +1,4 @@
-/** Topics, their partitions and groups, as this process knows them. Start at {@link io.ternmq.jdbc.topic.Topics}. */
+/** This process's view of topics, partitions and groups. Start at {@link io.ternmq.jdbc.topic.Topics}. */
 @NullMarked
 package io.ternmq.jdbc.topic;
 

@@ -4,16 +4,14 @@ import io.ternmq.engine.StoredMessage;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** What becomes of messages that were read, and whose handlers threw. */
+/** Decides what happens to a message that was read by offset and whose handler threw. */
 @FunctionalInterface
 interface AfterFailure {
 
     /**
-     * Notes that a handler failed.
+     * Handles a handler failure.
      *
-     * @param message what it had
-     * @param failure what it threw
-     * @return gives the message to whoever has it next; asked again when that fails
+     * @return the action that sends the message back; called again if it fails
      */
     Supplier<CompletableFuture<Void>> failed(StoredMessage message, Throwable failure);
 }

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A member that was started while its server was away: it joins its group as soon as the server is there. Thread-safe. */
+/** A subscription started while the server was unavailable. It keeps trying to join its group. Thread-safe. */
 final class ConnectingSubscription implements Subscription {
 
     private static final Logger LOG = LoggerFactory.getLogger(ConnectingSubscription.class);
@@ -31,12 +31,11 @@ final class ConnectingSubscription implements Subscription {
     private boolean paused;
 
     /**
-     * Begins to try.
+     * Starts retrying in the background.
      *
-     * @param away    why it could not join at once
-     * @param joining throws while the server is away
-     * @param lag     asks how far the group is behind
-     * @param ended   hears of this when it is closed
+     * @param away the failure of the first attempt
+     * @param joining throws while the server is unavailable
+     * @param ended called on close
      */
     ConnectingSubscription(
             ConsumerPlan plan,
@@ -64,7 +63,7 @@ final class ConnectingSubscription implements Subscription {
                 }
             }
         } catch (InterruptedException e) {
-            Thread.currentThread().interrupt(); // nobody else has this thread: the process ends
+            Thread.currentThread().interrupt(); // the thread is private, so an interrupt means that the process is exiting
         }
     }
 
@@ -77,7 +76,7 @@ final class ConnectingSubscription implements Subscription {
             return false;
         }
         if (!take(made)) {
-            made.close(); // it was closed meanwhile
+            made.close(); // closed in the meantime
         }
         return true;
     }
@@ -150,7 +149,7 @@ final class ConnectingSubscription implements Subscription {
         return member == null || member.close(timeout);
     }
 
-    /** Tries no more. @return the member, if it has joined */
+    /** Stops retrying and returns the subscription, if it has joined. */
     synchronized @Nullable Subscription end() {
         closed.countDown();
         ended.accept(this);

@@ -16,17 +16,12 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 
 /**
- * How one member of a group consumes.
+ * The configuration of one consumer.
  *
- * @param group        which group
- * @param mode         what its members share
- * @param topics       what it consumes
- * @param concurrency  how many handlers of a topic run at a time
- * @param ordered      whether messages of one ordering group come one after the other
- * @param retry        when failed messages are tried again
- * @param invisible    how long a message is leased
- * @param options      what may be missing
- * @param interceptors stand around handlers, the first outermost
+ * @param concurrency the maximum number of concurrent handlers per topic
+ * @param ordered whether messages of one ordering group are handled one at a time
+ * @param invisible the lease duration
+ * @param interceptors wrap the handlers, the first one outermost
  */
 record ConsumerPlan(
         String group,
@@ -40,15 +35,12 @@ record ConsumerPlan(
         List<ConsumeInterceptor> interceptors) {
 
     /**
-     * What may be missing.
+     * The optional settings.
      *
-     * @param executor     runs handlers
-     * @param lane         whose messages it gets
-     * @param start        where a new group begins
-     * @param offsets      where a broadcast member keeps its progress
-     * @param allocation   who gets which partitions
-     * @param membership   is told who is in the group
-     * @param closeTimeout how long closing waits for handlers
+     * @param executor runs the handlers
+     * @param start the start position of a new group
+     * @param offsets the offset file of a broadcast consumer
+     * @param closeTimeout how long close waits for handlers
      */
     record Options(
             Optional<Executor> executor,

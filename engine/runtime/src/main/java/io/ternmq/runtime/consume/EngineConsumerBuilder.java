@@ -21,7 +21,7 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
-/** Gathers a {@link ConsumerPlan}, and starts a member with it. */
+/** Builds a {@link ConsumerPlan} and starts a consumer with it. */
 public final class EngineConsumerBuilder implements ConsumerBuilder {
 
     private static final int CONCURRENCY = 16;
@@ -46,13 +46,6 @@ public final class EngineConsumerBuilder implements ConsumerBuilder {
     private @Nullable AllocationStrategy allocation;
     private @Nullable MembershipListener membership;
 
-    /**
-     * Begins a member.
-     *
-     * @param members      starts it
-     * @param group        which group
-     * @param interceptors those of the queue
-     */
     public EngineConsumerBuilder(Members members, String group, List<ConsumeInterceptor> interceptors) {
         this.members = members;
         this.group = group;
@@ -180,14 +173,14 @@ public final class EngineConsumerBuilder implements ConsumerBuilder {
             throw new IllegalStateException("the consumer of '" + group + "' has no topic (expected: one or more)");
         }
         if (offsets != null && !broadcast) {
-            throw new IllegalStateException("offsets in a file: of a consumer that shares (expected: with broadcast)");
+            throw new IllegalStateException("offsetsIn() requires broadcast()");
         }
         if ((broadcast ? 1 : 0) + (ordered ? 1 : 0) + (allocation != null ? 1 : 0) > 1) {
-            throw new IllegalStateException("broadcast, ordered and allocate: several (expected: one at most)");
+            throw new IllegalStateException("broadcast(), ordered() and allocate() are mutually exclusive");
         }
         if (lane != null && (broadcast || allocation != null)) {
             throw new IllegalStateException(
-                    "lane: with broadcast or allocate (expected: without, since lanes are matched as messages are leased)");
+                    "lane() cannot be combined with broadcast() or allocate(), because lanes apply only to " + "leased messages");
         }
         return members.start(plan());
     }

@@ -10,7 +10,7 @@ import io.ternmq.runtime.message.Received;
 import java.time.Duration;
 import java.time.Instant;
 
-/** A lease in an application's hands. */
+/** A lease that the application manages itself. */
 final class EngineLease implements Lease {
 
     private final GroupMember member;

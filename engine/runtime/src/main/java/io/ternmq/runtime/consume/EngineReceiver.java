@@ -15,11 +15,11 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Takes messages by hand. */
-@SuppressWarnings("CollectionUndefinedEquality") // a future is the one it is
+/** Receives messages on demand, without a handler. */
+@SuppressWarnings("CollectionUndefinedEquality") // futures are compared by identity
 final class EngineReceiver implements Receiver, Takers.Taker {
 
-    /** An answer may come this much later than it was asked for. */
+    /** How much longer than the requested wait a response may take. */
     private static final Duration GRACE = Duration.ofSeconds(10);
 
     private static final Duration WAIT_MAX = Duration.ofDays(1);
@@ -58,13 +58,13 @@ final class EngineReceiver implements Receiver, Takers.Taker {
         CompletableFuture<List<LeasedMessage>> taking;
         try {
             taking = take(countMax, invisible, wait);
-        } catch (RuntimeException e) { // closed, or out of range
+        } catch (RuntimeException e) {
             return CompletableFuture.failedFuture(e);
         }
         CompletableFuture<List<Lease>> result = taking.thenApplyAsync(this::shown, engine.callbacks());
         CompletableFuture<List<Lease>> unused = result.whenComplete((leases, failure) -> {
             if (failure != null) {
-                forget(taking); // whoever asked wants it no longer
+                forget(taking); // the caller no longer wants the result
             }
         });
         return result;
@@ -92,7 +92,7 @@ final class EngineReceiver implements Receiver, Takers.Taker {
         return taking;
     }
 
-    /** Nobody gets what it takes: it takes nothing more, and what it took goes back. */
+    /** Cancels a receive and releases any messages it has already leased. */
     private void forget(CompletableFuture<List<LeasedMessage>> taking) {
         if (!taking.complete(List.of()) && !taking.isCompletedExceptionally()) {
             for (LeasedMessage lease : taking.join()) {

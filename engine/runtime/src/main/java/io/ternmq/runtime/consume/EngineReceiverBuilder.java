@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Gathers what a receiver needs. */
+/** Builds an {@link EngineReceiver}. */
 public final class EngineReceiverBuilder implements ReceiverBuilder {
 
     private final Engine engine;
@@ -27,15 +27,6 @@ public final class EngineReceiverBuilder implements ReceiverBuilder {
     private boolean ordered;
     private @Nullable String lane;
 
-    /**
-     * Begins a receiver.
-     *
-     * @param engine     has the messages
-     * @param converters know bodies
-     * @param takers     know who is open
-     * @param group      whose messages
-     * @param topic      of which topic
-     */
     public EngineReceiverBuilder(Engine engine, Converters converters, Takers takers, String group, String topic) {
         this.engine = engine;
         this.converters = converters;

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One member that consumes. */
+/** A running consumer: one member of a group. */
 final class EngineSubscription implements Subscription {
 
     private static final Logger LOG = LoggerFactory.getLogger(EngineSubscription.class);
@@ -33,7 +33,7 @@ final class EngineSubscription implements Subscription {
     private @Nullable CompletableFuture<Void> stopping;
     private volatile boolean paused;
 
-    /** @param whenClosed lets go of what belongs to it */
+    /** @param whenClosed releases the consumer's resources */
     EngineSubscription(
             Engine engine,
             ConsumerPlan plan,
@@ -83,7 +83,7 @@ final class EngineSubscription implements Subscription {
         return plan.mode() == MemberTerms.Mode.BROADCAST ? ownLag() : lag(engine, plan);
     }
 
-    /** @return how far the group is behind in all topics of the plan */
+    /** Returns the group's total lag over all topics of the plan. */
     static Lag lag(Engine engine, ConsumerPlan plan) {
         Lag sum = Lag.NONE;
         for (TopicPlan topic : plan.topics()) {
@@ -110,14 +110,17 @@ final class EngineSubscription implements Subscription {
     @Override
     public boolean close(Duration timeout) {
         CompletableFuture<Boolean> ending = ending(timeout);
-        if (handling.isOnThisThread()) { // which would wait for itself
+        if (handling.isOnThisThread()) { // a handler cannot wait for itself
             CompletableFuture<Boolean> unused = ending.thenApply(this::left);
             return false;
         }
         return leave(ending);
     }
 
-    /** Takes nothing more. @return whether its handlers end within the consumer's close timeout, to be handed to {@link #leave} */
+    /**
+     * Stops receiving. The result, to be passed to {@link #leave}, says whether the handlers finished within the close
+     * timeout.
+     */
     CompletableFuture<Boolean> ending() {
         return ending(plan.options().closeTimeout());
     }
@@ -126,21 +129,24 @@ final class EngineSubscription implements Subscription {
         return stopped()
                 .handle((nothing, failure) -> {
                     if (failure != null) {
-                        LOG.warn("How far '{}' has come could not be kept", plan.group(), Awaiting.cause(failure));
+                        LOG.warn("Failed to commit the offsets of group '{}'", plan.group(), Awaiting.cause(failure));
                     }
                     return true;
                 })
                 .completeOnTimeout(false, Awaiting.nanos(timeout), TimeUnit.NANOSECONDS);
     }
 
-    /** Waits for the end, unless one of its own handlers asks, and leaves the group. @return whether all handlers have ended */
+    /**
+     * Waits for the handlers, unless called from one of them, and leaves the group. Returns whether all handlers have
+     * finished.
+     */
     boolean leave(CompletableFuture<Boolean> ending) {
         return left(handling.isOnThisThread() ? ending.getNow(false) : hasEnded(ending));
     }
 
     private boolean left(boolean ended) {
         if (!ended) {
-            LOG.warn("Handlers of '{}' still run when it leaves its group", plan.group());
+            LOG.warn("Leaving group '{}' while handlers are still running", plan.group());
             topics.forEach(TopicConsumption::abandon);
         }
         if (!left.getAndSet(true)) {
@@ -150,7 +156,7 @@ final class EngineSubscription implements Subscription {
         return ended;
     }
 
-    /** Every call waits for the same end. */
+    /** Idempotent: all callers get the same future. */
     private synchronized CompletableFuture<Void> stopped() {
         if (stopping == null) {
             stopping = CompletableFuture.allOf(
@@ -163,7 +169,7 @@ final class EngineSubscription implements Subscription {
         try {
             return ending.get();
         } catch (ExecutionException e) {
-            throw new IllegalStateException("an end cannot fail", e);
+            throw new IllegalStateException("the shutdown future failed unexpectedly", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return false;

@@ -1,9 +1,9 @@
 package io.ternmq.runtime.consume;
 
-/** Why a message could not be handled, as it stands on its dead letter: the member, the exception and its message on one short line. */
+/** Formats the reason stored with a dead letter: the member, the exception and its message on one short line. */
 final class FailureText {
 
-    /** More does not help whoever reads a list of dead letters; the application's log has the whole of it. */
+    /** Keeps dead-letter listings readable; the application log has the full exception. */
     static final int CHARS_MAX = 300;
 
     private FailureText() {}

@@ -7,20 +7,20 @@ import io.ternmq.engine.StoredMessage;
 import java.time.Duration;
 import java.util.Optional;
 
-/** What is to become of a message whose handler threw. */
+/** Maps a handler's exception to a retry delay or to dead-lettering. */
 final class Failures {
 
-    /** It is not tried again: it becomes a dead letter. */
+    /** Sentinel delay: dead-letter the message instead of retrying it. */
     static final Duration NEVER = Duration.ofMillis(-1);
 
     private Failures() {}
 
-    /** @return what went wrong with one message of those that a handler had; empty when it was handled all the same */
+    /** Returns the failure of one message in a batch, or empty if that message was handled successfully. */
     static Optional<Throwable> of(StoredMessage message, Throwable failure) {
         return failure instanceof PartlyHandledException partly ? partly.failureOf(message.id()) : Optional.of(failure);
     }
 
-    /** @return after how long it is tried again, or {@link #NEVER} */
+    /** Returns the retry delay, or {@link #NEVER}. */
     static Duration delay(Retry retry, int attempt, Throwable failure) {
         if (failure instanceof RetryLaterException later) {
             return later.delay();

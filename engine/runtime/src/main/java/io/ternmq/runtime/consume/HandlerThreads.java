@@ -8,8 +8,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Threads for handlers, where the application gives none. What waits for one is bounded by what is taken. Where the system has no more
- * threads to give, as in a container that limits them, those that there are do the work of all topics.
+ * The default handler thread pool. Its queue is bounded by the number of messages received. If no more threads can be
+ * created, as under a container limit, the existing ones serve all topics.
  */
 final class HandlerThreads extends ThreadPoolExecutor {
 

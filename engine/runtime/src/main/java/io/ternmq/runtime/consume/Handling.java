@@ -10,7 +10,10 @@ import io.ternmq.runtime.message.Received;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Calls handlers: interceptors around them, and what they send inherits from what they handle. Thread-safe. */
+/**
+ * Invokes handlers through the interceptors, and propagates the handled messages' context to messages they send.
+ * Thread-safe.
+ */
 final class Handling {
 
     private final String group;
@@ -18,7 +21,7 @@ final class Handling {
     private final Inheritance inheritance;
     private final Converters converters;
 
-    @SuppressWarnings("ThreadLocalUsage") // one for each subscription, which asks for its own handlers
+    @SuppressWarnings("ThreadLocalUsage") // per subscription, so that each detects only its own handlers
     private final ThreadLocal<Boolean> running = ThreadLocal.withInitial(() -> false);
 
     Handling(String group, List<ConsumeInterceptor> interceptors, Inheritance inheritance, Converters converters) {
@@ -28,7 +31,6 @@ final class Handling {
         this.converters = converters;
     }
 
-    /** @throws Exception what the handler, or an interceptor, throws */
     void handle(BatchHandler handler, List<StoredMessage> stored) throws Exception {
         List<ReceivedMessage> messages = new ArrayList<>(stored.size());
         for (StoredMessage each : stored) {
@@ -48,7 +50,7 @@ final class Handling {
         }
     }
 
-    /** Whether the calling thread is in one of its handlers. */
+    /** Returns whether the calling thread is running one of this subscription's handlers. */
     boolean isOnThisThread() {
         return running.get();
     }

@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** What one request brought, until handlers are through with all of it. Thread-safe. */
+/** The messages of one receive, tracked until all have been handled. Thread-safe. */
 final class HeldBatch {
 
     private final List<HeldMessage> messages;
@@ -33,7 +33,7 @@ final class HeldBatch {
         return bodyBytes;
     }
 
-    /** A handler is through with one of them. @return whether it was the last */
+    /** Marks one message as finished and returns whether it was the last. */
     boolean letGo() {
         return openCount.decrementAndGet() == 0;
     }

@@ -5,24 +5,25 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * How many messages may be held: those that handlers may have and as many again, and where handlers are quick, as many as they lately
- * did in {@link #AHEAD}. So they need not wait for the next ones, while slow ones keep little from others. Thread-safe.
+ * The prefetch limit: twice what the handlers can process at once, plus the number of messages they recently processed
+ * per {@link #AHEAD}. Fast handlers thus never wait for messages, and slow ones withhold few from other members.
+ * Thread-safe.
  */
 final class HeldBudget {
 
-    /** For so long handlers find messages that were taken ahead. */
+    /** The processing time that prefetched messages should cover. */
     static final Duration AHEAD = Duration.ofMillis(100);
 
-    /** So many messages at most are held besides those that handlers may have, however slow these are. */
+    /** The cap on the fixed prefetch beyond the handlers' capacity. */
     static final int SPARE_MAX = 512;
 
-    /** So many messages at most are held because handlers are quick. */
+    /** The cap on the throughput-based prefetch. */
     static final int QUICK_MAX = 2_048;
 
-    /** While bodies of so many bytes are held, no more messages are because handlers are quick. */
+    /** Throughput-based prefetch is suspended while this many body bytes are held. */
     static final long BYTES_MAX = 16L << 20;
 
-    /** Speed is measured over so long at least. */
+    /** The minimum interval for measuring throughput. */
     private static final long MEASURED_NS_MIN = 10_000_000;
 
     private final int countMin;
@@ -36,11 +37,10 @@ final class HeldBudget {
     private double donePerNs;
 
     /**
-     * Holds nothing.
+     * Creates an empty budget.
      *
-     * @param handled so many messages handlers may have at a time
-     * @param growing whether more are held when handlers are quick
-     * @param nowNs   the engine's time
+     * @param handled the number of messages the handlers can process at once
+     * @param growing whether the limit grows with throughput
      */
     HeldBudget(int handled, boolean growing, long nowNs) {
         this.countMin = handled + Math.min(handled, SPARE_MAX);
@@ -49,19 +49,17 @@ final class HeldBudget {
         this.measuredNs = nowNs;
     }
 
-    /** Some came. */
     synchronized void add(int messages, long bodyBytes) {
         takenCount += messages;
         count.addAndGet(messages);
         bytes.addAndGet(bodyBytes);
     }
 
-    /** Some are not held any more. @return how many still are */
+    /** Removes finished messages and returns how many are still held. */
     int remove(int messages) {
         return count.addAndGet(-messages);
     }
 
-    /** Bodies are not held any more. */
     void removeBytes(long bodyBytes) {
         bytes.addAndGet(-bodyBytes);
     }
@@ -70,13 +68,13 @@ final class HeldBudget {
         return count.get() == 0;
     }
 
-    /** Whether half of what may be held is free, so that a request for more is worth it. */
+    /** Returns whether at least half of the budget is free, which makes another receive worthwhile. */
     boolean isHalfFree() {
         int most = countMax;
         return 2 * (most - count.get()) >= most;
     }
 
-    /** @return how many more may be held, when at least half is free; else 0 */
+    /** Returns the free budget if at least half is free, otherwise 0. */
     synchronized int room(long nowNs) {
         measure(nowNs);
         int quick = bytes.get() < BYTES_MAX ? (int) Math.min(QUICK_MAX, donePerNs * AHEAD.toNanos()) : 0;

@@ -15,14 +15,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A lease that is kept alive while its message is handled, and ended in the end. What is asked of the engine for one lease is asked
- * one after the other, since renewing changes what the lease is known by. Thread-safe.
+ * Keeps a lease alive while its message is handled, then settles it. Engine calls for one lease are serialised,
+ * because a renewal changes the receipt handle. Thread-safe.
  */
 final class HeldMessage {
 
     private static final Logger LOG = LoggerFactory.getLogger(HeldMessage.class);
 
-    /** So long after the engine could not end a lease it is asked again, until the lease's time is over. */
+    /** The delay between attempts to settle a lease, which continue until it expires. */
     private static final Duration AGAIN = Duration.ofMillis(500);
 
     private final Engine engine;
@@ -33,7 +33,6 @@ final class HeldMessage {
     private @Nullable CompletableFuture<LeasedMessage> renewing;
     private boolean ended;
 
-    /** @param batch what it came with */
     HeldMessage(Engine engine, GroupMember member, LeasedMessage lease, HeldBatch batch) {
         this.engine = engine;
         this.member = member;
@@ -42,7 +41,6 @@ final class HeldMessage {
         this.batch = batch;
     }
 
-    /** Who handles it. */
     String memberName() {
         return member.name();
     }
@@ -55,24 +53,25 @@ final class HeldMessage {
         return batch;
     }
 
-    /** Whether nothing has renewed it in time, as in a process that stood still: somebody else may have it, and be far beyond it. */
+    /**
+     * Returns whether the lease has expired, for example after a process pause. Another member may then have consumed
+     * this message and later ones.
+     */
     synchronized boolean isOver() {
         return engine.clock().instant().isAfter(lease.deadline());
     }
 
-    /**
-     * Renews it when it was taken or renewed long enough ago.
-     *
-     * @param invisible from now
-     * @param after     how long ago that is
-     */
+    /** Renews the lease if it was acquired or last renewed more than {@code after} ago. */
     synchronized void renew(Duration invisible, Duration after, Instant now) {
         if (now.plus(invisible).minus(after).isAfter(lease.deadline())) {
             renew(invisible);
         }
     }
 
-    /** Nobody renews it any more: a lease that is longer than that, as under a clock that a test turns, is cut to it. */
+    /**
+     * Called when renewal stops. Shortens a lease that is longer than {@code invisible}, as happens under a manual
+     * test clock.
+     */
     synchronized void abandon(Duration invisible, Instant now) {
         if (lease.deadline().isAfter(now.plus(invisible))) {
             renew(invisible);
@@ -86,7 +85,7 @@ final class HeldMessage {
         LeasedMessage old = lease;
         CompletableFuture<LeasedMessage> asked = member.extend(old, invisible).exceptionally(failure -> {
             LOG.warn(
-                    "The lease of message {} could not be renewed: {}",
+                    "Failed to renew the lease of message {}: {}",
                     message,
                     Awaiting.cause(failure).toString());
             return old;
@@ -104,19 +103,18 @@ final class HeldMessage {
         end("acknowledged", member::ack);
     }
 
-    /** @param attemptsMax how often in all; 0: as often as its group says */
+    /** @param attemptsMax the total number of attempts; 0 for the group's limit */
     void tryAgain(Duration delay, int attemptsMax) {
-        end("given back", lease -> member.retry(lease, delay, attemptsMax));
+        end("nacked", lease -> member.retry(lease, delay, attemptsMax));
     }
 
     void notBegun() {
-        end("given back", member::putBack);
+        end("released", member::putBack);
     }
 
-    /** @param reason why, in one line */
     void bury(String reason) {
         end(
-                "moved to the dead letters",
+                "dead-lettered",
                 last -> member.extend(last, InvisibleTime.BURYING)
                         .thenCompose(kept -> member.deadLetter(keep(kept), reason)));
     }
@@ -157,7 +155,7 @@ final class HeldMessage {
             LeasedMessage last, Function<LeasedMessage, CompletableFuture<Void>> how) {
         try {
             return how.apply(last);
-        } catch (RuntimeException e) { // such as a delay that no clock can tell
+        } catch (RuntimeException e) { // for example, a delay that overflows the clock
             return CompletableFuture.failedFuture(e);
         }
     }
@@ -166,7 +164,7 @@ final class HeldMessage {
         boolean isLost = cause instanceof LeaseLostException
                 || engine.clock().instant().plus(AGAIN).isAfter(last().deadline());
         if (isLost) {
-            LOG.warn("Message {} was not {} in time, and may be handled again: {}", message, what, cause.toString());
+            LOG.warn("Message {} was not {} before its lease expired and may be redelivered: {}", message, what, cause.toString());
         } else {
             engine.schedule(AGAIN, () -> end(last(), what, how));
         }

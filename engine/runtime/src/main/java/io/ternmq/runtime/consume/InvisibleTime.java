@@ -2,10 +2,13 @@ package io.ternmq.runtime.consume;
 
 import java.time.Duration;
 
-/** How long a message may be leased. */
+/** The limits on lease durations. */
 final class InvisibleTime {
 
-    /** A message is kept for so long while it is moved to the dead letters: what somebody else has by now, or has done, is none. */
+    /**
+     * The lease extension requested before dead-lettering. It fails if another member has leased or acknowledged the
+     * message, which then must not be dead-lettered.
+     */
     static final Duration BURYING = Duration.ofSeconds(10);
 
     static final Duration MIN = Duration.ofSeconds(10);
@@ -13,7 +16,6 @@ final class InvisibleTime {
 
     private InvisibleTime() {}
 
-    /** @throws IllegalArgumentException when it is shorter or longer */
     static Duration check(Duration invisible) {
         if (invisible.compareTo(MIN) < 0 || invisible.compareTo(MAX) > 0) {
             throw new IllegalArgumentException("invisible: " + invisible + " (expected: " + MIN + " to " + MAX + ")");

@@ -9,7 +9,9 @@ import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Has leased messages of one topic handled, and ends their leases as it went. Thread-safe. */
+/**
+ * Runs the handler for the leased messages of one topic, and settles each lease according to the outcome. Thread-safe.
+ */
 final class LeasedHandling {
 
     private static final Logger LOG = LoggerFactory.getLogger(LeasedHandling.class);
@@ -19,7 +21,7 @@ final class LeasedHandling {
     private final Handling handling;
     private final BooleanSupplier stopping;
 
-    /** @param stopping tells whether nothing shall be begun any more */
+    /** @param stopping returns true once no new handler call may start */
     LeasedHandling(ConsumerPlan plan, TopicPlan topic, Handling handling, BooleanSupplier stopping) {
         this.plan = plan;
         this.topic = topic;
@@ -28,9 +30,8 @@ final class LeasedHandling {
     }
 
     /**
-     * Handles what one worker got. In an ordered group these have one ordering key: what comes behind one that failed must wait for it.
-     *
-     * @param messages ends with a lease for none of them
+     * Handles one worker's messages and settles all their leases. In an ordered group they share an ordering key, so
+     * messages after a failed one are released unhandled.
      */
     void handle(List<HeldMessage> messages) {
         int next = 0;
@@ -41,7 +42,7 @@ final class LeasedHandling {
                     && !stopping.getAsBoolean()
                     && !messages.get(next).isOver()) {
                 int end = Math.min(messages.size(), next + topic.countMax());
-                // An interrupt is not meant for the next message: see Workers.
+                // An interrupt must not affect the next message.
                 goOn = handleNow(messages.subList(next, end))
                         && !Thread.currentThread().isInterrupted();
                 next = end;
@@ -58,7 +59,7 @@ final class LeasedHandling {
         }
         try {
             handling.handle(topic.handler(), stored);
-        } catch (Throwable failure) { // whatever the application throws, its messages are given back
+        } catch (Throwable failure) { // any exception or error from the application nacks its messages
             messages.forEach(message -> Failures.of(message.message(), failure)
                     .ifPresentOrElse(why -> failed(message, why), message::done));
             if (failure instanceof InterruptedException) {
@@ -75,13 +76,13 @@ final class LeasedHandling {
         Duration delay = Failures.delay(plan.retry(), attempt, failure);
         StoredMessage failed = message.message();
         if (delay.equals(Failures.NEVER)) {
-            LOG.warn("Message {} becomes a dead letter of '{}'", failed, plan.group(), failure);
+            LOG.warn("Dead-lettering message {} of group '{}'", failed, plan.group(), failure);
             message.bury(FailureText.of(message.memberName(), failure));
         } else if (failure instanceof RetryLaterException) {
-            message.tryAgain(delay, plan.retry().attempts()); // the handler means it: nothing to complain of
+            message.tryAgain(delay, plan.retry().attempts()); // requested by the handler, so not logged
         } else {
             LOG.warn(
-                    "The handler of '{}' failed for message {} (attempt {}), again in {}",
+                    "Handler of group '{}' failed for message {} (attempt {}), retrying in {}",
                     plan.group(),
                     failed,
                     attempt,

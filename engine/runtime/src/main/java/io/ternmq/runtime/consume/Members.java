@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Starts members of groups, and knows those that run. Thread-safe. */
+/** Starts consumers and tracks the running ones. Thread-safe. */
 public final class Members {
 
     private static final Logger LOG = LoggerFactory.getLogger(Members.class);
@@ -43,20 +43,15 @@ public final class Members {
     private final Set<EngineSubscription> running = ConcurrentHashMap.newKeySet();
     private final Set<ConnectingSubscription> connecting = ConcurrentHashMap.newKeySet();
 
-    /**
-     * Begins without members.
-     *
-     * @param engine      has the messages
-     * @param inheritance what is sent while something is handled takes over from it
-     * @param converters  know bodies
-     */
     public Members(Engine engine, Inheritance inheritance, Converters converters) {
         this.engine = engine;
         this.inheritance = inheritance;
         this.converters = converters;
     }
 
-    /** Ends all that run. None takes anything more while another one's handlers are waited for, each for as long as it says. */
+    /**
+     * Closes all consumers. All stop receiving first; then each waits for its handlers up to its own close timeout.
+     */
     public void close() {
         connecting.forEach(ConnectingSubscription::end);
         Map<EngineSubscription, CompletableFuture<Boolean>> ending = new LinkedHashMap<>();
@@ -68,7 +63,7 @@ public final class Members {
         return new Responder(engine, converters, group, handler);
     }
 
-    /** While the server is away the member is made all the same, and joins its group later. */
+    /** Starts a consumer. If the server is unavailable, the consumer joins its group later. */
     Subscription start(ConsumerPlan plan) {
         try {
             return join(plan);
@@ -162,7 +157,7 @@ public final class Members {
         if (plan.mode() == MemberTerms.Mode.BROADCAST) {
             return new TopicReading.Terms(positions, partitions -> partitions, (message, failure) -> {
                 LOG.warn(
-                        "The handler of '{}' failed for message {}; a broadcast message is not tried again",
+                        "Handler of group '{}' failed for message {}; broadcast messages are not retried",
                         plan.group(),
                         message,
                         failure);
@@ -176,14 +171,14 @@ public final class Members {
                 (message, failure) -> sendingBack(plan, member, message, failure));
     }
 
-    @SuppressWarnings("NullAway") // the one value of Void
+    @SuppressWarnings("NullAway") // null is the only value of Void
     private static CompletableFuture<Void> nothing() {
         return CompletableFuture.completedFuture(null);
     }
 
     private static Supplier<CompletableFuture<Void>> sendingBack(
             ConsumerPlan plan, GroupMember member, StoredMessage message, Throwable failure) {
-        LOG.warn("The handler of '{}' failed for message {}", plan.group(), message, failure);
+        LOG.warn("Handler of group '{}' failed for message {}", plan.group(), message, failure);
         Duration delay = Failures.delay(plan.retry(), message.attempt(), failure);
         String reason = FailureText.of(member.name(), failure);
         return () -> member.sendBack(message, delay, plan.retry().attempts(), reason);

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reads one partition and has it handled, some messages at a time; then reads on. Thread-safe. */
+/** The fetch loop of one partition: reads a batch, waits until it is handled, then reads the next. Thread-safe. */
 final class PartitionLoop {
 
     private static final Logger LOG = LoggerFactory.getLogger(PartitionLoop.class);
@@ -36,10 +36,10 @@ final class PartitionLoop {
     private boolean paused;
     private boolean stopping;
 
-    /** What a loop tells: how far it has come, and what could not be handled. */
+    /** Receives a loop's offset updates and handler failures. */
     record Listener(LongConsumer moved, AfterFailure failures) {}
 
-    /** @param workers those of the topic, whatever the partition */
+    /** @param workers shared by all partitions of the topic */
     PartitionLoop(
             Engine engine,
             ConsumerPlan plan,
@@ -64,7 +64,7 @@ final class PartitionLoop {
         readOn();
     }
 
-    /** @return what is handled first of all that is not done; empty before it began */
+    /** Returns the offset of the first unfinished message, or empty before the loop has started. */
     synchronized OptionalLong position() {
         return started ? OptionalLong.of(offset) : OptionalLong.empty();
     }
@@ -130,7 +130,7 @@ final class PartitionLoop {
             }
         }
         if (answer == null) {
-            rest(failure == null ? new IllegalStateException("no answer") : failure);
+            rest(failure == null ? new IllegalStateException("no response") : failure);
             return;
         }
         outage.isOver();
@@ -141,7 +141,7 @@ final class PartitionLoop {
         }
     }
 
-    /** Under the lock: who waits for the end keeps what was reached before it, and nothing later. */
+    /** Runs under the lock, so that the final commit after a stop sees every earlier offset and no later one. */
     private void move(long nextOffset) {
         if (nextOffset != offset) {
             offset = nextOffset;
@@ -160,7 +160,7 @@ final class PartitionLoop {
         return paused || stopping;
     }
 
-    /** Called when no handler has anything of what was read. */
+    /** Called when all handlers of the current batch have finished. */
     private void ended() {
         boolean ends;
         boolean whole;

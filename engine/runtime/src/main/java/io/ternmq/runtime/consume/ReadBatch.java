@@ -17,14 +17,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Messages of one partition that were read at once. It ends when each was handled, or is in other good hands; when it is stopped, with what is so
- * by then. Thread-safe.
- *
+ * The messages of one read from a partition. The batch finishes when every message has been handled or sent back;
+ * after a stop, unfinished messages are left to be read again. Thread-safe.
  * <pre>
- *   piece ─┬─ not begun ─────────────────────────────────► left
+ *   piece ─┬─ not started ───────────────────────────────► read again
  *          └─ handler ─┬─ returns ───────────────────────► done
  *                      └─ throws ──► sent back ─┬─ yes ──► done
- *                                      ▲        └─ no ───► rests, and is left when that is stopped
+ *                                      ▲        └─ no ───► backs off (read again if stopped)
  *                                      └───────────────────┘
  * </pre>
  */
@@ -32,7 +31,7 @@ final class ReadBatch {
 
     private static final Logger LOG = LoggerFactory.getLogger(ReadBatch.class);
 
-    /** So long it rests when a message could not be sent back. */
+    /** The delay before retrying a failed send-back. */
     private static final Duration REST = Duration.ofSeconds(1);
 
     private final Engine engine;
@@ -45,11 +44,9 @@ final class ReadBatch {
     private boolean stopping;
 
     /**
-     * Begins with nothing handled.
+     * Creates a batch from a non-empty response.
      *
-     * @param answer   has messages
-     * @param failures takes those whose handlers throw
-     * @param ended    called once
+     * @param ended called once, when the batch finishes
      */
     ReadBatch(Engine engine, ReadAnswer answer, AfterFailure failures, Runnable ended) {
         this.engine = engine;
@@ -59,7 +56,7 @@ final class ReadBatch {
         this.open = answer.messages().size();
     }
 
-    /** @return what one call of a handler gets, in order */
+    /** Splits the batch into handler calls, in offset order. */
     List<Piece> pieces(int countMax) {
         List<Piece> pieces = new ArrayList<>();
         for (int from = 0; from < answer.messages().size(); from += countMax) {
@@ -68,7 +65,7 @@ final class ReadBatch {
         return pieces;
     }
 
-    /** Messages for one call of a handler. */
+    /** The messages for one handler call. */
     final class Piece {
 
         private final int from;
@@ -86,7 +83,7 @@ final class ReadBatch {
             }
             try {
                 handling.handle(topic.handler(), answer.messages().subList(from, to));
-            } catch (Throwable failure) { // whatever the application throws
+            } catch (Throwable failure) {
                 for (int i = from; i < to; i++) {
                     int index = i;
                     Failures.of(answer.messages().get(i), failure)
@@ -100,7 +97,7 @@ final class ReadBatch {
             done(from, to);
         }
 
-        /** It is read again, here or elsewhere. */
+        /** Leaves the messages to be read again, by this or another member. */
         void notBegun() {
             settled(to - from);
         }
@@ -115,8 +112,8 @@ final class ReadBatch {
         Supplier<CompletableFuture<Void>> sendingBack;
         try {
             sendingBack = failures.failed(message, failure);
-        } catch (RuntimeException e) { // the application's rule for what is tried again
-            LOG.warn("It cannot be said what becomes of message {}: it is read again", message, e);
+        } catch (RuntimeException e) { // thrown by the application's retry policy
+            LOG.warn("Retry policy failed for message {}; it will be read again", message, e);
             settled(1);
             return;
         }
@@ -136,14 +133,14 @@ final class ReadBatch {
     private static CompletableFuture<Void> begun(Supplier<CompletableFuture<Void>> sendingBack) {
         try {
             return sendingBack.get();
-        } catch (RuntimeException e) { // such as a connection that is not there
+        } catch (RuntimeException e) { // for example, no connection
             return CompletableFuture.failedFuture(e);
         }
     }
 
     private void rest(int index, Supplier<CompletableFuture<Void>> sendingBack, Throwable cause) {
         LOG.warn(
-                "Message {} could not be sent back; trying again in {}",
+                "Failed to send back message {}, retrying in {}",
                 answer.messages().get(index),
                 REST,
                 cause);
@@ -159,13 +156,13 @@ final class ReadBatch {
     private void sendBackAgain(int index, Supplier<CompletableFuture<Void>> sendingBack) {
         synchronized (this) {
             if (resting.remove(index) == null) {
-                return; // stopped meanwhile
+                return; // stopped in the meantime
             }
         }
         sendBack(index, sendingBack);
     }
 
-    /** Begins no handler any more, and does not go on trying to send back. */
+    /** Starts no more handlers and cancels send-back retries. */
     void stop() {
         int left;
         synchronized (this) {
@@ -195,16 +192,16 @@ final class ReadBatch {
         }
     }
 
-    /** @return whether nothing of it is to be read again */
+    /** Returns whether every message is done, so that none must be read again. */
     synchronized boolean isWhole() {
         return done.cardinality() == answer.messages().size();
     }
 
     /**
-     * Up to where all is done.
+     * Returns the offset below which all messages are done.
      *
-     * @param partition where it was read, which need not be where a message lay first
-     * @param offset    from where on it was read
+     * @param partition the partition that was read, which for a retry differs from the message's original one
+     * @param offset the offset at which the read started
      */
     synchronized long reached(Partition partition, long offset) {
         if (isWhole()) {

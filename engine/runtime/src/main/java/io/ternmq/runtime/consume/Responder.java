@@ -35,9 +35,9 @@ final class Responder implements BatchHandler {
     }
 
     /**
-     * Surrounds the interceptors, so that they observe a failure and their own failures reach the caller too.
+     * Wraps the interceptors, so that they observe a failure and their own failures reach the caller too.
      *
-     * @param chain the interceptors, which end in {@link #handle}
+     * @param chain the interceptors, ending in {@link #handle}
      */
     void around(StoredMessage message, ConsumeInterceptor.Next chain) throws Exception {
         RequestState state = engine.requestState(message);
@@ -53,11 +53,11 @@ final class Responder implements BatchHandler {
             chain.proceed();
         } catch (RetryLaterException | InterruptedException e) {
             throw e;
-        } catch (Exception | Error e) { // the application's
+        } catch (Exception | Error e) {
             if (state != RequestState.PENDING) {
                 throw e;
             }
-            LOG.warn("The handler of '{}' failed for request {}; the caller gets the failure", group, message, e);
+            LOG.warn("Handler of group '{}' failed for request {}; returning the failure to the caller", group, message, e);
             await(message, engine.replyFailure(message, FailureText.of("group '" + group + "'", e)));
         }
     }

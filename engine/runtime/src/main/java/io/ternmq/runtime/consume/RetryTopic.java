@@ -4,7 +4,10 @@ import io.ternmq.Filter;
 import io.ternmq.Partition;
 import java.util.List;
 
-/** What came back to a group whose members share partitions lies in a topic of its own, in every engine that shares them. Its members read it, too. */
+/**
+ * The retry topic of a group whose members are assigned partitions. Every engine stores sent-back messages there, and
+ * the members consume it too.
+ */
 final class RetryTopic {
 
     private static final String PREFIX = "%RETRY%";
@@ -16,7 +19,7 @@ final class RetryTopic {
         return partition.topic().startsWith(PREFIX);
     }
 
-    /** Hands each message to the handler of the topic that it came from. */
+    /** Returns a plan that routes each retried message to the handler of its original topic. */
     static TopicPlan of(ConsumerPlan plan) {
         return new TopicPlan(
                 PREFIX + plan.group(),
@@ -26,7 +29,7 @@ final class RetryTopic {
                         origin(messages.get(0).topic(), plan.topics()).handler().handle(messages));
     }
 
-    /** A dead letter that comes back still names the topic where it lay when it was alive. */
+    /** A retried dead letter still names its original topic, so fall back to the handler of the dead-letter topic. */
     private static TopicPlan origin(String name, List<TopicPlan> topics) {
         return topics.stream()
                 .filter(topic -> topic.topic().equals(name))

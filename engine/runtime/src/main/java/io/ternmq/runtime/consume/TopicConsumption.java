@@ -2,18 +2,20 @@ package io.ternmq.runtime.consume;
 
 import java.util.concurrent.CompletableFuture;
 
-/** One topic of a member that consumes. Thread-safe. */
+/** The consumption of one topic by one consumer. Thread-safe. */
 interface TopicConsumption {
 
-    /** Begins, or goes on after {@link #pause}. */
     void resume();
 
-    /** Takes nothing more for now. */
+    /** Suspends receiving. */
     void pause();
 
-    /** Takes nothing more; gives back what was not begun. @return completes when no handler runs any more */
+    /**
+     * Stops receiving and releases messages whose handlers have not started. The future completes when no handler is
+     * running.
+     */
     CompletableFuture<Void> stop();
 
-    /** Nobody waits any longer for handlers that still run: their messages are for others. */
+    /** Gives up on handlers that are still running, so that their messages go to other members. */
     default void abandon() {}
 }

@@ -17,26 +17,29 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes messages of one topic by lease, as many as handlers will soon have use for, has them handled, and renews what is held. Thread-safe.
- *
+ * Leases messages of one topic up to the prefetch budget, dispatches them to handlers and renews the leases.
+ * Thread-safe.
  * <pre>
- *   take ──► held ──► handler ─┬─ returns ──► done
- *    ▲         │               └─ throws ───► tried again, or dead letter
- *    │         └─ renewed at a third of its time, or after 15 s in a lane
- *    └── as soon as half of what may be held is free: see HeldBudget
+ *   receive ─► held ──► handler ─┬─ returns ──► acknowledged
+ *    ▲          │                └─ throws ───► retried or dead-lettered
+ *    │          └─ renewed after a third of the lease, or after 15 s in a lane
+ *    └── when half of the prefetch budget is free
  * </pre>
  */
 final class TopicLeasing implements TopicConsumption {
 
     private static final Logger LOG = LoggerFactory.getLogger(TopicLeasing.class);
 
-    /** How long one request waits for messages. */
+    /** The long-poll timeout of one receive. */
     private static final Duration WAIT = Duration.ofSeconds(20);
 
-    /** So long it rests after the engine could not give anything. */
+    /** The delay after a failed receive. */
     private static final Duration REST = Duration.ofSeconds(1);
 
-    /** A member of a lane renews that early at least: by that it is known to be there while its handlers take their time. */
+    /**
+     * The maximum renewal interval in a lane. Renewals also show that the lane member is alive while its handlers are
+     * slow.
+     */
     private static final Duration RENEWED_IN_LANE = Duration.ofSeconds(15);
 
     private final Engine engine;
@@ -72,7 +75,7 @@ final class TopicLeasing implements TopicConsumption {
         this.handlers = new LeasedHandling(plan, topic, handling, () -> stopping);
         this.workers = new Workers<>(executor, plan.concurrency(), engine::nanoTime, new Work());
         this.budget = new HeldBudget(plan.concurrency() * topic.countMax(), !plan.ordered(), engine.nanoTime());
-        this.outage = new Outage(LOG, "Taking messages of '" + topic.topic() + "' for '" + plan.group() + "'");
+        this.outage = new Outage(LOG, "Receiving messages from topic '" + topic.topic() + "' for group '" + plan.group() + "'");
         this.leaseTime = engine.renewable(plan.invisible());
         this.takenMax = plan.ordered() ? TopicPlan.COUNT_MAX : GroupMember.TAKE_MAX;
     }
@@ -138,7 +141,7 @@ final class TopicLeasing implements TopicConsumption {
     private void taken(@Nullable List<LeasedMessage> leases, @Nullable Throwable failure) {
         if (leases == null) {
             taking = null;
-            rest(failure == null ? new IllegalStateException("no answer") : failure);
+            rest(failure == null ? new IllegalStateException("no response") : failure);
             return;
         }
         outage.isOver();
@@ -146,7 +149,7 @@ final class TopicLeasing implements TopicConsumption {
             taking = null;
         } else {
             workers.add(pieces(held(leases).messages()));
-            if (stopping) { // it came while stop() gave back what waited
+            if (stopping) { // arrived while stop() was releasing the queued messages
                 giveBack(workers.takeBack());
             }
         }
@@ -163,7 +166,10 @@ final class TopicLeasing implements TopicConsumption {
         return batch;
     }
 
-    /** What one call of a handler gets; in order, what one worker hands to it bit by bit. */
+    /**
+     * Splits messages into handler calls. Ordered messages stay in one piece, which a single worker handles
+     * sequentially.
+     */
     private List<List<HeldMessage>> pieces(List<HeldMessage> messages) {
         if (plan.ordered()) {
             return List.of(messages);
@@ -229,13 +235,13 @@ final class TopicLeasing implements TopicConsumption {
         Duration after = renewedAfter();
         renewal = engine.schedule(after.dividedBy(2), () -> {
             try {
-                if (workers.areDismissed()) { // an executor that is shut down forgets who waits for a thread
+                if (workers.areDismissed()) { // an executor that was shut down drops its queued tasks
                     giveBack(workers.takeBack());
                 }
                 Instant now = engine.clock().instant();
                 held.forEach(batch -> batch.messages().forEach(message -> message.renew(leaseTime, after, now)));
             } catch (RuntimeException e) {
-                LOG.warn("Leases of '{}' could not be renewed; trying again", plan.group(), e);
+                LOG.warn("Failed to renew the leases of group '{}', retrying", plan.group(), e);
             } finally {
                 renewUnlessStopped();
             }
@@ -281,7 +287,7 @@ final class TopicLeasing implements TopicConsumption {
         public void refused(List<List<HeldMessage>> pieces, RejectedExecutionException why) {
             if (workers.areDismissed()) {
                 LOG.warn(
-                        "The executor of '{}' was shut down: messages of '{}' are left to other members",
+                        "The executor of group '{}' was shut down; messages of topic '{}' are left to other members",
                         plan.group(),
                         topic.topic());
             } else {

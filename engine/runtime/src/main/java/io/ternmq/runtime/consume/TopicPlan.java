@@ -4,15 +4,12 @@ import io.ternmq.BatchHandler;
 import io.ternmq.Filter;
 
 /**
- * How one topic is consumed.
+ * The subscription to one topic.
  *
- * @param topic    which
- * @param filter   which messages
- * @param countMax how many at a time at most, 1 to {@link #COUNT_MAX}
- * @param handler  gets them
+ * @param countMax the maximum batch size, 1 to {@link #COUNT_MAX}
  */
 record TopicPlan(String topic, Filter filter, int countMax, BatchHandler handler) {
 
-    /** A handler, or who takes by hand, gets so many at a time at most. */
+    /** The maximum batch size for a handler or a receiver. */
     static final int COUNT_MAX = 32;
 }

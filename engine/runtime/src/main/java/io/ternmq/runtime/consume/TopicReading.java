@@ -21,19 +21,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads partitions of one topic: those that are this member's, which may change. Progress is kept every second. Thread-safe.
+ * Reads the partitions of one topic that are currently assigned to this member, and commits offsets every second.
+ * Thread-safe.
  */
 final class TopicReading implements TopicConsumption {
 
     private static final Logger LOG = LoggerFactory.getLogger(TopicReading.class);
 
-    /** How often it is looked for partitions that came or went. */
+    /** The interval between refreshes of the partition list. */
     private static final Duration LOOK = Duration.ofSeconds(20);
 
-    /** How often it is looked for a topic that does not exist. */
+    /** The refresh interval while the topic does not exist. */
     private static final Duration LOOK_FOR_TOPIC = Duration.ofMillis(500);
 
-    /** How soon it is looked again when that failed: until then some partitions may not be read. */
+    /** The delay after a failed refresh; some partitions may go unread until then. */
     private static final Duration LOOK_AGAIN = Duration.ofSeconds(1);
 
     private static final Duration KEEP = Duration.ofSeconds(1);
@@ -53,11 +54,11 @@ final class TopicReading implements TopicConsumption {
     private boolean stopping;
 
     /**
-     * What differs between those who share partitions and those who do not.
+     * The behaviour that differs between partitioned and broadcast consumers.
      *
-     * @param positions where to begin, and where progress is kept
-     * @param mine      which of the topic's partitions are this member's
-     * @param failures  what becomes of messages whose handlers threw
+     * @param positions resolves start offsets and commits progress
+     * @param mine selects the partitions assigned to this member
+     * @param failures handles messages whose handlers threw
      */
     record Terms(Positions positions, UnaryOperator<List<Partition>> mine, AfterFailure failures) {}
 
@@ -68,17 +69,17 @@ final class TopicReading implements TopicConsumption {
         this.workers = new Workers<>(executor, plan.concurrency(), engine::nanoTime, new Work(handling));
         this.terms = terms;
         this.noLook =
-                new Outage(LOG, "Looking up the partitions of '" + topic.topic() + "' for '" + plan.group() + "'");
-        this.noKeeping = new Outage(LOG, "Keeping how far '" + plan.group() + "' has come in '" + topic.topic() + "'");
+                new Outage(LOG, "Looking up the partitions of topic '" + topic.topic() + "' for group '" + plan.group() + "'");
+        this.noKeeping = new Outage(LOG, "Committing the offsets of group '" + plan.group() + "' for topic '" + topic.topic() + "'");
     }
 
-    /** @return completes when it reads all partitions there are */
+    /** Starts reading. The future completes when all assigned partitions have started. */
     CompletableFuture<Void> begin() {
         keepLater();
         return look();
     }
 
-    /** Sees whether partitions came or went. */
+    /** Refreshes the partition list and the assignment. */
     CompletableFuture<Void> look() {
         return engine.readable(topic.topic())
                 .thenCompose(partitions -> terms.positions()
@@ -97,12 +98,11 @@ final class TopicReading implements TopicConsumption {
                 });
     }
 
-    /** The partitions that it reads now. */
     synchronized List<Partition> partitions() {
         return loops.keySet().stream().sorted().toList();
     }
 
-    /** How far it is behind in them; waits for the engine. */
+    /** Returns the lag on the assigned partitions. Blocks. */
     Lag lag() {
         Map<Partition, Long> positions = new TreeMap<>();
         synchronized (this) {
@@ -138,22 +138,25 @@ final class TopicReading implements TopicConsumption {
     }
 
     /**
-     * Ends a loop. Its partition is read again once its handlers are through, and those of earlier loops, and what comes next is kept.
+     * Stops a loop. Its partition can be restarted once its handlers and those of earlier loops have finished and the
+     * offset is committed.
      *
-     * @param keeping keeps what comes next
+     * @param keeping commits the offset
      */
     private void end(Partition partition, PartitionLoop loop, Supplier<CompletableFuture<Void>> keeping) {
         CompletableFuture<Void> stopped = loop.stop();
         ending.put(partition, ended(partition).thenCompose(any -> stopped).thenCompose(nothing -> keeping.get()));
     }
 
-    /** @return completes when earlier loops of the partition have ended, whether or not that was kept */
+    /**
+     * Returns a future that completes when earlier loops of the partition have stopped, even if their commit failed.
+     */
     private CompletableFuture<Boolean> ended(Partition partition) {
         return ending.getOrDefault(partition, CompletableFuture.completedFuture(null))
                 .handle((nothing, failure) -> true);
     }
 
-    /** An operator has set the group to other offsets: what is being handled comes to its end, and reading goes on there. */
+    /** Applies an offset reset by an operator: running handlers finish, then reading resumes at the new offsets. */
     synchronized void reset(Map<Partition, Long> offsets) {
         if (stopping) {
             return;
@@ -169,13 +172,13 @@ final class TopicReading implements TopicConsumption {
         });
     }
 
-    /** Whatever was kept in the meantime, and behind what was reached before. */
+    /** Commits the reset offset after the old loop's last one, overriding anything committed in the meantime. */
     private CompletableFuture<Void> keep(Partition partition, long offset) {
         terms.positions().moved(partition, offset);
         return terms.positions().keep();
     }
 
-    /** Begins behind what an earlier loop of the same partition still handles. */
+    /** Starts a loop once earlier loops of the same partition have finished. */
     private CompletableFuture<Void> started(Partition partition, PartitionLoop loop) {
         return ended(partition)
                 .thenCompose(any -> terms.positions().begin(partition))
@@ -187,7 +190,7 @@ final class TopicReading implements TopicConsumption {
                 });
     }
 
-    /** The next look begins it anew. */
+    /** Removes a loop that failed to start; the next refresh recreates it. */
     private synchronized void forget(Partition partition, PartitionLoop loop) {
         loops.remove(partition, loop);
     }
@@ -223,13 +226,13 @@ final class TopicReading implements TopicConsumption {
             cancel(keeping);
             all.addAll(ending.values());
             loops.forEach((partition, loop) -> {
-                terms.positions().gone(partition); // as soon as we have left, though a handler may take longer
+                terms.positions().gone(partition); // may be reassigned as soon as we leave the group, even while a handler is still running
                 all.add(loop.stop());
             });
         }
         workers.takeBack().forEach(ReadBatch.Piece::notBegun);
         return CompletableFuture.allOf(all.toArray(CompletableFuture<?>[]::new))
-                .handle((nothing, failure) -> true) // what could not be kept before is kept now
+                .handle((nothing, failure) -> true) // also retries earlier failed commits
                 .thenCompose(any -> terms.positions().keep());
     }
 
@@ -247,7 +250,7 @@ final class TopicReading implements TopicConsumption {
     }
 
     private void lookAgain() {
-        CompletableFuture<Void> unused = look(); // which says itself what goes wrong
+        CompletableFuture<Void> unused = look();
     }
 
     private synchronized void keepLater() {
@@ -286,7 +289,7 @@ final class TopicReading implements TopicConsumption {
         @Override
         public void refused(List<ReadBatch.Piece> pieces, RejectedExecutionException why) {
             LOG.warn(
-                    "No thread takes messages of '{}' for '{}': they are read again, unless its executor was shut down",
+                    "The executor rejected messages of topic '{}' for group '{}'; they will be read again " + "unless it was shut down",
                     topic.topic(),
                     plan.group(),
                     why);

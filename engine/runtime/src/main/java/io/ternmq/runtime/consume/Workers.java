@@ -13,22 +13,22 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 
 /**
- * Does pieces of work in the order in which they came, so many at a time at most. A worker stays for as long as something waits, and wakes
- * the next one when it comes and finds that several do. So quick pieces cost a thread's waking once for many of them, while slow ones soon have
- * all workers. Now and then it goes to the end of the executor's line, so that others who share the threads have their turn; at once when it was
- * interrupted, which was meant for the piece it did and not for the next. Thread-safe.
+ * Runs work items in FIFO order with bounded concurrency. A worker runs until the queue is empty, and starts another
+ * worker if it finds several items queued. Fast items thus share one thread wake-up, while slow ones soon occupy all
+ * workers. A worker periodically yields by resubmitting itself, to be fair to other users of the executor. It yields
+ * immediately after an interrupt, which must not affect the next item. Thread-safe.
  *
- * @param <P> a piece
+ * @param <P> the item type
  */
 final class Workers<P> {
 
-    /** A turn ends after so many pieces. */
+    /** A worker yields after this many items. */
     static final int TURN_MAX = 128;
 
-    /** A turn ends after that time. */
+    /** A worker yields after this time. */
     static final Duration TURN = Duration.ofMillis(20);
 
-    /** The clock is read for each of a turn's first pieces, and then for one in so many. */
+    /** The clock is read after each of a turn's first items, then once per this many. */
     private static final int CLOCK_EVERY = 8;
 
     private final Executor executor;
@@ -39,26 +39,19 @@ final class Workers<P> {
     private final AtomicInteger count = new AtomicInteger();
 
     /**
-     * What becomes of pieces.
+     * Processes work items.
      *
-     * @param <P> a piece
+     * @param <P> the item type
      */
     interface Work<P> {
 
-        /** Does it, and does not fail. */
+        /** Processes an item. Must not throw. */
         void begin(P piece);
 
-        /** The executor gives no thread for them. */
+        /** Called with the items that cannot run because the executor rejected the worker. */
         void refused(List<P> pieces, RejectedExecutionException why);
     }
 
-    /**
-     * Has nothing to do yet.
-     *
-     * @param executor  gives the threads
-     * @param countMax  so many at a time at most
-     * @param nanoClock tells how long a turn takes
-     */
     Workers(Executor executor, int countMax, LongSupplier nanoClock, Work<P> work) {
         this.executor = executor;
         this.countMax = countMax;
@@ -66,13 +59,12 @@ final class Workers<P> {
         this.work = work;
     }
 
-    /** Takes on more, behind those that wait. */
     void add(List<P> pieces) {
         waiting.addAll(pieces);
         wakeOne();
     }
 
-    /** Nobody does what still waits. @return all of it */
+    /** Removes and returns all queued items. */
     List<P> takeBack() {
         List<P> all = new ArrayList<>();
         for (P piece = waiting.poll(); piece != null; piece = waiting.poll()) {
@@ -81,7 +73,7 @@ final class Workers<P> {
         return all;
     }
 
-    /** Whether no thread will come any more. */
+    /** Returns whether the executor has been shut down. */
     boolean areDismissed() {
         return executor instanceof ExecutorService service && service.isShutdown();
     }
@@ -97,12 +89,15 @@ final class Workers<P> {
         }
     }
 
-    /** An executor that the system gives no thread says so by an error. It is one that refuses: there may be threads again later. */
+    /**
+     * Treats the OutOfMemoryError for "unable to create native thread" as a rejection, because threads may be
+     * available later.
+     */
     private void start(Runnable worker) {
         try {
             executor.execute(worker);
         } catch (OutOfMemoryError e) {
-            throw new RejectedExecutionException("no thread can be started", e);
+            throw new RejectedExecutionException("cannot start a thread", e);
         }
     }
 
@@ -117,7 +112,7 @@ final class Workers<P> {
         return false;
     }
 
-    /** What waits is left to the other workers, if there are any. */
+    /** Ends this worker. Queued items are left to the other workers, or rejected if none remains. */
     private void leave(RejectedExecutionException why) {
         if (count.decrementAndGet() == 0 || areDismissed()) {
             List<P> left = takeBack();
@@ -128,19 +123,19 @@ final class Workers<P> {
     }
 
     private void come() {
-        // Before the first piece is taken: on an executor that runs at once, too, pieces are begun in their order.
+        // Before taking the first item, so that items also start in order on a direct executor.
         if (severalWait()) {
             wakeOne();
         }
         while (!workOn()) {
             count.decrementAndGet();
-            if (waiting.isEmpty() || !mayCome()) { // what came while this one left would be nobody's
+            if (waiting.isEmpty() || !mayCome()) { // recheck, or an item added while this worker exits would be stranded
                 return;
             }
         }
     }
 
-    /** @return false when nothing waits; true when the rest is not this turn's */
+    /** Runs items. Returns false if the queue is empty, true if the worker has yielded. */
     private boolean workOn() {
         long beganNs = nanoClock.getAsLong();
         int done = 0;
@@ -164,7 +159,7 @@ final class Workers<P> {
         return done >= TURN_MAX || (looks && nanoClock.getAsLong() - beganNs >= TURN.toNanos());
     }
 
-    /** A worker that fails all the same is replaced. */
+    /** Runs one item, and replaces the worker if it throws nevertheless. */
     private void begin(P piece) {
         try {
             work.begin(piece);
@@ -175,7 +170,7 @@ final class Workers<P> {
         }
     }
 
-    /** @return false when the executor is only full: then this worker goes on, since nobody else may */
+    /** Yields. Returns false if this worker must continue instead, for example because the executor is merely full. */
     private boolean endsTurn(boolean interrupted) {
         NextTurn next = new NextTurn();
         try {
@@ -199,11 +194,14 @@ final class Workers<P> {
         return pieces.hasNext();
     }
 
-    /** On an executor that runs it at once the worker goes on instead: turns would pile up on its stack. */
+    /**
+     * A worker's resubmission. On a direct executor the worker continues instead, because turns would otherwise nest
+     * on the stack.
+     */
     private final class NextTurn implements Runnable {
 
         private final Thread asking = Thread.currentThread();
-        private boolean asked; // both are the asking thread's only
+        private boolean asked; // both flags are confined to the submitting thread
         private boolean now;
 
         @Override

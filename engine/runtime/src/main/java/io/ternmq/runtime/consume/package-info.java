@@ -1,4 +1,4 @@
-/** How members consume: messages taken, handlers run, leases renewed, progress kept. */
+/** Consumers: receiving messages, running handlers, renewing leases and committing offsets. */
 @NullMarked
 package io.ternmq.runtime.consume;
 

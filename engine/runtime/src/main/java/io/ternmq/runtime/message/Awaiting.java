@@ -9,10 +9,10 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** Waits for futures on behalf of callers that want to wait. */
+/** Blocks on futures for the synchronous API. */
 public final class Awaiting {
 
-    /** What has no time limit of its own is waited for no longer than this. */
+    /** The timeout for operations that have none of their own. */
     public static final Duration DEFAULT = Duration.ofSeconds(30);
 
     private static final Duration LONGEST = Duration.ofDays(365);
@@ -24,9 +24,9 @@ public final class Awaiting {
     }
 
     /**
-     * Waits. An interrupted caller stops waiting, and stays interrupted.
+     * Waits for a result. An interrupt ends the wait and leaves the interrupt flag set.
      *
-     * @throws OutcomeUnknownException when it takes longer
+     * @throws OutcomeUnknownException on timeout or interrupt
      */
     public static <T> T get(CompletableFuture<T> future, Duration timeout) {
         try {
@@ -34,19 +34,19 @@ public final class Awaiting {
         } catch (ExecutionException e) {
             throw rethrown(e);
         } catch (TimeoutException e) {
-            throw new OutcomeUnknownException("no answer within " + timeout, e);
+            throw new OutcomeUnknownException("no response within " + timeout, e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new OutcomeUnknownException("interrupted while waiting for the answer", e);
+            throw new OutcomeUnknownException("interrupted while waiting for the response", e);
         }
     }
 
-    /** A duration of any length, in nanoseconds, as far as anybody can wait. */
+    /** Converts a duration to nanoseconds, capped at one year to avoid overflow. */
     public static long nanos(Duration duration) {
         return duration.compareTo(LONGEST) < 0 ? duration.toNanos() : LONGEST.toNanos();
     }
 
-    /** What it failed with, without what futures wrap around it. */
+    /** Unwraps CompletionException and ExecutionException. */
     public static Throwable cause(Throwable failure) {
         Throwable cause = failure;
         while ((cause instanceof CompletionException || cause instanceof ExecutionException)
@@ -56,11 +56,11 @@ public final class Awaiting {
         return cause;
     }
 
-    /** The caller sees its own stack in what is thrown, and the engine's behind it. */
+    /** Adds the caller's stack trace to the engine's exception as a suppressed exception. */
     private static RuntimeException rethrown(ExecutionException e) {
         Throwable cause = cause(e);
         if (cause instanceof TernMQException known) {
-            if (known.getSuppressed().length == 0) { // it may be waited for more than once
+            if (known.getSuppressed().length == 0) { // a future may be awaited more than once
                 known.addSuppressed(new CalledFrom());
             }
             return known;
@@ -71,10 +71,9 @@ public final class Awaiting {
         return new IllegalStateException("failed: " + cause, cause);
     }
 
-    /** Shows who waited. */
     private static final class CalledFrom extends RuntimeException {
         CalledFrom() {
-            super("waited for here");
+            super("called from here");
         }
     }
 }

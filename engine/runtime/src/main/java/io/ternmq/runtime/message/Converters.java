@@ -7,7 +7,10 @@ import java.lang.reflect.Type;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/** Makes bytes of bodies and bodies of bytes. */
+/**
+ * Serialises and deserialises message bodies. Throws {@link BodyConversionException} if no converter supports the type
+ * or the conversion fails.
+ */
 public final class Converters {
 
     private final List<BodyConverter> converters;
@@ -16,7 +19,6 @@ public final class Converters {
         this.converters = List.copyOf(converters);
     }
 
-    /** @throws BodyConversionException when no converter knows the type, or the one that does cannot */
     public byte[] write(Object body) {
         if (body instanceof byte[] bytes) {
             return bytes;
@@ -31,7 +33,6 @@ public final class Converters {
         }
     }
 
-    /** @throws BodyConversionException when no converter knows the type, or the one that does cannot */
     public <T> T read(byte[] body, Class<T> type) {
         if (type == byte[].class) {
             return type.cast(body);
@@ -46,7 +47,6 @@ public final class Converters {
         }
     }
 
-    /** @throws BodyConversionException when no converter knows the type's class, or the one that does cannot */
     public Object read(byte[] body, Type type) {
         if (type instanceof Class<?> simple) {
             return read(body, simple);
@@ -72,7 +72,6 @@ public final class Converters {
             }
         }
         throw new BodyConversionException("no converter for " + type.getName()
-                + " (expected: bytes, a String, or a type that a BodyConverter given at open or found on the class path"
-                + " knows; ternmq-json brings one for JSON)");
+                + " (expected: bytes, a String, or a type supported by a BodyConverter that is configured " + "or on the class path; ternmq-json provides one for JSON)");
     }
 }

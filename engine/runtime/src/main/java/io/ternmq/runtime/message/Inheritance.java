@@ -8,26 +8,21 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What messages that are sent while others are handled take over from them, on the handler's thread: the lane and the trace
- * context, where all that are handled agree, and unless a message has its own.
+ * Propagates the lane and the trace context from the messages being handled to messages sent on the handler's thread.
+ * A value is propagated only if all handled messages share it and the new message has none.
  */
 public final class Inheritance {
 
-    /** The header of W3C's Trace Context. */
+    /** The W3C Trace Context header. */
     static final String TRACE_PARENT = "traceparent";
 
-    /** What belongs to that header. */
     private static final String TRACE_STATE = "tracestate";
 
-    // one for each open queue: nothing is inherited from another's messages, and nothing outlives it
+    // per instance, so that context neither leaks between instances nor outlives one
     @SuppressWarnings("ThreadLocalUsage")
     private final ThreadLocal<@Nullable List<ReceivedMessage>> handled = new ThreadLocal<>();
 
-    /**
-     * Handlers of this thread handle these messages now; what they have in common is taken over.
-     *
-     * @param messages at least one
-     */
+    /** Sets the messages (at least one) that the current thread is handling. */
     public void begin(List<ReceivedMessage> messages) {
         handled.set(messages);
     }

@@ -10,14 +10,13 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Names messages. RocketMQ's tools read out of an id when its message was made, and look for it from then on; so it has the form that RocketMQ's own
- * clients give it, in hexadecimal digits:
- *
+ * Generates message ids in the format of RocketMQ's clients, because RocketMQ's tools derive the search start time
+ * from the id. In hexadecimal:
  * <pre>
- *   random, another one each month 10 bytes | milliseconds of the month (local time) u32 | counter u16
+ *   random, new each month 10 bytes | milliseconds of the month (local time) u32 | counter u16
  * </pre>
- *
- * Time and counter are one number that only rises, so a clock that stands or goes back names nothing twice. Thread-safe.
+ * Time and counter form one strictly increasing number, so ids stay unique if the clock stalls or goes back.
+ * Thread-safe.
  */
 public final class MessageIds {
 
@@ -28,11 +27,6 @@ public final class MessageIds {
     private final InstantSource clock;
     private volatile Month month;
 
-    /**
-     * Names none yet.
-     *
-     * @param clock when messages are made
-     */
     public MessageIds(InstantSource clock) {
         this.clock = clock;
         this.month = new Month(clock.instant());
@@ -42,7 +36,7 @@ public final class MessageIds {
         long nowMs = clock.millis();
         Month current = month;
         if (nowMs < current.startMs || nowMs >= current.endMs) {
-            // Two threads may begin one each: these have other random digits.
+            // A race is harmless: each instance has its own random prefix.
             current = new Month(Instant.ofEpochMilli(nowMs));
             month = current;
         }

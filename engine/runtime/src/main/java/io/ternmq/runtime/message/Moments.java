@@ -2,15 +2,15 @@ package io.ternmq.runtime.message;
 
 import java.time.Instant;
 
-/** Moments as queues keep them: in milliseconds since 1970. */
+/** Converts instants to the epoch milliseconds that engines store. */
 public final class Moments {
 
-    /** The end of the year 9999: nothing is stored or due later. */
+    /** The end of the year 9999, the latest supported timestamp. */
     private static final Instant LAST = Instant.ofEpochMilli(253_402_300_799_999L);
 
     private Moments() {}
 
-    /** @return 0 for what was before 1970, and the last millisecond of the year 9999 for all that comes after it */
+    /** Returns epoch milliseconds, clamped to the years 1970 to 9999. */
     public static long ms(Instant moment) {
         if (moment.isBefore(Instant.EPOCH)) {
             return 0;

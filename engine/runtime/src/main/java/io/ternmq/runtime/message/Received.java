@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** A stored message as applications see it. */
+/** The application's view of a stored message. */
 public final class Received implements ReceivedMessage {
 
     private final StoredMessage stored;

@@ -1,4 +1,7 @@
-/** Messages between applications and engines: bodies made bytes, what is inherited, how futures are waited for. */
+/**
+ * Message handling shared by producers and consumers: body conversion, context propagation, ids and blocking on
+ * futures.
+ */
 @NullMarked
 package io.ternmq.runtime.message;
 

@@ -6,19 +6,12 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/** Asks the same of several partitions at once. */
+/** Runs the same request on several partitions concurrently. */
 public final class EachPartition {
 
     private EachPartition() {}
 
-    /**
-     * Asks.
-     *
-     * @param partitions which
-     * @param question   what
-     * @param <T>        an answer
-     * @return completes with all answers, or fails when one of them does
-     */
+    /** Completes with all results, or fails if any request fails. */
     public static <T> CompletableFuture<Map<Partition, T>> ask(
             Iterable<Partition> partitions, Function<Partition, CompletableFuture<T>> question) {
         Map<Partition, CompletableFuture<T>> asked = new HashMap<>();

@@ -25,7 +25,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** Reads partitions in turn. For one thread. */
+/** Reads partitions round-robin. Not thread-safe. */
 final class EngineReader implements Reader, Takers.Taker {
 
     private static final int COUNT_MAX = 1_024;
@@ -33,7 +33,7 @@ final class EngineReader implements Reader, Takers.Taker {
     private static final Duration LOOK_FOR_TOPIC = Duration.ofMillis(500);
     private static final Duration GRACE = Duration.ofSeconds(10);
 
-    /** So long a partition is asked to wait for messages at most, however long the reader does. */
+    /** The maximum long-poll timeout per partition, regardless of the caller's wait. */
     private static final Duration WAIT_MAX = Duration.ofSeconds(20);
 
     private final Engine engine;
@@ -48,17 +48,14 @@ final class EngineReader implements Reader, Takers.Taker {
     private final CompletableFuture<Boolean> closing = new CompletableFuture<>();
 
     /**
-     * What is read.
+     * The configuration of a reader.
      *
-     * @param topic     which topic
-     * @param group     in whose name
-     * @param filter    which messages
-     * @param positions where to begin, and where positions are kept
-     * @param keeps     whether they are kept at all
+     * @param positions resolves start offsets and commits progress
+     * @param keeps whether offsets can be committed
      */
     record Plan(String topic, String group, Filter filter, Positions positions, boolean keeps) {}
 
-    /** What a partition was asked to wait for. */
+    /** A pending long poll on a partition. */
     private record Waiting(long offset, int countMax, CompletableFuture<ReadAnswer> answer) {}
 
     EngineReader(Engine engine, Converters converters, Takers takers, Plan plan) {
@@ -70,7 +67,7 @@ final class EngineReader implements Reader, Takers.Taker {
         lookForPartitions();
     }
 
-    /** Topics come into being, and partitions are added. */
+    /** Discovers a newly created topic and added partitions. */
     private void lookForPartitions() {
         Instant now = engine.clock().instant();
         if (!next.isEmpty() && now.isBefore(look)) {
@@ -118,7 +115,10 @@ final class EngineReader implements Reader, Takers.Taker {
         return messages;
     }
 
-    /** By the caller's own time, as a test's clock may stand still. @return how long may still be waited for messages */
+    /**
+     * Waits for the topic to exist and returns the remaining wait. Uses real time, because a test clock may stand
+     * still.
+     */
     private Duration awaitTopic(Duration wait) {
         Duration left = wait;
         while (next.isEmpty() && !closing.isDone() && !left.isZero()) {
@@ -133,7 +133,9 @@ final class EngineReader implements Reader, Takers.Taker {
         return left;
     }
 
-    /** What was read already is not lost to a failure of the next partition, which the next call meets again. */
+    /**
+     * Suppresses a failure if messages have already been read, so that they are not lost; the next call hits it again.
+     */
     private boolean readNow(Partition partition, int countMax, List<ReceivedMessage> messages) {
         try {
             take(partition, Awaiting.get(ask(partition, countMax - messages.size(), Duration.ZERO)), messages);
@@ -146,7 +148,7 @@ final class EngineReader implements Reader, Takers.Taker {
         }
     }
 
-    /** Waits at all partitions at once, and takes what the first one gives. */
+    /** Long-polls all partitions and collects the first non-empty response. */
     private void await(List<Partition> active, int countMax, Duration wait, List<ReceivedMessage> messages) {
         CompletableFuture<Boolean> over =
                 new CompletableFuture<Boolean>().completeOnTimeout(true, Awaiting.nanos(wait), TimeUnit.NANOSECONDS);
@@ -161,13 +163,13 @@ final class EngineReader implements Reader, Takers.Taker {
                 }
             }
         } finally {
-            over.complete(true); // its timer need not go on
+            over.complete(true); // cancels the timer
         }
     }
 
     /**
-     * A partition that had nothing for one read goes on waiting for the next one. If each asked anew, what idle partitions were asked would pile up: a
-     * server cannot be told to forget it.
+     * Reuses a partition's pending long poll across reads. A poll cannot be cancelled on the server, so new ones for
+     * idle partitions would pile up.
      */
     private CompletableFuture<ReadAnswer> waitingAt(Partition partition, int countMax, Duration wait) {
         Waiting known = waiting.get(partition);
@@ -210,7 +212,7 @@ final class EngineReader implements Reader, Takers.Taker {
 
     @Override
     public void seek(Partition partition, long offset) {
-        position(partition); // refuses what is not read here
+        position(partition); // rejects an unknown partition
         move(partition, Awaiting.get(engine.range(partition)).clamp(offset));
     }
 
@@ -231,7 +233,7 @@ final class EngineReader implements Reader, Takers.Taker {
 
     @Override
     public void pause(Partition partition) {
-        position(partition); // refuses what is not read here
+        position(partition); // rejects an unknown partition
         paused.add(partition);
     }
 
@@ -244,7 +246,7 @@ final class EngineReader implements Reader, Takers.Taker {
     public void commit() {
         if (!plan.keeps()) {
             throw new IllegalStateException(
-                    "the reader of '" + plan.topic() + "' keeps no position (expected: one with a group or a file)");
+                    "the reader of '" + plan.topic() + "' cannot commit offsets (expected: a reader with a group or an offsets file)");
         }
         Awaiting.get(plan.positions().keep());
     }

@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
-/** Gathers what a reader needs. */
+/** Builds an {@link EngineReader}. */
 public final class EngineReaderBuilder implements ReaderBuilder {
 
     private final Engine engine;
@@ -23,14 +23,6 @@ public final class EngineReaderBuilder implements ReaderBuilder {
     private @Nullable String group;
     private @Nullable Path file;
 
-    /**
-     * Begins a reader.
-     *
-     * @param engine     has the messages
-     * @param converters know bodies
-     * @param takers     know who is open
-     * @param topic      which topic
-     */
     public EngineReaderBuilder(Engine engine, Converters converters, Takers takers, String topic) {
         this.engine = engine;
         this.converters = converters;
@@ -71,7 +63,7 @@ public final class EngineReaderBuilder implements ReaderBuilder {
     @Override
     public Reader open() {
         if (group != null && file != null) {
-            throw new IllegalStateException("group and offsetsIn: both (expected: one at most)");
+            throw new IllegalStateException("group() and offsetsIn() are mutually exclusive");
         }
         String reads = group == null ? ReadRequest.TOOLS_GROUP : group;
         boolean keeps = group != null || file != null;

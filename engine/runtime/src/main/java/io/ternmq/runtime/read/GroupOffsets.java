@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 
-/** Keeps offsets at the queue, in the name of a group. */
+/** Stores a group's offsets in the engine. */
 record GroupOffsets(Engine engine, String group) implements KeptOffsets {
 
     @Override

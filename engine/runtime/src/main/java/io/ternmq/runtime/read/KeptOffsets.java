@@ -5,12 +5,11 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 
-/** Where offsets are kept while nobody reads. Thread-safe. */
+/** Storage for committed offsets. Thread-safe. */
 interface KeptOffsets {
 
-    /** @return what is read next in this partition; empty when nothing is kept for it */
+    /** Returns the next offset to read, or empty if none is committed. */
     CompletableFuture<OptionalLong> find(Partition partition);
 
-    /** Keeps these; the others stay as they are. */
     CompletableFuture<Void> keep(Map<Partition, Long> offsets);
 }

@@ -12,8 +12,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Where a group begins that never consumed a topic and wants what comes from now on: it is put behind all that the topic's partitions have. What comes into
- * being later has no such mark, and is consumed from its first message.
+ * Initialises a new group that starts at the latest offset by committing the end of each existing partition.
+ * Partitions created later have no committed offset and are consumed from the beginning.
  */
 public final class LatestStart {
 
@@ -28,13 +28,12 @@ public final class LatestStart {
     }
 
     /**
-     * Passes over what is old, where a member by lease wants that. For engines: the server has to know the group, and nobody may have asked for
-     * its messages yet.
+     * Skips existing messages if a leasing member starts at the latest offset. Engines call this after the group
+     * exists on the server and before its first receive.
      *
-     * @param engine      has the topics
-     * @param terms       of the member
-     * @param othersBegin so long it may take another member to begin a topic that has come into being a moment ago; zero when that is told at once
-     * @return completes when it may take
+     * @param othersBegin how long another member's first commit on a newly created topic may take to appear; zero if
+     *     it is visible immediately
+     * @return completes when the member may receive
      */
     public static CompletableFuture<Void> passOver(Engine engine, MemberTerms terms, Duration othersBegin) {
         if (terms.mode() != MemberTerms.Mode.LEASED || terms.start() == StartAt.EARLIEST) {
@@ -46,8 +45,7 @@ public final class LatestStart {
     }
 
     private CompletableFuture<Void> passOver(String topic) {
-        // The ends are asked for first: where another member begins meanwhile, they are not behind what it leaves to
-        // the group.
+        // Fetch the end offsets first, so that they cannot skip messages stored after another member has started.
         return engine.readable(topic)
                 .thenCompose(partitions -> EachPartition.ask(
                         partitions, partition -> engine.range(partition).thenApply(OffsetRange::end)))

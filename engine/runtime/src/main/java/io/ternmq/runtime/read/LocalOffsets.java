@@ -11,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps offsets in this process, and in a file when there is one. */
+/** Stores offsets in memory and, optionally, in a file. */
 final class LocalOffsets implements KeptOffsets {
 
     private final Engine engine;
@@ -24,8 +24,8 @@ final class LocalOffsets implements KeptOffsets {
     }
 
     /**
-     * @throws UncheckedIOException     when the file cannot be read
-     * @throws IllegalArgumentException when it is not such a file
+     * @throws UncheckedIOException if the file cannot be read
+     * @throws IllegalArgumentException if the file is malformed
      */
     LocalOffsets(Engine engine, OffsetsFile file) {
         this.engine = engine;
@@ -37,7 +37,7 @@ final class LocalOffsets implements KeptOffsets {
         }
     }
 
-    /** An offset behind the end is one of an earlier topic of this name, since nobody tells us when a topic is deleted. */
+    /** An offset beyond the end belongs to a deleted topic of the same name; readers are not notified of deletions. */
     @Override
     public CompletableFuture<OptionalLong> find(Partition partition) {
         Long offset = offsets.get(partition.toString());
@@ -47,7 +47,7 @@ final class LocalOffsets implements KeptOffsets {
                         .thenApply(range -> OptionalLong.of(offset > range.end() ? range.begin() : offset));
     }
 
-    /** Writes on a thread of the JDK's: who asks may be one that must not wait for a disk. */
+    /** Writes on the common pool, because the calling thread may not be allowed to block. */
     @Override
     public CompletableFuture<Void> keep(Map<Partition, Long> changed) {
         Map<String, Long> named = new TreeMap<>();
@@ -63,7 +63,7 @@ final class LocalOffsets implements KeptOffsets {
         try {
             file.change(changed);
         } catch (IOException e) {
-            throw new UncheckedIOException("the offsets could not be kept in " + file, e);
+            throw new UncheckedIOException("failed to write the offsets to " + file, e);
         }
     }
 }

@@ -12,16 +12,17 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * A text file with a line for each partition: its offset, a space, its name. It is replaced as a whole, so a crash leaves the old one or the new one. Several
- * readers and consumers of this process may share one. Thread-safe.
+ * A text file with one line per partition: the offset, a space and the partition name. It is replaced atomically, so a
+ * crash leaves the old or the new version. Readers and consumers in one process may share it. Thread-safe.
  */
 record OffsetsFile(Path path) {
 
     static final Object CHANGING = new Object();
 
     /**
-     * @return the offsets by their partitions' names; none when there is no file
-     * @throws IllegalArgumentException when it is not such a file; it names the line
+     * Returns the offsets by partition name; empty if the file does not exist.
+     *
+     * @throws IllegalArgumentException if a line is malformed
      */
     Map<String, Long> read() throws IOException {
         Map<String, Long> offsets = new TreeMap<>();
@@ -40,7 +41,7 @@ record OffsetsFile(Path path) {
         return offsets;
     }
 
-    /** Changes these lines, and leaves those of others. */
+    /** Updates the given partitions and preserves the others. */
     void change(Map<String, Long> offsets) throws IOException {
         synchronized (CHANGING) {
             Map<String, Long> all = read();

@@ -15,15 +15,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Where reading begins, and where it has come to is kept. Who begins with the latest has its place kept in all partitions of a topic when it first sees them, so
- * that whatever is stored from then on is read, by whomever and whenever. Thread-safe.
+ * Resolves start offsets and commits progress. When starting at the latest offset, it commits an initial offset for
+ * every partition of a topic on first sight, so that no later message is missed, whichever member reads it.
+ * Thread-safe.
  */
 public final class Positions {
 
-    /** The engine's clock and the one that stamps messages may differ by so much. */
+    /** The tolerated skew between the engine's clock and the clock that timestamps messages. */
     private static final Duration CLOCKS_DIFFER = Duration.ofMinutes(1);
 
-    /** Members that begin together keep the places of all partitions within this time. */
+    /** The time allowed for a concurrently starting member to commit all initial offsets. */
     private static final Duration OTHERS_BEGIN = Duration.ofSeconds(1);
 
     private final Engine engine;
@@ -45,60 +46,39 @@ public final class Positions {
     }
 
     /**
-     * Keeps them at the queue, for one who reads alone.
+     * Stores offsets in the engine, for a standalone reader.
      *
-     * @param engine has the partitions
-     * @param group  in its name
-     * @param start  where to begin what the group never read
-     * @return positions
+     * @param start applies to partitions without a committed offset
      */
     public static Positions ofGroup(Engine engine, String group, Start start) {
         return new Positions(engine, new GroupOffsets(engine, group), false, start);
     }
 
-    /**
-     * Keeps them at the queue, for one of several members who share partitions.
-     *
-     * @param engine has the partitions
-     * @param group  in its name
-     * @param start  where to begin what the group never read
-     * @return positions
-     */
+    /** Stores offsets in the engine, for a member that shares partitions with others. */
     public static Positions ofMember(Engine engine, String group, Start start) {
         return new Positions(engine, new GroupOffsets(engine, group), true, start);
     }
 
     /**
-     * Keeps them in a file.
+     * Stores offsets in a file, which is created if missing.
      *
-     * @param engine has the partitions
-     * @param file   is made when it is missing
-     * @param start  where to begin what the file does not name
-     * @return positions
-     * @throws java.io.UncheckedIOException when the file cannot be read
-     * @throws IllegalArgumentException     when it is not such a file; it names the line
+     * @throws java.io.UncheckedIOException if the file cannot be read
+     * @throws IllegalArgumentException if the file is malformed
      */
     public static Positions inFile(Engine engine, Path file, Start start) {
         return new Positions(engine, new LocalOffsets(engine, new OffsetsFile(file)), false, start);
     }
 
-    /**
-     * Keeps them for as long as there is somebody who reads.
-     *
-     * @param engine has the partitions
-     * @param start  where to begin
-     * @return positions
-     */
+    /** Stores offsets in memory only. */
     public static Positions forNow(Engine engine, Start start) {
         return new Positions(engine, new LocalOffsets(engine), false, start);
     }
 
     /**
-     * Sees which partitions a topic has, before any of them is begun and whenever they may have changed.
+     * Commits initial offsets for new partitions. Call it before starting any partition and whenever the list may have
+     * changed.
      *
-     * @param topic      which topic
-     * @param partitions all of them, whoever reads them; none when it does not exist
-     * @return completes when it is settled where they begin
+     * @param partitions all partitions of the topic, including those of other members; empty if it does not exist
      */
     public CompletableFuture<Void> see(String topic, List<Partition> partitions) {
         if (start.end() == StartAt.EARLIEST) {
@@ -112,7 +92,7 @@ public final class Positions {
     }
 
     private CompletableFuture<Void> keepPlaces(List<Partition> added, boolean isFirstLook) {
-        // The ends are asked for first: where another member keeps its place meanwhile, ours is not behind it.
+        // Fetch the end offsets first, so that ours are not later than those another member commits concurrently.
         return offsets(added, isFirstLook ? start : sinceNow)
                 .thenCompose(latest -> withoutPlace(added).thenCompose(without -> {
                     if (isFirstLook && !without.isEmpty() && without.size() < added.size()) {
@@ -123,7 +103,10 @@ public final class Positions {
                 }));
     }
 
-    /** Partitions were added while nobody read; unless another member is keeping its places at this moment. */
+    /**
+     * Some partitions have no offset: either they were added while no member ran, or another member is committing them
+     * right now.
+     */
     private CompletableFuture<Void> keepPlacesOfNew(List<Partition> added) {
         CompletableFuture<List<Partition>> asked = new CompletableFuture<>();
         if (isShared) {
@@ -148,12 +131,7 @@ public final class Positions {
         return EachPartition.ask(partitions, partition -> from.in(partition, engine));
     }
 
-    /**
-     * Where to begin.
-     *
-     * @param partition one that was {@link #see seen}
-     * @return an offset
-     */
+    /** Returns the start offset of a partition that was passed to {@link #see}. */
     public CompletableFuture<Long> begin(Partition partition) {
         comesBack(partition);
         return kept.find(partition)
@@ -162,7 +140,9 @@ public final class Positions {
                         : start.in(partition, engine));
     }
 
-    /** What could not be kept while it was gone may be behind what another member has kept. */
+    /**
+     * Drops an uncommitted offset of a reassigned partition, because another member may have committed a later one.
+     */
     private synchronized void comesBack(Partition partition) {
         if (gone.remove(partition)) {
             moved.remove(partition);
@@ -170,9 +150,8 @@ public final class Positions {
     }
 
     /**
-     * Another member may read it from now on: until it {@link #begin begins} here again, where it has come to is kept only if nothing later is.
-     *
-     * @param partition may still be handled here
+     * Marks a partition as revoked, although its handlers may still run. Until {@link #begin} is called for it again,
+     * its offset is committed only if no later one exists.
      */
     public synchronized void gone(Partition partition) {
         if (isShared) {
@@ -180,21 +159,12 @@ public final class Positions {
         }
     }
 
-    /**
-     * Reading has come further, or gone elsewhere.
-     *
-     * @param partition in which partition
-     * @param offset    what is read next
-     */
+    /** Records the next offset to read, after progress or a seek. */
     public synchronized void moved(Partition partition, long offset) {
         moved.put(partition, offset);
     }
 
-    /**
-     * Keeps what {@link #moved} said, one time after the other.
-     *
-     * @return completes when it is kept
-     */
+    /** Commits the offsets recorded by {@link #moved}. Commits run one at a time. */
     public synchronized CompletableFuture<Void> keep() {
         if (!moved.isEmpty() || keeping.isCompletedExceptionally()) {
             keeping = keeping.handle((nothing, failure) -> true).thenCompose(any -> keepNow());

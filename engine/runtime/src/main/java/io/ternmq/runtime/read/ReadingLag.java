@@ -12,28 +12,20 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 
-/** How far somebody is behind who reads partitions from positions of his own. Thread-safe. */
+/** Computes the lag of a reader that tracks its own offsets. Thread-safe. */
 public final class ReadingLag {
 
     private final Engine engine;
     private final Filter filter;
 
-    /**
-     * Knows nothing yet.
-     *
-     * @param engine has the partitions
-     * @param filter which messages are read
-     */
     public ReadingLag(Engine engine, Filter filter) {
         this.engine = engine;
         this.filter = filter;
     }
 
     /**
-     * Looks, and waits for it.
-     *
-     * @param positions what is read next
-     * @return what was stored behind that, whether the filter wants it or not, and since when the first waits that it wants
+     * Returns the number of messages from the given offsets onward (ignoring the filter) and the age of the oldest one
+     * that matches the filter. Blocks.
      */
     public Lag of(Map<Partition, Long> positions) {
         long behind = 0;

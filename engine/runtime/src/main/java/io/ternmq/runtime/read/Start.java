@@ -8,29 +8,17 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Where to begin what was never read.
+ * The start position for a partition without a committed offset.
  *
- * @param end  at which end of a partition, when there is no time
- * @param time with what was stored then or later
+ * @param end used if there is no time
+ * @param time start at the first message stored at or after it
  */
 public record Start(StartAt end, Optional<Instant> time) {
 
-    /**
-     * Begins at an end.
-     *
-     * @param end which
-     * @return a start
-     */
     public static Start at(StartAt end) {
         return new Start(end, Optional.empty());
     }
 
-    /**
-     * Begins at a time.
-     *
-     * @param time when
-     * @return a start
-     */
     public static Start at(Instant time) {
         return new Start(StartAt.EARLIEST, Optional.of(time));
     }

@@ -3,27 +3,20 @@ package io.ternmq.runtime.read;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Who takes or reads messages by hand: receivers and readers that are open. They are closed with their queue. Thread-safe. */
+/** Tracks open receivers and readers, to close them with the instance. Thread-safe. */
 public final class Takers {
 
     private final Set<Taker> open = ConcurrentHashMap.newKeySet();
     private volatile boolean closed;
 
-    /** One of them. */
     @FunctionalInterface
     public interface Taker {
 
-        /** Takes nothing more. Again: nothing. */
+        /** Stops receiving. Idempotent. */
         void close();
     }
 
-    /**
-     * Knows one that was opened; when the queue is closed already it is closed at once.
-     *
-     * @param taker which
-     * @param <T>   its kind
-     * @return the same
-     */
+    /** Registers and returns a receiver or reader. Closes it immediately if the instance is already closed. */
     public <T extends Taker> T opened(T taker) {
         open.add(taker);
         if (closed) {
@@ -32,16 +25,10 @@ public final class Takers {
         return taker;
     }
 
-    /**
-     * Forgets one that was closed.
-     *
-     * @param taker which
-     */
     public void closed(Taker taker) {
         open.remove(taker);
     }
 
-    /** Closes all. */
     public void close() {
         closed = true;
         open.forEach(Taker::close);

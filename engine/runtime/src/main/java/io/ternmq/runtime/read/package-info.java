@@ -1,4 +1,4 @@
-/** Readers of partitions, and where their positions are kept. */
+/** Partition readers and offset storage. */
 @NullMarked
 package io.ternmq.runtime.read;
 

@@ -4,9 +4,9 @@ import io.ternmq.Partition;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * What is done with a partition once it is chosen.
+ * The send operation to run on the selected partition.
  *
- * @param <T> what it yields
+ * @param <T> the result type
  */
 @FunctionalInterface
 public interface Dispatch<T> {

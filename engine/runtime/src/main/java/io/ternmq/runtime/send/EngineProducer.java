@@ -19,10 +19,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Sends through an engine; every kind of send goes through here. */
+/** The producer through which every kind of send reaches the engine. */
 public final class EngineProducer implements Producer {
 
-    /** A caller waits this much longer than the attempts may take, so that it learns what became of the last. */
+    /** The extra time that a caller waits beyond the send timeout, to receive the outcome of the last attempt. */
     private static final Duration GRACE = Duration.ofSeconds(5);
 
     private final Routes routes;
@@ -32,10 +32,6 @@ public final class EngineProducer implements Producer {
     private final @Nullable Object resource;
     private final SendTelling telling;
 
-    /**
-     * @param outgoing makes messages ready
-     * @param resource what sends join, or null
-     */
     public EngineProducer(Routes routes, SendPlan plan, Outgoing outgoing, @Nullable Object resource) {
         this.routes = routes;
         this.engine = routes.engine();
@@ -78,8 +74,7 @@ public final class EngineProducer implements Producer {
     }
 
     /**
-     * A resource belongs to the caller's thread, so all is done there; a topic that is missing is made before, and stays when the resource's
-     * transaction is rolled back.
+     * Sends on the calling thread, which owns the resource. A missing topic is created first, and survives a rollback.
      */
     private SendReceipt joined(OutgoingMessage out, Object joined) {
         try {
@@ -89,7 +84,7 @@ public final class EngineProducer implements Producer {
             SendReceipt receipt = Awaiting.get(engine.send(partition, out, joined));
             telling.tell(out.message(), receipt, null);
             return receipt;
-        } catch (RuntimeException e) { // the selector is the application's
+        } catch (RuntimeException e) { // the application's selector may throw too
             telling.tell(out.message(), null, e);
             throw e;
         }
@@ -102,7 +97,7 @@ public final class EngineProducer implements Producer {
             return resource != null
                     ? CompletableFuture.completedFuture(joined(out, resource))
                     : telling.follow(attempts(out).start(), List.of(out), EngineProducer::itself);
-        } catch (RuntimeException e) { // an interceptor's, or a converter's
+        } catch (RuntimeException e) { // from an interceptor or a converter
             return CompletableFuture.failedFuture(e);
         }
     }
@@ -122,7 +117,7 @@ public final class EngineProducer implements Producer {
     @Override
     public void sendOneWay(Message message) {
         OutgoingMessage out = outgoing.of(message, plan);
-        if (resource != null) { // it is part of the transaction, or the caller has to know
+        if (resource != null) { // not one-way: the caller must know if the message is missing from the transaction
             SendReceipt unused = joined(out, resource);
             return;
         }
@@ -145,7 +140,7 @@ public final class EngineProducer implements Producer {
         try {
             List<OutgoingMessage> out = batch(messages);
             return telling.follow(attempts(out).start(), out, List::get);
-        } catch (RuntimeException e) { // an interceptor's, a converter's, or a batch that is none
+        } catch (RuntimeException e) { // from an interceptor, a converter or an invalid batch
             return CompletableFuture.failedFuture(e);
         }
     }
@@ -163,7 +158,7 @@ public final class EngineProducer implements Producer {
                 out.add(outgoing.of(message, plan));
             }
             check(out.stream().map(OutgoingMessage::message).toList()); // interceptors may have changed them
-        } catch (RuntimeException e) { // what is wrong with one keeps all from being sent
+        } catch (RuntimeException e) { // one invalid message fails the whole batch
             telling.tell(out, e);
             throw e;
         }
@@ -174,12 +169,7 @@ public final class EngineProducer implements Producer {
         return new SendAttempts<>(routes, plan, out.get(0).message(), partition -> engine.send(partition, out));
     }
 
-    /**
-     * Stores a message that nobody sees yet.
-     *
-     * @param message not delayed
-     * @return to be decided
-     */
+    /** Sends a half message, which must not be delayed, and returns its open transaction. */
     public Transaction prepare(Message message) {
         OutgoingMessage out = outgoing.of(message, plan);
         if (out.message().isDelayed()) {
@@ -198,36 +188,23 @@ public final class EngineProducer implements Producer {
             prepared = true;
             return new EngineTransaction(half, work);
         } finally {
-            if (!prepared) { // what is stored all the same is the checker's
+            if (!prepared) { // if the message was stored anyway, the checker resolves it
                 work.end();
             }
         }
     }
 
-    /**
-     * Sends a request, and waits for the answer.
-     *
-     * @param message not delayed
-     * @param timeout how long to wait for the answer
-     * @return the answer
-     */
+    /** Sends a request, which must not be delayed, and waits for the reply. */
     public StoredMessage request(Message message, Duration timeout) {
         OutgoingMessage out = outgoing.of(message, plan);
         return telling.await(asking(out, timeout), timeout.plus(plan.timeout()), List.of(out), EngineProducer::none);
     }
 
-    /**
-     * Sends a request.
-     *
-     * @param message not delayed
-     * @param timeout how long to wait for the answer
-     * @return completes with the answer
-     */
     public CompletableFuture<StoredMessage> requestAsync(Message message, Duration timeout) {
         try {
             OutgoingMessage out = outgoing.of(message, plan);
             return telling.follow(asking(out, timeout).start(), List.of(out), EngineProducer::none);
-        } catch (RuntimeException e) { // an interceptor's, or a converter's
+        } catch (RuntimeException e) { // from an interceptor or a converter
             return CompletableFuture.failedFuture(e);
         }
     }

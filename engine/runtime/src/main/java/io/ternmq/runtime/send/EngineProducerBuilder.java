@@ -7,7 +7,7 @@ import io.ternmq.SendInterceptor;
 import java.time.Duration;
 import java.util.function.Function;
 
-/** Gathers a {@link SendPlan}. */
+/** Builds a {@link SendPlan} and opens a producer with it. */
 public final class EngineProducerBuilder implements ProducerBuilder {
 
     private final Function<SendPlan, Producer> opening;

@@ -8,8 +8,8 @@ import io.ternmq.runtime.message.Awaiting;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A half message in the hands of the one who decides. What was once tried to be decided is never decided otherwise: whoever commits has done the
- * work that the message tells of.
+ * An open transaction on a half message. Once a decision has been attempted it cannot be reversed, because an
+ * attempted commit means that the local transaction has succeeded.
  */
 public final class EngineTransaction implements Transaction {
 
@@ -18,12 +18,6 @@ public final class EngineTransaction implements Transaction {
     private @Nullable Decision tried;
     private boolean decided;
 
-    /**
-     * The work has begun already.
-     *
-     * @param half waits to be decided
-     * @param work ended when it is decided, or closed
-     */
     EngineTransaction(HalfMessage half, OpenTransactions.Work work) {
         this.half = half;
         this.work = work;
@@ -62,11 +56,11 @@ public final class EngineTransaction implements Transaction {
 
     private void decide(Decision decision) {
         if (decided) {
-            throw new IllegalStateException("the transaction is already decided");
+            throw new IllegalStateException("the transaction has already been committed or rolled back");
         }
         if (tried != null && tried != decision) {
             throw new IllegalStateException("decision: " + decision + " (expected: " + tried
-                    + " again, which was tried, or the checker's decision)");
+                    + ", which was already attempted, or leave it to the checker)");
         }
         tried = decision;
         Awaiting.get(half.decide(decision));

@@ -8,10 +8,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 
 /**
- * The transactions that this process is working on, by the ids of their messages. Whoever asks about one of them is told that it is not decided
- * yet, and the application's checker is not asked: it would truthfully say that the work is not done. One map for the process, since several
- * queues may have been opened with one producer group, and any of them may be asked. A transaction that its application has forgotten, without
- * deciding or closing it, is open no longer once the garbage collector has found that out. Thread-safe.
+ * The transactions that are open in this process, by message id. A transaction check for one of them returns "unknown"
+ * without calling the application's checker, which would report unfinished work as not done. The map is process-wide
+ * because several instances may share a producer group and any of them may get the check. A transaction that the
+ * application leaks is removed once it is garbage-collected. Thread-safe.
  */
 public final class OpenTransactions {
 
@@ -20,7 +20,7 @@ public final class OpenTransactions {
 
     private OpenTransactions() {}
 
-    /** Knows the work for as long as somebody holds it. */
+    /** A weak reference, so that a leaked transaction does not stay open. */
     private static final class Entry extends WeakReference<Work> {
         private final String messageId;
         private final Engine engine;
@@ -32,7 +32,7 @@ public final class OpenTransactions {
         }
     }
 
-    /** The work on one transaction: open until it is ended, or nobody holds it any more. */
+    /** The handle of one transaction, which stays open until it is ended or the handle becomes unreachable. */
     static final class Work {
         private final String messageId;
 
@@ -40,18 +40,15 @@ public final class OpenTransactions {
             this.messageId = messageId;
         }
 
-        /** The transaction is decided, or left to the checker. A second call does nothing. */
+        /** Marks the transaction as resolved or left to the checker. Idempotent. */
         void end() {
             OPEN.remove(messageId);
         }
     }
 
     /**
-     * Work begins; before the message is sent.
-     *
-     * @param messageId of the prepared message
-     * @param engine    through which it is decided
-     * @return to be held while the work goes on
+     * Registers a transaction before its message is sent. The caller must hold the result while the transaction is
+     * open.
      */
     static Work begin(String messageId, Engine engine) {
         for (Reference<? extends Work> gone = FORGOTTEN.poll(); gone != null; gone = FORGOTTEN.poll()) {
@@ -63,21 +60,12 @@ public final class OpenTransactions {
         return work;
     }
 
-    /**
-     * Ends what was begun with an engine: it is closed, and nothing is decided through it any more.
-     *
-     * @param engine was closed
-     */
+    /** Ends all transactions of a closed engine. */
     public static void endAll(Engine engine) {
         OPEN.values().removeIf(entry -> entry.engine == engine);
     }
 
-    /**
-     * Whether a transaction is being worked on.
-     *
-     * @param messageId of the prepared message
-     * @return true while its work goes on in this process
-     */
+    /** Returns whether the transaction of a half message is open in this process. */
     public static boolean contains(String messageId) {
         Entry entry = OPEN.get(messageId);
         return entry != null && entry.get() != null;

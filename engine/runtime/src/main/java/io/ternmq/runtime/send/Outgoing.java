@@ -8,7 +8,7 @@ import io.ternmq.runtime.message.Inheritance;
 import io.ternmq.runtime.message.MessageIds;
 import org.jspecify.annotations.Nullable;
 
-/** Makes messages ready to be sent: inherited marks, interceptors, body, id. */
+/** Prepares messages for sending: propagates context, runs interceptors, serialises the body and assigns an id. */
 public final class Outgoing {
 
     private final Inheritance inheritance;
@@ -22,11 +22,8 @@ public final class Outgoing {
     }
 
     /**
-     * Makes one ready. When an interceptor or a converter throws, those interceptors that had seen the message are told.
-     *
-     * @param message as the application gave it
-     * @param plan    how it is sent
-     * @return as it is sent
+     * Prepares a message. If an interceptor or converter throws, the interceptors that already saw the message are
+     * notified.
      */
     public OutgoingMessage of(Message message, SendPlan plan) {
         return of(message, plan, null);
@@ -36,7 +33,7 @@ public final class Outgoing {
         return ids.next();
     }
 
-    /** @param reservedId used unless the message has an id of its own; null to generate one */
+    /** @param reservedId used unless the message has an explicit id; null to generate one */
     OutgoingMessage of(Message message, SendPlan plan, @Nullable String reservedId) {
         Message ready = inheritance.inherited(message);
         if (plan.lane().isPresent() && ready.lane().isEmpty()) {
@@ -50,7 +47,7 @@ public final class Outgoing {
             }
             String id = ready.id().orElse(reservedId);
             return new OutgoingMessage(id != null ? id : ids.next(), ready, converters.write(ready.body()));
-        } catch (RuntimeException e) { // an interceptor's, or a converter's
+        } catch (RuntimeException e) { // from an interceptor or a converter
             new SendTelling(plan.interceptors().subList(0, seen)).tell(ready, null, e);
             throw e;
         }

@@ -21,18 +21,18 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The way to topics. While the partitions of a topic are being looked up, what is sent to it waits in line, so that nothing that was
- * sent later overtakes it. Thread-safe.
+ * Admits sends and tracks them until close. While a topic's partitions are being looked up, its sends are queued so
+ * that later ones cannot overtake them. Thread-safe.
  */
 public final class Routes {
 
-    /** So many sends of a topic wait at most for its partitions. */
+    /** The maximum number of sends per topic that wait for a partition lookup. */
     private static final int WAITING_MAX = 10_000;
 
-    /** So many sends that have failed wait at most to be tried again. */
+    /** The maximum number of failed sends that wait for a retry. */
     private static final int TRIED_AGAIN_MAX = 10_000;
 
-    /** What is under way when the queue is closed may take so long. An engine answers sooner, or says that it has no answer. */
+    /** How long close waits for in-flight sends. Engines respond or time out sooner. */
     private static final long END_MS_MAX = 10_000;
 
     private final Engine engine;
@@ -44,11 +44,6 @@ public final class Routes {
     private final LongAdder ended = new LongAdder();
     private volatile boolean closed;
 
-    /**
-     * Looks partitions up in an engine.
-     *
-     * @param engine knows them
-     */
     public Routes(Engine engine) {
         this.engine = engine;
         this.wakeups = engine.wakeups();
@@ -63,11 +58,11 @@ public final class Routes {
     }
 
     /**
-     * Goes on with a send as soon as it is its turn.
+     * Runs a send once the topic's partitions are known and earlier queued sends have run.
      *
-     * @param send takes what became of the topic's partitions
-     * @throws BusyException   when too many wait
-     * @throws ClosedException when the queue is closed
+     * @param send receives the completed lookup
+     * @throws BusyException if too many sends are queued
+     * @throws ClosedException if the instance is closed
      */
     void enter(String topic, Consumer<CompletableFuture<List<Partition>>> send) {
         if (closed) {
@@ -87,7 +82,7 @@ public final class Routes {
         }
     }
 
-    /** An attempt begins; {@link #attemptEnds} follows, whatever becomes of it. */
+    /** Counts an attempt as in flight. Must be paired with {@link #attemptEnds}. */
     void attemptBegins() {
         begun.increment();
     }
@@ -96,11 +91,7 @@ public final class Routes {
         ended.increment();
     }
 
-    /**
-     * Tries a send again later, unless the queue is closed before.
-     *
-     * @return false when it is closed already, or too many wait for that
-     */
+    /** Schedules a retry. Returns false if the instance is closed or too many retries are pending. */
     boolean tryLater(SendAttempts<?> send, Duration delay) {
         if (closed || waiting.size() >= TRIED_AGAIN_MAX) {
             return false;
@@ -121,7 +112,7 @@ public final class Routes {
         return true;
     }
 
-    /** Takes no more, fails what waits to be tried again, and waits for what is under way. An interrupted caller does not wait. */
+    /** Rejects new sends, fails pending retries and waits for in-flight sends. An interrupted caller does not wait. */
     public void close() {
         closed = true;
         failWaiting();
@@ -138,7 +129,7 @@ public final class Routes {
         }
     }
 
-    /** @return whether it is the first in line */
+    /** Queues a send and returns whether it is the first for its topic. */
     private synchronized boolean line(String topic, Consumer<CompletableFuture<List<Partition>>> send) {
         Queue<Consumer<CompletableFuture<List<Partition>>>> line = lines.get(topic);
         boolean isFirst = line == null;
@@ -148,7 +139,7 @@ public final class Routes {
             isEmpty = false;
         }
         if (line.size() >= WAITING_MAX) {
-            throw new BusyException("topic '" + topic + "': " + WAITING_MAX + " sends wait for its partitions already");
+            throw new BusyException("topic '" + topic + "': " + WAITING_MAX + " sends are already waiting for the partition lookup");
         }
         line.add(send);
         return isFirst;

@@ -18,20 +18,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One send until it has succeeded or is given up: a partition is chosen, and another one when that fails, unless the message is bound to it. What it asks of the
- * application's code, and what the application attached to its future, runs where the engine allows that; of a caller that waits,
- * on the caller's thread. It is its own listener and its own task, so a send that succeeds at once costs little besides it.
+ * One send with its retries. A failed attempt moves to another partition unless the message is bound to its partition.
+ * Application code (the selector and the future's callbacks) runs on the engine's callback executor, or on the
+ * caller's thread for a blocking send. The object is its own listener and task, to minimise allocation per send.
  *
- * @param <T> what the send yields
+ * @param <T> the result type
  */
 public final class SendAttempts<T> implements BiConsumer<T, Throwable>, Runnable {
 
     private static final Logger LOG = LoggerFactory.getLogger(SendAttempts.class);
 
-    /** So long after the first failure it is tried again; after the next twice as long, and so on. */
+    /** The delay before the first retry; it doubles with each further failure. */
     private static final Duration BACK_OFF = Duration.ofMillis(20);
 
-    /** So long after no server was found it is looked for again. */
+    /** The delay before looking up the route again when no server was found. */
     private static final Duration SEARCH_PAUSE = Duration.ofMillis(100);
 
     private final Routes routes;
@@ -41,7 +41,7 @@ public final class SendAttempts<T> implements BiConsumer<T, Throwable>, Runnable
     private final Dispatch<T> dispatch;
     private final long beganNanos;
 
-    /** Apart from the message and all else, which applications that keep receipts need not keep. */
+    /** A separate object, so that an application that retains the future does not retain the message. */
     private final CompletableFuture<T> result = new CompletableFuture<>();
 
     private Executor steps;
@@ -64,22 +64,17 @@ public final class SendAttempts<T> implements BiConsumer<T, Throwable>, Runnable
         this.dispatch = dispatch;
     }
 
-    /** What yields only when somebody answers ends unanswered where the queue is closed. */
+    /** Makes close not wait for this send; for requests, which complete only on a reply. */
     SendAttempts<T> endingWithTheQueue() {
         holdsUpClosing = false;
         return this;
     }
 
-    /**
-     * Begins.
-     *
-     * @return what becomes of it
-     */
     public CompletableFuture<T> start() {
         begin();
         try {
             routes.enter(message.topic(), this::tryWith);
-        } catch (TernMQException e) { // too many wait already, or the queue is closed
+        } catch (TernMQException e) { // too many queued sends, or the instance is closed
             accept(null, e);
         }
         return result;
@@ -91,22 +86,16 @@ public final class SendAttempts<T> implements BiConsumer<T, Throwable>, Runnable
         }
     }
 
-    /**
-     * Begins what nobody waits for: it goes on wherever it comes to its end.
-     *
-     * @return what becomes of it
-     */
+    /** Starts a one-way send, whose steps run on whichever thread completes the attempt. */
     CompletableFuture<T> startOneWay() {
         steps = Runnable::run;
         return start();
     }
 
     /**
-     * Begins, and waits. An interrupted caller stops waiting, and stays interrupted.
+     * Starts the send and waits for it. An interrupt ends the wait and leaves the interrupt flag set.
      *
-     * @param timeout how long at most
-     * @return what it yields
-     * @throws OutcomeUnknownException when it takes longer
+     * @throws OutcomeUnknownException on timeout or interrupt
      */
     public T startAndWait(Duration timeout) {
         WaitingCaller caller = new WaitingCaller(routes.wakeups());
@@ -121,13 +110,13 @@ public final class SendAttempts<T> implements BiConsumer<T, Throwable>, Runnable
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new OutcomeUnknownException("interrupted while waiting for the answer", e);
+            throw new OutcomeUnknownException("interrupted while waiting for the response", e);
         }
         return Awaiting.get(result);
     }
 
     private OutcomeUnknownException late(Duration timeout) {
-        String late = "no answer within " + timeout;
+        String late = "no response within " + timeout;
         Throwable last = failure;
         if (last == null) {
             return new OutcomeUnknownException(late);
@@ -163,7 +152,7 @@ public final class SendAttempts<T> implements BiConsumer<T, Throwable>, Runnable
             attemptNanos = engine.nanoTime();
             CompletableFuture<T> unused = dispatch.to(partition).whenComplete(this);
         } catch (RuntimeException
-                | Error e) { // the selector is the application's, and others wait for their turn behind this
+                | Error e) { // the application's selector must not block the sends queued behind this one
             accept(null, e);
         }
     }
@@ -183,7 +172,7 @@ public final class SendAttempts<T> implements BiConsumer<T, Throwable>, Runnable
         return plan.selector().select(message, left.isEmpty() ? partitions : left);
     }
 
-    /** The attempt has come to its end, on a thread that may be the engine's. */
+    /** Called when an attempt completes, possibly on an engine thread. */
     @Override
     public void accept(@Nullable T yielded, @Nullable Throwable cause) {
         if (holdsUpClosing) {
@@ -194,7 +183,7 @@ public final class SendAttempts<T> implements BiConsumer<T, Throwable>, Runnable
         steps.execute(this);
     }
 
-    /** What follows the end of an attempt. */
+    /** Completes the send or schedules a retry. */
     @Override
     public void run() {
         Partition partition = chosen;
@@ -216,22 +205,21 @@ public final class SendAttempts<T> implements BiConsumer<T, Throwable>, Runnable
         result.completeExceptionally(cause);
     }
 
-    /** Of messages to one partition only those keep their order whose callers wait: others have sent more meanwhile. */
+    /** Retrying an asynchronous send that is bound to a partition would reorder it behind later sends. */
     private boolean wouldBeOvertaken() {
         try {
             return !isWaitedFor && plan.selector().isBound(message);
-        } catch (RuntimeException | Error e) { // the selector is the application's
+        } catch (RuntimeException | Error e) {
             LOG.warn("A selector failed after a send to '{}'", message.topic(), e);
             return true;
         }
     }
 
-    /** It is time for the next attempt. */
     void tryAgain() {
         steps.execute(this::tryOnce);
     }
 
-    /** It is not tried, or not any more. */
+    /** Fails the send without further attempts. */
     void end(Throwable cause) {
         steps.execute(() -> result.completeExceptionally(cause));
     }
@@ -239,12 +227,12 @@ public final class SendAttempts<T> implements BiConsumer<T, Throwable>, Runnable
     private void tellSelector(Partition partition) {
         try {
             plan.selector().sent(partition, engine.nanoTime() - attemptNanos, failure != null);
-        } catch (RuntimeException | Error e) { // the selector is the application's
+        } catch (RuntimeException | Error e) {
             LOG.warn("A selector failed after a send to {}", partition, e);
         }
     }
 
-    /** To look for a server is no attempt: while it is started again, the timeout alone counts. */
+    /** A failed route lookup is not an attempt: during a server restart only the timeout applies. */
     private boolean isAnotherLeft() {
         return attempt < plan.attempts() && plan.attempts() > 1;
     }

@@ -9,13 +9,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * How a producer sends.
+ * The configuration of a producer.
  *
- * @param timeout      how long a send may take with all attempts
- * @param attempts     how often it is tried
- * @param selector     chooses partitions
- * @param interceptors see messages in this order
- * @param lane         of messages without one
+ * @param timeout the total time for all attempts of a send
+ * @param attempts the maximum number of attempts
+ * @param interceptors in invocation order
+ * @param lane the default for messages without a lane
  */
 public record SendPlan(
         Duration timeout,
@@ -36,7 +35,7 @@ public record SendPlan(
     public SendPlan withTimeout(Duration newTimeout) {
         if (newTimeout.isNegative() || newTimeout.isZero() || newTimeout.compareTo(TIMEOUT_MAX) > 0) {
             throw new IllegalArgumentException(
-                    "timeout: " + newTimeout + " (expected: more than nothing, at most " + TIMEOUT_MAX + ")");
+                    "timeout: " + newTimeout + " (expected: positive, at most " + TIMEOUT_MAX + ")");
         }
         return new SendPlan(newTimeout, attempts, selector, interceptors, lane);
     }

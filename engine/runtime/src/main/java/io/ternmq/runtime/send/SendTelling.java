@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Tells interceptors what became of what they saw before it was sent, whatever kind of send it was. Thread-safe. */
+/** Reports the outcome of every kind of send to the interceptors. Thread-safe. */
 final class SendTelling {
 
     private static final Logger LOG = LoggerFactory.getLogger(SendTelling.class);
@@ -24,19 +24,19 @@ final class SendTelling {
     }
 
     /**
-     * Finds receipts in what a send yields.
+     * Extracts receipts from the result of a send.
      *
-     * @param <T> what it yields
+     * @param <T> the result type
      */
     @FunctionalInterface
     interface Receipts<T> {
 
-        /** @return that of the n-th message; null when this kind of send gives none */
+        /** Returns the receipt of the n-th message, or null if this kind of send has none. */
         @Nullable
         SendReceipt of(T yielded, int index);
     }
 
-    /** Waits for a send on the caller's thread. */
+    /** Runs a blocking send on the caller's thread. */
     <T> T await(SendAttempts<T> attempts, Duration timeout, List<OutgoingMessage> messages, Receipts<T> receipts) {
         T yielded;
         try {
@@ -49,14 +49,14 @@ final class SendTelling {
         return yielded;
     }
 
-    /** @return completes as the send does, when all are told */
+    /** Returns a future that completes like the send, after the interceptors have run. */
     <T> CompletableFuture<T> follow(CompletableFuture<T> sent, List<OutgoingMessage> messages, Receipts<T> receipts) {
         return interceptors.isEmpty()
                 ? sent
                 : sent.whenComplete((yielded, failure) -> ended(messages, yielded, failure, receipts));
     }
 
-    /** Tells of a send that nobody waits for; here when it is over, else by the executor. */
+    /** Reports a one-way send: inline if it is already complete, otherwise on the executor. */
     <T> void follow(
             CompletableFuture<T> sent, List<OutgoingMessage> messages, Receipts<T> receipts, Executor executor) {
         if (!interceptors.isEmpty()) {
@@ -83,7 +83,7 @@ final class SendTelling {
         }
     }
 
-    /** Tells that messages were not sent, or that it is not known. */
+    /** Reports that the messages failed or that their outcome is unknown. */
     void tell(List<OutgoingMessage> messages, @Nullable Throwable failure) {
         messages.forEach(message -> tell(message.message(), null, failure));
     }

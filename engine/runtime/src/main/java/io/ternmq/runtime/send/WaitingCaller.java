@@ -5,7 +5,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
-/** Runs the steps of one send, of which there is never more than one to do, on the thread that waits for it. */
+/** Runs the steps of one send on the blocked caller's thread. At most one step is pending at a time. */
 final class WaitingCaller implements Executor {
 
     private final Wakeups wakeups;
@@ -23,9 +23,8 @@ final class WaitingCaller implements Executor {
     }
 
     /**
-     * Waits for the next step and runs it. One that is there already is run on an interrupted thread, too.
-     *
-     * @return false when none came in time
+     * Waits for the next step and runs it; returns false on timeout. A pending step runs even if the thread is
+     * interrupted.
      */
     boolean runNext(long nanos) throws InterruptedException {
         if (!ready.tryAcquire()) {

@@ -1,4 +1,4 @@
-/** How producers send: partitions chosen, attempts, interceptors. */
+/** Producers: partition selection, retries and interceptors. */
 @NullMarked
 package io.ternmq.runtime.send;
 

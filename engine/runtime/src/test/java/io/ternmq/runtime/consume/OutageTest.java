@@ -32,9 +32,9 @@ class OutageTest {
         outage.failed(new UnavailableException("connection refused"), AGAIN);
         assertThat(told())
                 .containsExactly(
-                        "WARN Reading orders fails and is tried again every PT1S: connection refused",
-                        "INFO Reading orders works again",
-                        "WARN Reading orders fails and is tried again every PT1S: connection refused");
+                        "WARN Reading orders failed, retrying every PT1S: connection refused",
+                        "INFO Reading orders has recovered",
+                        "WARN Reading orders failed, retrying every PT1S: connection refused");
     }
 
     @Test
@@ -44,10 +44,9 @@ class OutageTest {
         outage.failed(new IllegalStateException("a mistake"), AGAIN);
         assertThat(told())
                 .containsExactly(
-                        "WARN Reading orders fails and is tried again every PT1S: connection refused",
-                        "WARN Reading orders fails and is tried again every PT1S: no such topic",
-                        "WARN Reading orders fails and is tried again every PT1S"
-                                + " with the stack of java.lang.IllegalStateException: a mistake");
+                        "WARN Reading orders failed, retrying every PT1S: connection refused",
+                        "WARN Reading orders failed, retrying every PT1S: no such topic",
+                        "WARN Reading orders failed, retrying every PT1S with the stack of " + "java.lang.IllegalStateException: a mistake");
     }
 
     private List<String> told() {

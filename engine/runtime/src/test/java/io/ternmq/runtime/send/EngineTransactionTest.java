@@ -144,7 +144,7 @@ class EngineTransactionTest {
         transaction.commit();
         assertThatThrownBy(transaction::commit)
                 .isInstanceOf(IllegalStateException.class)
-                .hasMessageContaining("already decided");
+                .hasMessageContaining("already been committed or rolled back");
         assertThatThrownBy(transaction::rollback).isInstanceOf(IllegalStateException.class);
         transaction.close();
         assertThat(half.decisions).containsExactly(Decision.COMMIT);

@@ -27,7 +27,7 @@ final class DatabaseQueueDetector implements DependsOnDatabaseInitializationDete
                 .collect(Collectors.toSet());
     }
 
-    /** The address of a queue that the application opens itself is not known. */
+    /** A queue that the application opens itself has no known address, so it is assumed to be in the database. */
     private boolean mayBeInDatabase(String bean) {
         String prefix = bean.endsWith(NamedConnections.QUEUE_SUFFIX)
                 ? "ternmq.connections." + bean.substring(0, bean.length() - NamedConnections.QUEUE_SUFFIX.length())

@@ -8,7 +8,7 @@ import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.annotation.ConditionContext;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 
-/** There is a default queue unless only named ones are set. */
+/** Matches unless only named connections are configured. */
 final class DefaultQueueCondition extends SpringBootCondition {
 
     @Override

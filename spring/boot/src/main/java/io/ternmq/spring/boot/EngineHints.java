@@ -6,7 +6,7 @@ import org.springframework.aot.hint.MemberCategory;
 import org.springframework.aot.hint.RuntimeHints;
 import org.springframework.aot.hint.RuntimeHintsRegistrar;
 
-/** Tells ahead-of-time processing which engines are found by their names: the address is known only when the application runs. */
+/** Registers AOT hints for the engines, which are loaded by name because the address is known only at run time. */
 final class EngineHints implements RuntimeHintsRegistrar {
 
     private static final List<String> ENGINES = List.of(

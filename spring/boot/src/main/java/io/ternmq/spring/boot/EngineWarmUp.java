@@ -10,19 +10,20 @@ import org.springframework.core.Ordered;
 import org.springframework.core.env.Environment;
 
 /**
- * Has the classes of the embedded engine loaded while Spring builds the application's context, since opening a small queue takes little else. A thread of its own
- * opens an empty queue in memory and closes it, and needs nothing of the application. The bean then opens the application's queue in a tenth of the time.
+ * Preloads the embedded engine's classes while Spring builds the context, since class loading dominates the time to
+ * open a small queue. A background thread opens and closes an empty in-memory queue; the application's queue then
+ * opens about ten times faster.
  */
 final class EngineWarmUp implements ApplicationListener<ApplicationEnvironmentPreparedEvent>, Ordered {
 
     private static final Logger LOG = LoggerFactory.getLogger(EngineWarmUp.class);
 
-    /** Boot's own switch for what it loads in the background. */
+    /** Spring Boot's switch for background pre-initialisation. */
     private static final String IGNORE = "spring.backgroundpreinitializer.ignore";
 
     EngineWarmUp() {}
 
-    /** Behind those who read the application's properties and set up its log. */
+    /** Runs after the listeners that load properties and configure logging. */
     @Override
     public int getOrder() {
         return LOWEST_PRECEDENCE;
@@ -42,7 +43,7 @@ final class EngineWarmUp implements ApplicationListener<ApplicationEnvironmentPr
             String address = environment.getProperty("ternmq.address", "").strip();
             return address.startsWith("file:") || address.startsWith("mem:");
         } catch (IllegalArgumentException unresolved) {
-            return false; // the bean will say what is wrong with it
+            return false; // reported when the queue is opened
         }
     }
 
@@ -56,8 +57,8 @@ final class EngineWarmUp implements ApplicationListener<ApplicationEnvironmentPr
         try {
             TernMQ.at("mem:").open().close();
             LOG.debug("The classes of the embedded engine are loaded");
-        } catch (RuntimeException | LinkageError e) { // the application's queue will say it, or work all the same
-            LOG.debug("The classes of the embedded engine could not be loaded ahead", e);
+        } catch (RuntimeException | LinkageError e) { // harmless: a real problem is reported when the application's queue is opened
+            LOG.debug("Failed to preload the classes of the embedded engine", e);
         }
     }
 }

@@ -4,13 +4,13 @@ import io.ternmq.spring.listener.InvalidListenerException;
 import org.springframework.boot.diagnostics.AbstractFailureAnalyzer;
 import org.springframework.boot.diagnostics.FailureAnalysis;
 
-/** Says in a few lines what is wrong with a listener. */
+/** Reports an invalid listener concisely at startup. */
 final class InvalidListenerAnalyzer extends AbstractFailureAnalyzer<InvalidListenerException> {
 
     @Override
     protected FailureAnalysis analyze(Throwable rootFailure, InvalidListenerException cause) {
         return new FailureAnalysis(
-                "A listener cannot begin:\n\n    " + cause.getMessage(),
+                "A listener cannot start:\n\n    " + cause.getMessage(),
                 "Change its @TernListener, or the properties that begin with 'ternmq.consumer.'.",
                 cause);
     }

@@ -3,13 +3,13 @@ package io.ternmq.spring.boot;
 import org.springframework.boot.diagnostics.AbstractFailureAnalyzer;
 import org.springframework.boot.diagnostics.FailureAnalysis;
 
-/** Tells whoever starts an application for the first time what is missing. */
+/** Explains at startup how to set the missing address. */
 final class MissingAddressAnalyzer extends AbstractFailureAnalyzer<MissingAddressException> {
 
     @Override
     protected FailureAnalysis analyze(Throwable rootFailure, MissingAddressException cause) {
         return new FailureAnalysis(
-                "The application has a queue, but nobody has said where it is: the property '" + cause.property()
+                "No TernMQ address is configured: the property '" + cause.property()
                         + "' is missing.",
                 """
                 Set it in application.properties to one of these:

@@ -1,17 +1,17 @@
 package io.ternmq.spring.boot;
 
-/** Nobody has said where a queue is. */
+/** Thrown when a connection has no address. */
 final class MissingAddressException extends RuntimeException {
 
     private final String property;
 
-    /** @param connection its name; empty for the default one */
+    /** @param connection the connection name; empty for the default one */
     MissingAddressException(String connection) {
         this(connection.isEmpty() ? "ternmq.address" : "ternmq.connections." + connection + ".address", 0);
     }
 
     private MissingAddressException(String property, int unused) {
-        super(property + ": missing (expected: where the queue is)");
+        super(property + ": missing (expected: the address of the queue)");
         this.property = property;
     }
 

@@ -13,7 +13,10 @@ import org.springframework.context.annotation.ImportBeanDefinitionRegistrar;
 import org.springframework.core.env.Environment;
 import org.springframework.core.type.AnnotationMetadata;
 
-/** Registers a queue and a template for each name under {@code ternmq.connections}. They are injected only where their name is asked for. */
+/**
+ * Registers a queue and a template for each name under {@code ternmq.connections}. They are injected only by
+ * qualifier.
+ */
 final class NamedConnections implements ImportBeanDefinitionRegistrar {
 
     static final String QUEUE_SUFFIX = "TernMQ";

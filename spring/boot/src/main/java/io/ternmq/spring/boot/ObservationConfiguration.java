@@ -10,19 +10,19 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.core.Ordered;
 import org.springframework.core.annotation.Order;
 
-/** Observes sends and listeners where the application has an {@link ObservationRegistry}, as it does with the actuator. */
+/** Observes sends and listeners if the application has an {@link ObservationRegistry}, which the actuator provides. */
 @Configuration(proxyBeanMethods = false)
 @ConditionalOnProperty(name = "ternmq.observation.enabled", matchIfMissing = true)
 final class ObservationConfiguration {
 
-    /** Behind all other interceptors, so that it sees messages as they are sent. */
+    /** Runs last, so that it sees messages as they are sent. */
     @Bean
     @Order(Ordered.LOWEST_PRECEDENCE)
     ObservedSends ternObservedSends(ObjectProvider<ObservationRegistry> registry) {
         return new ObservedSends(registry.getIfUnique(() -> ObservationRegistry.NOOP));
     }
 
-    /** Around all other interceptors, so that what they log has the trace. */
+    /** Runs outermost, so that the logs of other interceptors carry the trace. */
     @Bean
     @Order(Ordered.HIGHEST_PRECEDENCE)
     ObservedListeners ternObservedListeners(ObjectProvider<ObservationRegistry> registry) {

@@ -12,10 +12,10 @@ import org.springframework.beans.factory.BeanNotOfRequiredTypeException;
 import org.springframework.beans.factory.NoSuchBeanDefinitionException;
 import org.springframework.beans.factory.NoUniqueBeanDefinitionException;
 
-/** Queues are where the properties say. */
+/** Locates queues from the configuration properties. */
 final class PropertiesLocation implements QueueLocation {
 
-    /** A queue in the database that the application has a {@link DataSource} for. */
+    /** The address of a queue in the application's {@link DataSource}. */
     private static final String OWN_DATABASE = "jdbc:";
 
     private final BeanFactory beans;

@@ -4,33 +4,34 @@ import io.ternmq.TernMQ;
 import io.ternmq.TernMQBuilder;
 import java.util.Optional;
 
-/** Finds the queue of a connection. The application's own bean of this type replaces what the properties say, as tests do. */
+/** Locates the queue of a connection. A bean of this type overrides the properties, as the test support does. */
 @FunctionalInterface
 public interface QueueLocation {
 
     /**
-     * Where a queue is.
+     * The location of a queue.
      *
-     * @param builder    opens it
-     * @param dataSource whose transactions messages can join; empty when the queue is not in a database of the application's
+     * @param builder opens the queue
+     * @param dataSource the DataSource whose transactions sends can join; empty if the queue is not in the
+     *     application's database
      */
     record Located(TernMQBuilder builder, Optional<Object> dataSource) {}
 
     /**
-     * Finds a queue.
+     * Locates a queue.
      *
-     * @param connection its name; empty for the default one
-     * @param properties what is set for it
-     * @return opens it once converters, interceptors and the rest of the application's beans are added
+     * @param connection the connection name; empty for the default one
+     * @param properties the connection's properties
+     * @return the location; its builder is opened after the converter, interceptor and other beans have been applied
      */
     Located find(String connection, ConnectionProperties properties);
 
     /**
      * Called once a queue is open.
      *
-     * @param connection its name; empty for the default one
-     * @param queue      the open queue
-     * @return the queue that becomes the bean: this one, or a decorator
+     * @param connection the connection name; empty for the default one
+     * @param queue the open queue
+     * @return the queue to expose as the bean: the given one, or a decorator
      */
     default TernMQ opened(String connection, TernMQ queue) {
         return queue;

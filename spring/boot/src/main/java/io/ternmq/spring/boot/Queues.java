@@ -18,7 +18,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.springframework.beans.factory.ListableBeanFactory;
 
-/** Opens the application's queues, each with the converters, interceptors and the checker that are beans, and makes their templates. */
+/** Opens the application's queues with its converter, interceptor and checker beans, and creates their templates. */
 final class Queues {
 
     private final ListableBeanFactory beans;
@@ -27,15 +27,12 @@ final class Queues {
     private final Map<String, ConnectionProperties> others;
     private final String applicationName;
 
-    /** In whose database a queue is, by the connection's name. */
+    /** The DataSource of each connection that has one. */
     private final Map<String, Object> dataSources = new ConcurrentHashMap<>();
 
     /**
-     * Opens nothing yet.
-     *
-     * @param first           the default one
-     * @param others          by name
-     * @param applicationName in whose name messages are prepared, unless a property says so
+     * @param first the properties of the default connection
+     * @param applicationName the default producer group for transactional messages
      */
     Queues(
             ListableBeanFactory beans,
@@ -57,8 +54,8 @@ final class Queues {
     /**
      * Opens a queue.
      *
-     * @param connection its name; empty for the default one
-     * @throws RefusedQueueException when what is set for it is wrong, or it cannot be used
+     * @param connection the connection name; empty for the default one
+     * @throws RefusedQueueException if the properties are invalid or the queue is unusable
      */
     TernMQ open(String connection) {
         return made(connection, () -> opened(connection));
@@ -94,8 +91,7 @@ final class Queues {
         Optional<TransactionChecker> checker = Optional.ofNullable(
                 beans.getBeanProvider(TransactionChecker.class).getIfUnique());
         if (properties.transactions() == Transactions.PREPARED && checker.isEmpty()) {
-            throw new IllegalStateException("ternmq.transactions: prepared without a bean of type TransactionChecker"
-                    + " (expected: one, who says what became of the work when the process died)");
+            throw new IllegalStateException("ternmq.transactions: prepared without a bean of type TransactionChecker (expected: one, " + "to resolve transactions left pending by a crash)");
         }
         return checker;
     }
@@ -114,10 +110,10 @@ final class Queues {
     }
 
     /**
-     * Makes a template.
+     * Creates a template.
      *
-     * @param queue was opened by {@link #open} for this connection, or is the application's own
-     * @throws RefusedQueueException when what is set for it is wrong
+     * @param queue the result of {@link #open} for this connection, or the application's own bean
+     * @throws RefusedQueueException if the properties are invalid
      */
     TernTemplate template(String connection, TernMQ queue) {
         return made(connection, () -> madeTemplate(connection, queue));

@@ -22,8 +22,8 @@ import org.springframework.core.env.Environment;
 import org.springframework.core.task.VirtualThreadTaskExecutor;
 
 /**
- * Opens the queues that properties name, and runs listeners. Where the application has a {@link TernMQ}, a {@link TernTemplate} or {@link ListenerDefaults} of its own,
- * that is taken.
+ * Opens the configured queues and runs listeners. Backs off for a {@link TernMQ}, {@link TernTemplate} or
+ * {@link ListenerDefaults} bean that the application defines.
  */
 @AutoConfiguration(TernMQAutoConfiguration.NAME)
 @AutoConfigureAfter(name = {Moved.DATA_SOURCE_3, Moved.DATA_SOURCE_4})
@@ -31,7 +31,7 @@ import org.springframework.core.task.VirtualThreadTaskExecutor;
 @Import({NamedConnections.class, ListenerConfiguration.class, ObservationConfiguration.class})
 public final class TernMQAutoConfiguration {
 
-    /** As a bean: named connections are made by its methods. */
+    /** The name of this bean, which is the factory bean of named connections. */
     static final String NAME = "ternMQAutoConfiguration";
 
     private static final int VIRTUAL_THREADS_SINCE = 21;
@@ -75,7 +75,7 @@ public final class TernMQAutoConfiguration {
         return queues.open(connection);
     }
 
-    /** The queue is asked for by its name, so that it is open before its template is made. */
+    /** Looks up the queue bean first, so that it is open before its template is created. */
     TernTemplate namedTemplate(String connection) {
         return queues.template(
                 connection, BeanFactoryAnnotationUtils.qualifiedBeanOfType(beans, TernMQ.class, connection));
@@ -100,7 +100,7 @@ public final class TernMQAutoConfiguration {
                 virtualThreads(environment));
     }
 
-    /** Boot's own condition for them moved between its lines. */
+    /** Checked directly, because Boot's condition for virtual threads moved between versions 3 and 4. */
     private static Optional<Executor> virtualThreads(Environment environment) {
         return environment.getProperty("spring.threads.virtual.enabled", Boolean.class, false)
                         && Runtime.version().feature() >= VIRTUAL_THREADS_SINCE

@@ -7,10 +7,10 @@ import io.ternmq.TernMQBuilder;
 public interface TernMQCustomizer {
 
     /**
-     * Changes what is about to be opened.
+     * Customises a queue before it is opened.
      *
-     * @param connection its name; empty for the default one
-     * @param queue      has all that properties and other beans say
+     * @param connection the connection name; empty for the default one
+     * @param queue the builder, already configured from properties and other beans
      */
     void customize(String connection, TernMQBuilder queue);
 }

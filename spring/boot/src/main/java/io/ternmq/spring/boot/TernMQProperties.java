@@ -7,13 +7,14 @@ import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
- * What holds for all queues of the application.
+ * Properties shared by all queues of the application.
  *
- * @param connections Further queues, by name. Beans of type TernMQ and TernTemplate have the name as their qualifier.
- * @param consumer    How listeners consume that do not say otherwise.
- * @param observation What is observed.
- * @param health      When the application is not healthy.
- * @param metrics     What is measured of queues and listeners.
+ * @param connections Additional connections, by name. Their TernMQ and TernTemplate beans have the name as their
+ *     qualifier.
+ * @param consumer Defaults for listeners.
+ * @param observation Observation settings.
+ * @param health Thresholds of the health indicator.
+ * @param metrics Settings of queue and listener metrics.
  */
 @ConfigurationProperties("ternmq")
 public record TernMQProperties(
@@ -24,14 +25,14 @@ public record TernMQProperties(
         @DefaultValue Metrics metrics) {
 
     /**
-     * How listeners consume that do not say otherwise.
+     * Defaults for listeners.
      *
-     * @param group        Consumer group of a listener that names none. By default the application's name.
-     * @param autoStartup  Whether listeners begin with the application.
-     * @param concurrency  How many calls run at the same time, for each listener and topic, 1 to 1,024. By default 16.
-     * @param lane         Lane that listeners join.
-     * @param closeTimeout How long a listener that is stopped waits for calls that run.
-     * @param retry        When failed messages are tried again.
+     * @param group Default consumer group. By default the application's name.
+     * @param autoStartup Whether listeners start with the application.
+     * @param concurrency Number of concurrent calls per listener and topic, 1 to 1,024. By default 16.
+     * @param lane Lane that listeners join.
+     * @param closeTimeout How long a stopping listener waits for running calls.
+     * @param retry Retry policy for failed messages.
      */
     public record Consumer(
             @Nullable String group,
@@ -42,12 +43,12 @@ public record TernMQProperties(
             @DefaultValue Retry retry) {}
 
     /**
-     * When failed messages are tried again.
+     * Retry policy for failed messages.
      *
-     * @param attempts   How often a message is tried in all before it is a dead letter. By default as often as its group allows.
-     * @param delay      Time before the second attempt. By default 10s, then 30s, and more and more up to 2h.
-     * @param multiplier How many times longer each delay is than the one before.
-     * @param maxDelay   The longest delay.
+     * @param attempts Total number of attempts before a message is dead-lettered. By default the group's limit.
+     * @param delay Delay before the second attempt. By default 10s, then 30s, increasing up to 2h.
+     * @param multiplier Factor by which each delay exceeds the previous one.
+     * @param maxDelay Maximum delay.
      */
     public record Retry(
             @Nullable Integer attempts,
@@ -56,26 +57,26 @@ public record TernMQProperties(
             @Nullable Duration maxDelay) {}
 
     /**
-     * What is observed.
+     * Observation settings.
      *
-     * @param enabled Whether sends and listeners are observed, as metrics and as traces, and messages carry the trace.
+     * @param enabled Whether sends and listeners produce metrics and traces, and messages carry the trace context.
      */
     public record Observation(@DefaultValue("true") boolean enabled) {}
 
     /**
-     * When the application is not healthy.
+     * Thresholds of the health indicator.
      *
-     * @param lagMessages A listener's group is unhealthy when more messages wait. By default there is no limit.
-     * @param lagAge      A listener's group is unhealthy when a message has waited longer. By default there is no limit.
+     * @param lagMessages Maximum lag of a listener's group, in messages. Unlimited by default.
+     * @param lagAge Maximum age of the oldest unconsumed message of a listener's group. Unlimited by default.
      */
     public record Health(
             @Nullable Long lagMessages, @Nullable Duration lagAge) {}
 
     /**
-     * What is measured of queues and listeners.
+     * Settings of queue and listener metrics.
      *
-     * @param enabled  Whether it is measured that queues work, and how far listeners are.
-     * @param interval How often queues are asked.
+     * @param enabled Whether to measure queue availability and listener lag.
+     * @param interval Polling interval.
      */
     public record Metrics(
             @DefaultValue("true") boolean enabled,

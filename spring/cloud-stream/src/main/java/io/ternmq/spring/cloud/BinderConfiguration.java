@@ -9,7 +9,10 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 
-/** Has the binder. Its context has the application's as its parent, and then uses that one's queue; otherwise it opens one itself. */
+/**
+ * Registers the binder. It uses the application's queue if the application context is its parent, and otherwise opens
+ * one.
+ */
 @Configuration(proxyBeanMethods = false)
 @ConditionalOnMissingBean(Binder.class)
 @Import(TernMQAutoConfiguration.class)

@@ -11,10 +11,13 @@ import org.springframework.cloud.stream.binder.BinderHeaders;
 import org.springframework.integration.support.MessageBuilder;
 import org.springframework.messaging.MessageHeaders;
 
-/** Translates between messages of Spring and of the queue: a header is a property, and those of {@link TernHeaders} mean what they say. */
+/**
+ * Converts between Spring messages and TernMQ messages. Headers map to properties, except for those in
+ * {@link TernHeaders}.
+ */
 final class Headers {
 
-    /** The application asks for a delay by it: a {@link Duration}, or a number of milliseconds. */
+    /** The header that requests a delay: a {@link Duration} or a number of milliseconds. */
     private static final String DELAY = "ternmq_delay";
 
     private static final String OURS = "ternmq_";
@@ -43,7 +46,7 @@ final class Headers {
         };
     }
 
-    /** What else is in headers, such as channels, is of this process. */
+    /** Other header values, such as channels, are meaningful only in this process. */
     private static boolean isText(Object value) {
         return (value instanceof CharSequence text && !text.isEmpty())
                 || value instanceof Number

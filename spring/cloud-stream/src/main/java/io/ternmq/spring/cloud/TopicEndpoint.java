@@ -10,8 +10,8 @@ import org.springframework.cloud.stream.binder.ConsumerProperties;
 import org.springframework.integration.endpoint.MessageProducerSupport;
 
 /**
- * Has a function consume a topic. It is a listener like others: seen in the actuator, and stopped first. A message whose function fails is tried again by the queue, so no
- * thread waits meanwhile; after {@code max-attempts} it is a dead letter.
+ * Feeds a topic to a function. It is registered as a normal listener, so it appears in the actuator and stops first.
+ * The queue retries failed messages, so no thread blocks; after {@code max-attempts} a message is dead-lettered.
  */
 final class TopicEndpoint extends MessageProducerSupport {
 
@@ -22,7 +22,7 @@ final class TopicEndpoint extends MessageProducerSupport {
     private final @Nullable String group;
     private final ConsumerProperties properties;
 
-    /** @param group null or empty for a binding that gets every message in every process */
+    /** @param group null or empty for an anonymous binding, which receives every message in every process */
     TopicEndpoint(TernListenerRegistry listeners, String topic, @Nullable String group, ConsumerProperties properties) {
         this.listeners = listeners;
         this.topic = topic;

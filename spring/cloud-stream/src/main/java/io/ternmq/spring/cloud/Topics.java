@@ -6,13 +6,12 @@ import org.springframework.cloud.stream.provisioning.ConsumerDestination;
 import org.springframework.cloud.stream.provisioning.ProducerDestination;
 import org.springframework.cloud.stream.provisioning.ProvisioningProvider;
 
-/** Destinations are topics, which come into being by being used. */
+/** Maps destinations to topics, which are auto-created on first use. */
 final class Topics implements ProvisioningProvider<ConsumerProperties, ProducerProperties> {
 
-    /** @param getName the topic */
     record Topic(String getName) implements ProducerDestination, ConsumerDestination {
 
-        /** The queue's own partitions are not the application's. */
+        /** The binder's partitions do not correspond to the topic's partitions. */
         @Override
         public String getNameForPartition(int partition) {
             return getName;

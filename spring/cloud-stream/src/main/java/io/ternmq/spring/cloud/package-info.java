@@ -1,5 +1,6 @@
 /**
- * The binder {@code ternmq} of Spring Cloud Stream: a destination is a topic, a binding's group is a consumer group. It uses the queue that {@code ternmq.address} names.
+ * The {@code ternmq} binder for Spring Cloud Stream. A destination is a topic and a binding's group is a consumer
+ * group. It uses the queue at {@code ternmq.address}.
  */
 @NullMarked
 package io.ternmq.spring.cloud;

@@ -8,9 +8,8 @@ import java.lang.annotation.Target;
 import org.springframework.context.annotation.Import;
 
 /**
- * Gives an application without Spring Boot its {@link io.ternmq.spring.TernListener} methods, a {@link io.ternmq.spring.TernTemplate}, and the queue itself. With
- * Spring Boot, {@code ternmq-spring-boot-starter} does all this.
- *
+ * Enables {@link io.ternmq.spring.TernListener} methods and registers a {@link io.ternmq.spring.TernTemplate} and the
+ * queue in an application without Spring Boot. With Spring Boot, use {@code ternmq-spring-boot-starter} instead.
  * <pre>{@code
  * @Configuration
  * @EnableTernMQ(address = "${queue}")
@@ -24,16 +23,17 @@ import org.springframework.context.annotation.Import;
 public @interface EnableTernMQ {
 
     /**
-     * Where the queue is, as for {@link io.ternmq.TernMQ#open}.
+     * The address of the queue, as for {@link io.ternmq.TernMQ#open}.
      *
-     * @return may have placeholders; empty where the application has a bean of type {@link io.ternmq.TernMQ}
+     * @return the address, which may contain placeholders; empty if the application defines a {@link io.ternmq.TernMQ}
+     *     bean
      */
     String address() default "";
 
     /**
-     * The consumer group of a listener that names none.
+     * The default consumer group of listeners.
      *
-     * @return may have placeholders; empty where each listener names its own
+     * @return the group, which may contain placeholders; empty if every listener sets one
      */
     String group() default "";
 }

@@ -13,7 +13,6 @@ import org.springframework.context.annotation.Configuration;
 @Configuration(proxyBeanMethods = false)
 public final class ListenerConfiguration {
 
-    /** Made by Spring. */
     ListenerConfiguration() {}
 
     @Bean

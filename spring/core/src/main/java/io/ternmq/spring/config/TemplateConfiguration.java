@@ -5,7 +5,7 @@ import io.ternmq.spring.TernTemplate;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
-/** Has a template for an application without Spring Boot. */
+/** Registers the template in an application without Spring Boot. */
 @Configuration(proxyBeanMethods = false)
 final class TemplateConfiguration {
 

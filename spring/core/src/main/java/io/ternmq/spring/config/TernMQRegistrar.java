@@ -9,7 +9,7 @@ import org.springframework.core.annotation.MergedAnnotation;
 import org.springframework.core.env.Environment;
 import org.springframework.core.type.AnnotationMetadata;
 
-/** Registers what the attributes of {@link EnableTernMQ} say. */
+/** Registers the beans configured by the attributes of {@link EnableTernMQ}. */
 final class TernMQRegistrar implements ImportBeanDefinitionRegistrar {
 
     private final Environment environment;

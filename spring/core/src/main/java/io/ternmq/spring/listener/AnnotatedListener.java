@@ -18,15 +18,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.util.ClassUtils;
 
-/** What a {@link TernListener} says, read and checked once: which listener it is, and how it consumes. */
+/** A parsed and validated {@link TernListener} annotation. */
 final class AnnotatedListener {
 
-    /** As {@link ConsumerBuilder#onBatch} has it. */
+    /** The limit of {@link ConsumerBuilder#onBatch}. */
     private static final int BATCH_MAX = 32;
 
     private static final Logger LOG = LoggerFactory.getLogger(AnnotatedListener.class);
 
-    /** Tags may contain these, but most often somebody took them for what separates tags. */
+    /** These characters are legal in a tag, but usually a mistake for the || separator. */
     private static final Pattern OTHER_SEPARATOR = Pattern.compile(",|(?<!\\|)\\|(?!\\|)");
 
     private final TernListener annotation;
@@ -88,7 +88,7 @@ final class AnnotatedListener {
         }
         if (OTHER_SEPARATOR.matcher(tags).find()) {
             LOG.warn(
-                    "{}: the tags '{}' count as one tag where no || separates them; messages with other tags are skipped",
+                    "{}: the tags '{}' count as one tag unless separated by ||; messages with other tags are " + "skipped",
                     ClassUtils.getQualifiedMethodName(declared),
                     tags);
         }
@@ -104,8 +104,8 @@ final class AnnotatedListener {
                         .orElse(ListenerCalls.ACKNOWLEDGE_WITHIN),
                 List.of(annotation.retry().only()));
         if (method.responds()) {
-            require(batch == 0, "an answer for a batch (expected: void, or no batch)");
-            require(!method.arguments().acknowledges(), "an answer and an Acknowledgement (expected: one of them)");
+            require(batch == 0, "a return value for a batch (expected: void, or no batch)");
+            require(!method.arguments().acknowledges(), "a return value and an Acknowledgement (expected: one of them)");
             topics.forEach(topic -> settings.add(consumer -> consumer.answer(topic, filter, calls::answer)));
         } else if (batch != 0) {
             require(batch >= 1 && batch <= BATCH_MAX, "batch: " + batch + " (expected: 1 to " + BATCH_MAX + ")");

@@ -8,17 +8,20 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** What a listener says of its message, now or later. The thread that called it waits for that, so the queue keeps the message meanwhile. Thread-safe. */
+/**
+ * A listener's manual acknowledgement, which may arrive later. The handler thread waits for it, so the lease stays
+ * alive. Thread-safe.
+ */
 final class AwaitedWord implements Acknowledgement {
 
-    /** Completes with nothing for what is done, or fails with what the queue takes as the method's failure. */
+    /** Completes on an ack, or fails with the exception to report as the handler's failure. */
     private final CompletableFuture<Boolean> word = new CompletableFuture<>();
 
-    /** Makes a dead letter: see {@link AnnotatedListener}. */
+    /** Dead-letters the message; see {@link AnnotatedListener}. */
     static final class GivenUpException extends RuntimeException {
 
         GivenUpException() {
-            super("the listener said so");
+            super("dead-lettered by the listener");
         }
     }
 
@@ -38,9 +41,9 @@ final class AwaitedWord implements Acknowledgement {
     }
 
     /**
-     * Returns when the message is done.
+     * Returns once the message is acknowledged.
      *
-     * @throws Exception when it is to be tried again, or to be a dead letter
+     * @throws Exception if it must be retried or dead-lettered
      */
     void await(Duration timeout) throws Exception {
         try {
@@ -52,7 +55,7 @@ final class AwaitedWord implements Acknowledgement {
                 throw new IllegalStateException(
                         "no acknowledgement within " + timeout + " after the listener returned", e);
             }
-            await(timeout); // it came just now
+            await(timeout); // the acknowledgement raced with the timeout
         }
     }
 }

@@ -42,7 +42,10 @@ final class DeadLetterRouter {
         routes.add(new Route(method, topics, calls));
     }
 
-    /** A dead letter of a listener without a handler stays listed. One of a former topic goes to the only handler. */
+    /**
+     * Skips a dead letter whose listener has no handler. One from a topic that is no longer consumed goes to the only
+     * handler, if there is exactly one.
+     */
     void handle(ReceivedMessage deadLetter) throws Exception {
         for (Route route : routes) {
             if (route.overlaps(Set.of(deadLetter.topic()))) {

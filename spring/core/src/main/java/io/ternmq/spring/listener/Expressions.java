@@ -18,7 +18,7 @@ import org.springframework.beans.factory.config.ConfigurableBeanFactory;
 import org.springframework.format.datetime.standard.DurationFormatterUtils;
 import org.springframework.util.StringUtils;
 
-/** Reads the attributes of one method's annotation: placeholders, then SpEL. */
+/** Resolves the attributes of one method's annotation: first placeholders, then SpEL. */
 final class Expressions {
 
     private final ConfigurableBeanFactory beans;
@@ -29,7 +29,7 @@ final class Expressions {
         this.method = method;
     }
 
-    /** @return empty when nothing is said */
+    /** Returns the resolved value; empty if the attribute is unset. */
     String text(String attribute) {
         Object value = value(attribute);
         return value == null ? "" : value.toString().strip();
@@ -52,7 +52,7 @@ final class Expressions {
         }
     }
 
-    /** @return all that is named: by several texts, by commas in one, by a collection that an expression yields */
+    /** Returns all values, flattening comma-separated strings and the collections that expressions yield. */
     List<String> texts(String... attributes) {
         List<String> all = new ArrayList<>();
         for (String attribute : attributes) {
@@ -110,7 +110,7 @@ final class Expressions {
             String resolved = beans.resolveEmbeddedValue(attribute);
             BeanExpressionResolver resolver = beans.getBeanExpressionResolver();
             return resolver == null ? resolved : resolver.evaluate(resolved, new BeanExpressionContext(beans, null));
-        } catch (IllegalArgumentException e) { // a placeholder, which it names
+        } catch (IllegalArgumentException e) { // an unresolved placeholder, named in the exception
             throw new InvalidListenerException(method, e);
         } catch (BeanExpressionException e) {
             throw new InvalidListenerException(

@@ -8,7 +8,10 @@ import org.springframework.messaging.Message;
 import org.springframework.messaging.MessageHeaders;
 import org.springframework.messaging.support.GenericMessage;
 
-/** What {@code @Header} finds: the message's properties and {@link TernHeaders}. It has no id of its own, which would cost more than all others together. */
+/**
+ * The headers available to {@code @Header}: the message's properties and {@link TernHeaders}. Spring's id header is
+ * omitted because generating it costs more than all the others together.
+ */
 final class Headers extends MessageHeaders {
 
     private Headers(Map<String, Object> headers) {
@@ -35,7 +38,6 @@ final class Headers extends MessageHeaders {
         return new Headers(headers);
     }
 
-    /** @return a message without headers */
     static <T> Message<T> none(T payload) {
         return new GenericMessage<>(payload, new Headers(Map.of()));
     }

@@ -1,13 +1,16 @@
 package io.ternmq.spring.listener;
 
-/** What is said of a listener, by its annotation, by properties or by program, is wrong or does not go together. The message names the listener and what was expected. */
+/**
+ * Thrown when a listener's configuration, from its annotation, properties or code, is invalid or contradictory. The
+ * message names the listener and the expected value.
+ */
 public final class InvalidListenerException extends IllegalStateException {
 
     InvalidListenerException(String message) {
         super(message);
     }
 
-    /** @param cause refused a value without knowing whose it is */
+    /** @param cause the validation failure, which does not name the listener */
     InvalidListenerException(Object listener, RuntimeException cause) {
         super(listener + ": " + cause.getMessage(), cause);
     }

@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Listeners whose queue could not be reached when they were to begin: they are tried again and again. Thread-safe. */
+/** Keeps retrying to start listeners whose queue was unreachable. Thread-safe. */
 final class LateStarts implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(LateStarts.class);
@@ -17,7 +17,7 @@ final class LateStarts implements AutoCloseable {
 
     private final Set<TernListenerContainer> waiting = ConcurrentHashMap.newKeySet();
 
-    /** Its thread ends when there is nothing to do. */
+    /** Its thread exits when idle. */
     private final ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1, task -> {
         Thread thread = new Thread(task, "ternmq-listeners-start");
         thread.setDaemon(true);
@@ -47,13 +47,13 @@ final class LateStarts implements AutoCloseable {
         } catch (UnavailableException e) {
             tryLater(container);
             return;
-        } catch (RuntimeException e) { // the queue refuses it
-            LOG.error("The {} cannot begin", container, e);
+        } catch (RuntimeException e) { // rejected by the queue, so retrying is pointless
+            LOG.error("Failed to start the {}", container, e);
         }
         if (!waiting.remove(container)) {
-            container.stop(); // the application was stopped meanwhile
+            container.stop(); // the application was stopped in the meantime
         } else if (container.isRunning()) {
-            LOG.info("The {} has begun", container);
+            LOG.info("Started the {}", container);
         }
     }
 

@@ -47,7 +47,7 @@ final class ListenerCalls {
             try {
                 elements.add(method.arguments().batchElement(message));
                 readable.add(message);
-            } catch (RuntimeException e) { // a converter's or a validator's
+            } catch (RuntimeException e) {
                 failures.put(message.id(), e);
             }
         }
@@ -71,7 +71,7 @@ final class ListenerCalls {
         } catch (PartlyHandledException e) {
             messages.forEach(
                     message -> e.failureOf(message.id()).ifPresent(failure -> failures.put(message.id(), failure)));
-        } catch (Exception e) { // the listener's
+        } catch (Exception e) {
             messages.forEach(message -> failures.put(message.id(), e));
         }
     }
@@ -86,7 +86,7 @@ final class ListenerCalls {
             return result;
         } catch (RetryLaterException | PartlyHandledException | InterruptedException e) {
             throw e;
-        } catch (Exception e) { // the listener's
+        } catch (Exception e) {
             if (retriedOnly.isEmpty() || retriedOnly.stream().anyMatch(kind -> kind.isInstance(e))) {
                 throw e;
             }

@@ -7,15 +7,15 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 
 /**
- * What holds for all listeners that say nothing else.
+ * The defaults for all listeners.
  *
- * @param group        the consumer group; empty where each listener has to name one
- * @param autoStartup  whether listeners begin with the application
- * @param concurrency  how many calls run at the same time, for each topic
- * @param lane         the lane that listeners join
- * @param retry        when messages are tried again
- * @param closeTimeout how long a listener that is stopped waits for calls that run
- * @param executor     runs listeners; empty for threads of the queue
+ * @param group the consumer group; empty if every listener must set one
+ * @param autoStartup whether listeners start with the application
+ * @param concurrency the number of concurrent calls per topic
+ * @param lane the lane that listeners join
+ * @param retry the retry policy
+ * @param closeTimeout how long a stopping listener waits for running calls
+ * @param executor runs the listeners; empty for TernMQ's handler threads
  */
 public record ListenerDefaults(
         String group,
@@ -26,10 +26,10 @@ public record ListenerDefaults(
         Duration closeTimeout,
         Optional<Executor> executor) {
 
-    /** Shorter than the 30 s that Spring gives a phase of the shutdown, so that listeners have left before the rest is stopped. */
+    /** Below Spring's 30 s per shutdown phase, so that listeners leave their groups before other beans stop. */
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(25);
 
-    /** The defaults of the queue, without a group. */
+    /** The built-in defaults, without a group. */
     public static final ListenerDefaults NONE = new ListenerDefaults(
             "",
             true,
@@ -40,17 +40,16 @@ public record ListenerDefaults(
             Optional.empty());
 
     /**
-     * The defaults of the queue.
+     * Returns the built-in defaults with a default consumer group.
      *
-     * @param group the consumer group of listeners that name none
-     * @return the same but for the group
+     * @param group the group for listeners that set none
+     * @return the defaults
      */
     public static ListenerDefaults ofGroup(String group) {
         return new ListenerDefaults(
                 group, NONE.autoStartup, NONE.concurrency, NONE.lane, NONE.retry, NONE.closeTimeout, NONE.executor);
     }
 
-    /** @return the builder, which has them now */
     ConsumerBuilder applyTo(ConsumerBuilder consumer) {
         concurrency.ifPresent(consumer::concurrency);
         lane.ifPresent(consumer::lane);

@@ -17,7 +17,7 @@ import org.springframework.validation.Validator;
 /** Creates {@link ListenerMethod}s with the application's converters and validator. */
 final class ListenerMethods {
 
-    /** The name of an optional bean that is tried first to read bodies. */
+    /** The name of an optional converter bean that is tried first for bodies. */
     private static final String CONVERTER = "ternMessageConverter";
 
     private final ConfigurableBeanFactory beans;

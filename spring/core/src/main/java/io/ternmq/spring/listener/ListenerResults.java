@@ -22,7 +22,7 @@ final class ListenerResults {
 
     private static final String UNIT = "kotlin.Unit";
 
-    /** Asynchronous types of libraries that cannot be awaited, or only with an adapter that Spring has not found. */
+    /** Asynchronous library types that cannot be awaited, or for which Spring has no reactive adapter. */
     private static final List<String> UNFINISHED_WORK = List.of(
             "org.reactivestreams.",
             "reactor.core.",
@@ -116,9 +116,9 @@ final class ListenerResults {
     }
 
     /**
-     * Blocks until a returned value has completed, and returns its result; null if it has none.
+     * Blocks until a returned value has completed, and returns its result or null.
      *
-     * @throws Exception what the work failed with
+     * @throws Exception the failure of the asynchronous work
      */
     static @Nullable Object await(@Nullable Object returned) throws Exception {
         if (returned == null || returned.getClass().getName().equals(UNIT)) {

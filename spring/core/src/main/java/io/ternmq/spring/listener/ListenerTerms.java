@@ -4,11 +4,11 @@ import java.util.Collections;
 import java.util.Set;
 
 /**
- * Identifies a listener and what it consumes.
+ * Identifies a listener and its subscription.
  *
- * @param connection the queue's name; empty for the primary one
- * @param topics     empty if they are known only once it has started
- * @param subject    the topics and the filter, for comparison and for error messages
+ * @param connection the connection name; empty for the primary one
+ * @param topics empty if they are known only after the start
+ * @param subject the topics and the filter, for comparison and for error messages
  */
 record ListenerTerms(
         String id,

@@ -1,6 +1,6 @@
 package io.ternmq.spring.listener;
 
-/** Carries an exception after which {@link io.ternmq.spring.TernRetry#only} allows no further attempt. */
+/** Wraps an exception that is not listed in {@link io.ternmq.spring.TernRetry#only} and so is not retried. */
 final class NotRetriedException extends RuntimeException {
 
     NotRetriedException(Throwable cause) {

@@ -12,13 +12,13 @@ import org.springframework.messaging.handler.annotation.support.MethodArgumentNo
 import org.springframework.messaging.handler.annotation.support.MethodArgumentTypeMismatchException;
 import org.springframework.messaging.handler.invocation.MethodArgumentResolutionException;
 
-/** Makes a {@link Retry} of what is said in an annotation or in properties. */
+/** Builds a {@link Retry} from an annotation or from properties. */
 public final class RetryRules {
 
     private static final Duration DELAY_MAX = Duration.ofHours(2);
     private static final int STEPS_MAX = 40;
 
-    /** Trying again helps none of these. */
+    /** Failures that a retry cannot fix. */
     private static final List<Class<? extends Throwable>> HOPELESS = List.of(
             BodyConversionException.class,
             MessageConversionException.class,
@@ -29,13 +29,13 @@ public final class RetryRules {
     private RetryRules() {}
 
     /**
-     * What is tried again, and when.
+     * Builds a retry policy.
      *
-     * @param delay      before the second attempt; empty for {@link Retry#classic}
-     * @param multiplier how many times longer each delay is than the one before, 1 or more
-     * @param maxDelay   the longest delay; empty for 2 h, or for {@code delay} where that is longer
-     * @param attempts   how often in all; empty for as often as the group allows
-     * @return also makes dead letters at once of what can never be handled
+     * @param delay the delay before the second attempt; empty for {@link Retry#classic}
+     * @param multiplier the factor between consecutive delays, 1 or more
+     * @param maxDelay the maximum delay; empty for 2 h, or for {@code delay} if that is longer
+     * @param attempts the total number of attempts; empty for the group's limit
+     * @return a policy that also dead-letters conversion and validation failures immediately
      */
     public static Retry of(
             Optional<Duration> delay, double multiplier, Optional<Duration> maxDelay, Optional<Integer> attempts) {
@@ -68,7 +68,7 @@ public final class RetryRules {
         return delays;
     }
 
-    /** @return what the annotation says, and for all that it does not say the defaults */
+    /** Returns the annotation's policy, using the defaults for unset attributes. */
     static Retry of(TernRetry annotation, Expressions expressions, Retry defaults) {
         Optional<Duration> delay = expressions.duration("delay", annotation.delay());
         Optional<Integer> attempts = expressions.number("attempts", annotation.attempts());

@@ -23,7 +23,7 @@ final class SuspendFunctions {
             arguments[arguments.length - 1] = continuation;
             try {
                 return call.call();
-            } catch (Exception e) { // the listener's; Kotlin has no checked exceptions
+            } catch (Exception e) { // rethrown unchanged, since Kotlin has no checked exceptions
                 ResultKt.throwOnFailure(ResultKt.createFailure(e));
                 throw new AssertionError(e);
             }

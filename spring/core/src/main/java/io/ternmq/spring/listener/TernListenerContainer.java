@@ -9,7 +9,7 @@ import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** One listener, which can be started, stopped and paused while the application runs. Thread-safe. */
+/** Controls one listener at run time. Thread-safe. */
 public final class TernListenerContainer {
 
     private final ListenerTerms terms;
@@ -20,7 +20,6 @@ public final class TernListenerContainer {
     private boolean running;
     private boolean paused;
 
-    /** @param starts begins to consume */
     TernListenerContainer(ListenerTerms terms, Supplier<Subscription> starts, Supplier<Admin> admin) {
         this.admin = admin;
         this.topics = terms.topics();
@@ -32,29 +31,21 @@ public final class TernListenerContainer {
         return terms;
     }
 
-    /**
-     * What it is started, stopped and paused by.
-     *
-     * @return the listener's id
-     */
+    /** Returns the listener's id. */
     public String id() {
         return terms.id();
     }
 
-    /**
-     * Whose messages it consumes.
-     *
-     * @return the consumer group
-     */
+    /** Returns the consumer group. */
     public String group() {
         return terms.group();
     }
 
     /**
-     * Begins to consume, unless it does already. While it is paused, that waits for {@link #resume}.
+     * Starts consuming, unless already running. A paused listener starts on {@link #resume}.
      *
-     * @throws io.ternmq.UnavailableException when no server can be reached
-     * @throws InvalidListenerException       when the queue refuses what is said of the listener
+     * @throws io.ternmq.UnavailableException if no server is reachable
+     * @throws InvalidListenerException if the queue rejects the listener's configuration
      */
     public synchronized void start() {
         if (!running) {
@@ -65,11 +56,11 @@ public final class TernListenerContainer {
         }
     }
 
-    /** Leaves the group: takes nothing more, waits for calls that run, and gives back what was not begun. Again: nothing. */
+    /** Stops receiving, waits for running calls, releases unhandled messages and leaves the group. Idempotent. */
     public void stop() {
         Subscription ended = leave();
         if (ended != null) {
-            ended.close(); // without the lock: a call that runs may ask for the listener's state
+            ended.close(); // outside the lock, because a running call may query the listener's state
         }
     }
 
@@ -80,7 +71,7 @@ public final class TernListenerContainer {
         return ended;
     }
 
-    /** Takes no further messages, and stays in its group. */
+    /** Suspends receiving, without leaving the group. */
     public synchronized void pause() {
         paused = true;
         if (subscription != null) {
@@ -88,7 +79,7 @@ public final class TernListenerContainer {
         }
     }
 
-    /** Takes messages again. */
+    /** Resumes receiving. */
     public synchronized void resume() {
         paused = false;
         if (subscription != null) {
@@ -108,20 +99,12 @@ public final class TernListenerContainer {
         }
     }
 
-    /**
-     * Whether it was started and not stopped.
-     *
-     * @return true also while it is paused
-     */
+    /** Returns whether the listener has been started and not stopped, even if it is paused. */
     public synchronized boolean isRunning() {
         return running;
     }
 
-    /**
-     * Whether it rests.
-     *
-     * @return true between {@link #pause} and {@link #resume}
-     */
+    /** Returns whether the listener is paused: true between {@link #pause} and {@link #resume}. */
     public synchronized boolean isPaused() {
         return paused;
     }

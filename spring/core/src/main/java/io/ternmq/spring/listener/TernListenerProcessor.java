@@ -33,7 +33,7 @@ public final class TernListenerProcessor implements BeanPostProcessor, BeanFacto
     private @Nullable ConfigurableBeanFactory beans;
     private @Nullable ListenerMethods methods;
 
-    /** Beans with listeners that were made before all singletons were there. */
+    /** Listener beans that were created before all singletons were instantiated. */
     private final List<Found> found = new ArrayList<>();
 
     private final Map<List<String>, DeadLetterRouter> deadLettersByConnectionAndGroup = new HashMap<>();
@@ -66,7 +66,7 @@ public final class TernListenerProcessor implements BeanPostProcessor, BeanFacto
         return bean;
     }
 
-    /** Most beans are Spring's own, and to look through all their methods would take a good part of the application's start. */
+    /** Skips Spring's own beans, because scanning their methods would slow startup noticeably. */
     private static boolean mayListen(Class<?> type) {
         return !type.getName().startsWith("org.springframework.")
                 && AnnotationUtils.isCandidateClass(type, List.of(TernListener.class, TernDeadLetterHandler.class));

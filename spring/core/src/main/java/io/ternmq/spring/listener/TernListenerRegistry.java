@@ -27,9 +27,8 @@ import org.springframework.beans.factory.annotation.BeanFactoryAnnotationUtils;
 import org.springframework.context.SmartLifecycle;
 
 /**
- * All listeners of an application. They begin after everything else has started, and are the first to stop: a listener that runs finds all it needs. While no
- * server can be reached, the application starts all the same, and its listeners begin when there is one.
- *
+ * The registry of an application's listeners. They start last and stop first, so their dependencies are available
+ * while they run. If no server is reachable, the application still starts, and its listeners start once one is.
  * <pre>{@code
  * registry.listener("billing").pause();
  * registry.register("audit", "auditing", consumer -> consumer.on("orders", order -> write(order)));
@@ -39,7 +38,7 @@ import org.springframework.context.SmartLifecycle;
  */
 public final class TernListenerRegistry implements SmartLifecycle, DisposableBean {
 
-    /** Behind everything that has no phase of its own, and behind web servers. */
+    /** After web servers and all lifecycle beans with the default phase. */
     private static final int PHASE = Integer.MAX_VALUE - 100;
 
     private static final Logger LOG = LoggerFactory.getLogger(TernListenerRegistry.class);
@@ -52,10 +51,10 @@ public final class TernListenerRegistry implements SmartLifecycle, DisposableBea
     private @Nullable CountDownLatch stopped;
 
     /**
-     * Has no listener yet.
+     * Creates an empty registry.
      *
-     * @param beans    has the queues
-     * @param defaults for listeners that say nothing else
+     * @param beans supplies the queues
+     * @param defaults the defaults for all listeners
      */
     public TernListenerRegistry(BeanFactory beans, ListenerDefaults defaults) {
         this.beans = beans;
@@ -67,11 +66,12 @@ public final class TernListenerRegistry implements SmartLifecycle, DisposableBea
     }
 
     /**
-     * Adds a listener by program, to the primary queue. It begins with the application, or at once when that runs.
+     * Registers a listener on the primary queue programmatically. It starts with the application, or immediately if
+     * that is already running.
      *
-     * @param id       names the listener
-     * @param group    the consumer group; no other listener has it
-     * @param consumer says what is consumed, and how
+     * @param id a unique listener id
+     * @param group the consumer group, not used by any other listener
+     * @param consumer configures the topics, handlers and options
      * @return the listener
      */
     public TernListenerContainer register(String id, String group, Consumer<ConsumerBuilder> consumer) {
@@ -79,12 +79,12 @@ public final class TernListenerRegistry implements SmartLifecycle, DisposableBea
     }
 
     /**
-     * Adds a listener by program.
+     * Registers a listener programmatically.
      *
-     * @param connection the name or qualifier of a bean of type {@link TernMQ}
-     * @param id         names the listener
-     * @param group      the consumer group; no other listener of this queue has it
-     * @param consumer   says what is consumed, and how
+     * @param connection the name or qualifier of a {@link TernMQ} bean
+     * @param id a unique listener id
+     * @param group the consumer group, not used by any other listener of this queue
+     * @param consumer configures the topics, handlers and options
      * @return the listener
      */
     public TernListenerContainer register(
@@ -98,7 +98,7 @@ public final class TernListenerRegistry implements SmartLifecycle, DisposableBea
         });
     }
 
-    /** @param starts begins to consume; called each time the listener is started */
+    /** @param starts creates the subscription each time the listener is started */
     TernListenerContainer register(ListenerTerms terms, Supplier<Subscription> starts) {
         TernListenerContainer container = new TernListenerContainer(
                 terms, starts, () -> queue(terms.connection()).admin());
@@ -121,10 +121,10 @@ public final class TernListenerRegistry implements SmartLifecycle, DisposableBea
     }
 
     /**
-     * Stops a listener and forgets it.
+     * Stops and removes a listener.
      *
-     * @param id which
-     * @return false when there was none
+     * @param id the listener id
+     * @return false if there was no such listener
      */
     public boolean remove(String id) {
         TernListenerContainer removed;
@@ -140,9 +140,9 @@ public final class TernListenerRegistry implements SmartLifecycle, DisposableBea
     }
 
     /**
-     * Finds the queue of a connection.
+     * Returns the queue of a connection.
      *
-     * @throws IllegalArgumentException when there is none of this name
+     * @throws IllegalArgumentException if there is no such connection
      */
     TernMQ queue(String connection) {
         if (connection.isEmpty()) {
@@ -159,11 +159,11 @@ public final class TernListenerRegistry implements SmartLifecycle, DisposableBea
     }
 
     /**
-     * Finds a listener.
+     * Returns a listener.
      *
-     * @param id which
-     * @return to start, stop or pause it
-     * @throws IllegalArgumentException when there is none
+     * @param id the listener id
+     * @return its container
+     * @throws IllegalArgumentException if there is no such listener
      */
     public TernListenerContainer listener(String id) {
         synchronized (containers) {
@@ -177,20 +177,16 @@ public final class TernListenerRegistry implements SmartLifecycle, DisposableBea
     }
 
     /**
-     * Says which queue a listener consumes from.
+     * Returns the queue that a listener consumes from.
      *
-     * @param listener one of these
+     * @param listener a listener of this registry
      * @return the queue of its connection
      */
     public TernMQ queue(TernListenerContainer listener) {
         return queue(listener.terms().connection());
     }
 
-    /**
-     * All listeners.
-     *
-     * @return in the order in which they were registered
-     */
+    /** Returns all listeners in registration order. */
     public List<TernListenerContainer> listeners() {
         synchronized (containers) {
             return List.copyOf(containers.values());
@@ -206,7 +202,10 @@ public final class TernListenerRegistry implements SmartLifecycle, DisposableBea
                 .forEach(this::start);
     }
 
-    /** Threads of queues do not keep a process alive, and an application that only listens has no others. */
+    /**
+     * Starts a non-daemon thread. TernMQ's threads are daemons, so an application that only listens would otherwise
+     * exit.
+     */
     private void keepAlive() {
         if (!listeners().isEmpty()) {
             CountDownLatch end = new CountDownLatch(1);
@@ -219,7 +218,7 @@ public final class TernListenerRegistry implements SmartLifecycle, DisposableBea
         try {
             end.await();
         } catch (InterruptedException e) {
-            Thread.currentThread().interrupt(); // somebody wants the process to end
+            Thread.currentThread().interrupt(); // the process is shutting down
         }
     }
 
@@ -227,7 +226,7 @@ public final class TernListenerRegistry implements SmartLifecycle, DisposableBea
         try {
             container.start();
         } catch (UnavailableException e) {
-            LOG.warn("The {} begins when its queue can be reached: {}", container, e.getMessage());
+            LOG.warn("The {} will start once its queue is reachable: {}", container, e.getMessage());
             lateStarts.add(container);
         }
     }
@@ -242,7 +241,7 @@ public final class TernListenerRegistry implements SmartLifecycle, DisposableBea
         CompletableFuture<Void> unused = stopAll().whenComplete((nothing, failure) -> callback.run());
     }
 
-    /** All at the same time: each may have to wait for calls that run. */
+    /** Stops all listeners concurrently, because each may wait for running calls. */
     private CompletableFuture<Void> stopAll() {
         running = false;
         if (stopped != null) {
@@ -260,7 +259,7 @@ public final class TernListenerRegistry implements SmartLifecycle, DisposableBea
 
     private static CompletableFuture<Void> stopped(TernListenerContainer container, Executor threads) {
         return CompletableFuture.runAsync(container::stop, threads).exceptionally(failure -> {
-            LOG.warn("The {} did not stop as it should", container, failure);
+            LOG.warn("Failed to stop the {}", container, failure);
             return null;
         });
     }
@@ -277,7 +276,7 @@ public final class TernListenerRegistry implements SmartLifecycle, DisposableBea
 
     @Override
     public void destroy() {
-        if (stopped != null) { // an application that failed to start was never stopped
+        if (stopped != null) { // stop() is not called if the application failed to start
             stopped.countDown();
         }
         lateStarts.close();

@@ -1,6 +1,6 @@
 /**
- * Listener methods at work. {@link io.ternmq.spring.listener.TernListenerRegistry} knows all of them, starts and stops them with the application, and takes more
- * by program.
+ * The listener infrastructure. {@link io.ternmq.spring.listener.TernListenerRegistry} holds all listeners, starts and
+ * stops them with the application, and supports programmatic registration.
  */
 @NullMarked
 package io.ternmq.spring.listener;

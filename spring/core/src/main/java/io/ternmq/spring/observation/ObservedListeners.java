@@ -9,8 +9,8 @@ import io.ternmq.ReceivedMessage;
 import java.util.List;
 
 /**
- * Observes handlers as {@code ternmq.handle}. One that gets a single message goes on with the trace that the message carries; for a batch a trace begins.
- * Thread-safe.
+ * Observes handlers as {@code ternmq.handle}. A single message continues the trace that it carries; a batch starts a
+ * new trace. Thread-safe.
  */
 public final class ObservedListeners implements ConsumeInterceptor {
 
@@ -19,9 +19,9 @@ public final class ObservedListeners implements ConsumeInterceptor {
     private final ObservationRegistry registry;
 
     /**
-     * Observes nothing yet.
+     * Creates the interceptor.
      *
-     * @param registry is told
+     * @param registry receives the observations
      */
     public ObservedListeners(ObservationRegistry registry) {
         this.registry = registry;

@@ -14,8 +14,8 @@ import java.util.WeakHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Observes sends as {@code ternmq.send}, and has messages carry the trace. It has to be the last interceptor of its queue: it knows a message again by its identity.
- * Thread-safe.
+ * Observes sends as {@code ternmq.send} and adds the trace context to messages. It must be the last interceptor,
+ * because it matches a send's result by message identity. Thread-safe.
  */
 public final class ObservedSends implements SendInterceptor {
 
@@ -23,13 +23,13 @@ public final class ObservedSends implements SendInterceptor {
 
     private final ObservationRegistry registry;
 
-    /** Those under way. What an interceptor behind this one has replaced is forgotten with its message. */
+    /** The in-flight sends. Keys are weak, in case a later interceptor replaces a message. */
     private final Map<Message, Observation> running = Collections.synchronizedMap(new WeakHashMap<>());
 
     /**
-     * Observes nothing yet.
+     * Creates the interceptor.
      *
-     * @param registry is told
+     * @param registry receives the observations
      */
     public ObservedSends(ObservationRegistry registry) {
         this.registry = registry;
@@ -52,7 +52,7 @@ public final class ObservedSends implements SendInterceptor {
         for (Map.Entry<String, String> property : trace.entrySet()) {
             traced = traced.property(property.getKey(), property.getValue());
         }
-        // A template may be sent by several threads at once, so each send needs a message of its own.
+        // The same Message may be sent by several threads at once, so each send needs a distinct instance.
         Message own = traced == message ? message.toTopic(message.topic()) : traced;
         running.put(own, observation);
         return own;

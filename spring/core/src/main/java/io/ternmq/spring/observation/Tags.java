@@ -3,10 +3,10 @@ package io.ternmq.spring.observation;
 import io.micrometer.common.KeyValue;
 import io.micrometer.common.KeyValues;
 
-/** What observations are told apart by, in the words of OpenTelemetry's conventions for messaging. */
+/** The observation tags, named after OpenTelemetry's messaging conventions. */
 final class Tags {
 
-    /** A message's id is different each time, so it is for traces only. */
+    /** High cardinality, so used only for traces. */
     static final String MESSAGE_ID = "messaging.message.id";
 
     static final String BATCH_COUNT = "messaging.batch.message_count";

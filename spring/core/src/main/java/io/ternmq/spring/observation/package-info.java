@@ -1,6 +1,6 @@
 /**
- * Sends and listeners as observations of Micrometer: metrics, and traces that go on in whoever handles a message. The context of a trace travels as W3C says, in the
- * message's property {@code traceparent}.
+ * Micrometer observations of sends and listeners: metrics, and traces that continue in the consumer. The W3C trace
+ * context travels in the message property {@code traceparent}.
  */
 @NullMarked
 package io.ternmq.spring.observation;

@@ -6,7 +6,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** Turns the clocks of all queues of an application together. Thread-safe. */
+/** Advances the clocks of all queues of an application together. Thread-safe. */
 final class ClockOfAll implements TestClock {
 
     private final List<TestClock> clocks = new CopyOnWriteArrayList<>();

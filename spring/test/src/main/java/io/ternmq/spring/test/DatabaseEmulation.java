@@ -21,8 +21,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes a queue in memory behave like one in a database: it gains {@code joining} and {@code once}, and rejects what a
- * database rejects. Thread-safe.
+ * Makes an in-memory queue behave like the database engine: it supports {@code joining} and {@code once}, and rejects
+ * the same features. Thread-safe.
  */
 final class DatabaseEmulation {
 

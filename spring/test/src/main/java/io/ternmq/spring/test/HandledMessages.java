@@ -12,12 +12,12 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Knows what listeners have handled since the test began, and waits for what they will. Thread-safe. */
+/** Records the messages that listeners have handled in the current test, and waits for further ones. Thread-safe. */
 public final class HandledMessages implements ConsumeInterceptor {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-    /** Of each group; a test that sends more has another way to count. */
+    /** The maximum number of recorded messages per group; further ones are not recorded. */
     private static final int COUNT_MAX = 100_000;
 
     private final Map<String, BlockingQueue<ReceivedMessage>> handled = new ConcurrentHashMap<>();
@@ -32,34 +32,36 @@ public final class HandledMessages implements ConsumeInterceptor {
     HandledMessages() {}
 
     /**
-     * Waits up to 10 s of real time for the next message that a group's listener handles, and that no earlier call returned.
+     * Returns the next message that a group's listener has handled, waiting up to 10 s of real time. Each message is
+     * returned once.
      *
      * @param group the listener's consumer group
      * @return the message
-     * @throws AssertionError when there is none in time; it says what happened instead
+     * @throws AssertionError on timeout; it lists what was handled and what failed
      */
     public ReceivedMessage await(String group) {
         return await(group, TIMEOUT);
     }
 
     /**
-     * Waits for the next message that a group's listener handles, and that no earlier call returned.
+     * Returns the next message that a group's listener has handled, waiting if necessary. Each message is returned
+     * once.
      *
-     * @param group   the listener's consumer group
+     * @param group the listener's consumer group
      * @param timeout how long to wait, in real time
      * @return the message
-     * @throws AssertionError when there is none in time; it says what happened instead
+     * @throws AssertionError on timeout; it lists what was handled and what failed
      */
     public ReceivedMessage await(String group, Duration timeout) {
         return next(handled, group, timeout, "No message was handled");
     }
 
     /**
-     * Waits up to 10 s of real time for the next time that a group's listener fails.
+     * Returns the next failure of a group's listener, waiting up to 10 s of real time.
      *
      * @param group the listener's consumer group
-     * @return what it threw
-     * @throws AssertionError when it does not fail in time; it says what happened instead
+     * @return the exception that it threw
+     * @throws AssertionError on timeout; it lists what was handled and what failed
      */
     public Throwable awaitFailure(String group) {
         return next(failures, group, TIMEOUT, "No listener failed");
@@ -76,7 +78,7 @@ public final class HandledMessages implements ConsumeInterceptor {
         }
         throw new AssertionError(otherwise + " in group '" + group + "' within " + timeout + ". Handled: " + handled
                 + ", failed: " + failures
-                + ". The clock stands still: what is delayed or tried again comes with TestClock.advance");
+                + ". The test clock is manual: delayed messages and retries need TestClock.advance");
     }
 
     private static <T> BlockingQueue<T> of(Map<String, BlockingQueue<T>> all, String group) {
@@ -112,7 +114,7 @@ public final class HandledMessages implements ConsumeInterceptor {
             if (startedIn == test.get()) {
                 messages.forEach(of(handled, group)::offer);
             }
-        } catch (Exception | Error e) { // also an assertion's
+        } catch (Exception | Error e) {
             boolean unused = startedIn == test.get() && of(failures, group).offer(e);
             throw e;
         } finally {

@@ -11,7 +11,10 @@ import io.ternmq.TernMQ;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** Emulates {@link TernMQ#joining}: checks and converts a message at once, and sends it when the transaction commits. */
+/**
+ * Emulates {@link TernMQ#joining}: validates and converts a message immediately, and sends it when the transaction
+ * commits.
+ */
 record JoinedProducer(TernMQ memory, Object resource, List<BodyConverter> converters) implements Producer {
 
     private static final int DATABASE_PARTITIONS = 8;

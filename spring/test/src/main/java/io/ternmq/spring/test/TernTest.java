@@ -11,13 +11,12 @@ import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.context.annotation.Import;
 
 /**
- * Has the queues of an application be in memory while it is tested, whatever {@code ternmq.address} says. Besides the application's beans there are two more:
- *
+ * Replaces an application's queues with in-memory ones during a test, regardless of {@code ternmq.address}. It adds
+ * two beans:
  * <ul>
- *   <li>{@link io.ternmq.junit.TestClock}, by which delays, retries and schedules come due;
- *   <li>{@link HandledMessages}, to wait for listeners.
+ * <li>{@link io.ternmq.junit.TestClock}, to trigger delays, retries and schedules;
+ * <li>{@link HandledMessages}, to wait for listeners.
  * </ul>
- *
  * <pre>{@code
  * @SpringBootTest
  * @TernTest
@@ -35,8 +34,9 @@ import org.springframework.context.annotation.Import;
  * }
  * }</pre>
  *
- * <p>After each test, its delayed messages, retries and backlog are discarded. If the address is a database, {@code joining} and {@code once} work within
- * Spring transactions, and what a database rejects is rejected. Test slices such as {@code @DataJpaTest} get the queue and the template too.
+ * <p>After each test, its delayed messages, retries and backlog are discarded. If the address is a database,
+ * {@code joining} and {@code once} work within Spring transactions, and features that the database engine lacks are
+ * rejected. Test slices such as {@code @DataJpaTest} get the queue and the template too.
  */
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)

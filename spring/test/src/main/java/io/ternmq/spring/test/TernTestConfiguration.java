@@ -6,7 +6,7 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.core.Ordered;
 import org.springframework.core.annotation.Order;
 
-/** What {@link TernTest} adds to an application. */
+/** The beans that {@link TernTest} adds to an application. */
 @Configuration(proxyBeanMethods = false)
 final class TernTestConfiguration {
 
@@ -20,7 +20,7 @@ final class TernTestConfiguration {
         return new TestQueues(beans, clock);
     }
 
-    /** Around all other interceptors: when it hears of a message, they are through with it. */
+    /** Runs outermost, so that other interceptors have finished by the time a message is recorded. */
     @Bean
     @Order(Ordered.HIGHEST_PRECEDENCE)
     HandledMessages ternHandledMessages() {

@@ -23,10 +23,10 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
 
-/** Opens a queue in memory for each connection, and discards what a test leaves in it. Thread-safe. */
+/** Opens an in-memory queue for each connection, and discards leftovers after each test. Thread-safe. */
 final class TestQueues implements QueueLocation {
 
-    /** How long the end of a test waits for running listeners; one may be blocked for good. */
+    /** How long the end of a test waits for running listeners, which may be blocked forever. */
     private static final Duration LISTENER_TIMEOUT = Duration.ofSeconds(2);
 
     /** Listeners that still run may send more messages. */
@@ -94,7 +94,7 @@ final class TestQueues implements QueueLocation {
 
         private final TestClock clock = TestClock.standing();
 
-        /** Delayed messages of the running test. Those that the application sent at startup stay. */
+        /** The delayed messages of the running test. Those sent at application startup are kept. */
         private final Queue<SendReceipt> delayed = new ConcurrentLinkedQueue<>();
 
         private @Nullable DatabaseEmulation database;

@@ -1,4 +1,4 @@
-/** Queues in memory for the tests of Spring Boot applications: see {@link io.ternmq.spring.test.TernTest}. */
+/** In-memory queues for Spring Boot tests; see {@link io.ternmq.spring.test.TernTest}. */
 @NullMarked
 package io.ternmq.spring.test;
 

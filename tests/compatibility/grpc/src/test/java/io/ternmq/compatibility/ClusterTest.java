@@ -134,7 +134,7 @@ class ClusterTest {
             case HAS_A_FOLLOWER_WITH_A_FULL_DISK -> follower.disk().makeRoom();
             case HAS_A_DAMAGED_FOLLOWER ->
                 Waiting.within(ClusterClients.LONGEST) // where a topic may have changed it copies the whole log
-                        .until(() -> Files.readString(follower.log()).matches("(?s).*(Mended|Copying the log).*"));
+                        .until(() -> Files.readString(follower.log()).matches("(?s).*(Repaired|Copying the log).*"));
             case LOSES_POWER_WITH_A_FOLLOWER -> {
                 startAgain(node);
                 startAgain(follower);
@@ -157,7 +157,7 @@ class ClusterTest {
     /** Operators may ask it to, but it knows that the others' clocks agree. */
     private void awaitRefusalToLead(ServerProcess node, ClusterClients users) throws IOException {
         Waiting.within(ClusterClients.LONGEST)
-                .until(() -> Files.readString(node.log()).contains("so it does not lead"));
+                .until(() -> Files.readString(node.log()).contains("so it avoids leadership"));
         try {
             String unused = node.cluster("transfer", node.address());
         } catch (IOException e) {
@@ -171,7 +171,7 @@ class ClusterTest {
         long said = node.log().toFile().length();
         node.startAgain();
         Waiting.within(ClusterClients.LONGEST)
-                .until(() -> Files.readString(node.log()).substring((int) said).contains(" leads, in term "));
+                .until(() -> Files.readString(node.log()).substring((int) said).contains(" is the leader, in term "));
     }
 
     /** Its oldest messages; it looks through all of its log after a start. */

@@ -93,7 +93,7 @@ class GrpcAccessTest {
         assertThatThrownBy(() -> producer(configuration("shop", "shops-secret"), "payments"))
                 .hasRootCauseInstanceOf(ForbiddenException.class)
                 .rootCause()
-                .hasMessageContaining("the user 'shop' may not look at the topic 'payments'");
+                .hasMessageContaining("the user 'shop' may not view the topic 'payments'");
     }
 
     private static Producer producer(ClientConfiguration configuration, String topic) throws Exception {

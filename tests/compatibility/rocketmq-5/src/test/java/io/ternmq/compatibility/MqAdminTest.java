@@ -166,7 +166,7 @@ class MqAdminTest {
                 .contains("BODY: hello", "BODY: again");
         assertThat(run("queryCq", "-t", topic, "-q", "0", "-i", "0", "-c", "5")).contains("max: 2, min: 0");
         assertThat(run("queryCq", "-t", topic, "-q", "0", "-i", "1", "-c", "1", "-b", address, "-g", "nobody"))
-                .contains("no consumer of the group 'nobody' is there");
+                .contains("no consumer of the group 'nobody' is online");
         assertThat(run("checkMsgSendRT", "-t", topic, "-a", "3", "-s", "64")).contains("Avg RT");
         assertThat(run("sendMsgStatus", "-b", BROKER, "-c", "2")).contains("SEND_OK");
     }
@@ -311,14 +311,14 @@ class MqAdminTest {
     @Test
     void whatIsRefusedSaysWhy() throws IOException {
         assertThat(run("updateBrokerConfig", "-b", address, "-k", "flushDiskType", "-v", "ASYNC_FLUSH"))
-                .contains("CODE: 16", "settings are changed where it is started");
+                .contains("CODE: 16", "settings cannot be changed through this request");
         assertThat(run("updateNamesrvConfig", "-k", "a", "-v", "b")).contains("CODE: 16");
-        assertThat(run("addBroker", "-c", address, "-b", "/none")).contains("CODE: 3", "one process is one broker");
+        assertThat(run("addBroker", "-c", address, "-b", "/none")).contains("CODE: 3", "broker containers are not supported");
         assertThat(run("removeBroker", "-c", address, "-b", CLUSTER + ":" + BROKER + ":0"))
-                .contains("CODE: 3", "one process is one broker");
+                .contains("CODE: 3", "broker containers are not supported");
         assertThat(run("getColdDataFlowCtrInfo", "-b", address)).contains("CODE: 3");
         assertThat(run("haStatus", "-b", address)).contains("there are no replicas");
-        assertThat(run("switchTimerEngine", "-b", address, "-e", "R")).contains("there is one timer engine");
+        assertThat(run("switchTimerEngine", "-b", address, "-e", "R")).contains("there is only one timer engine");
     }
 
     @Test

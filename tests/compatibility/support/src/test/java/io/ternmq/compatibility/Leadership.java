@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
 
 /** Who leads a cluster, as the logs of its nodes say. */
 final class Leadership {
-    private static final Pattern LEADS = Pattern.compile("This node leads, in term (\\d+)");
+    private static final Pattern LEADS = Pattern.compile("This node (?:leads|is the leader), in term (\\d+)");
 
     private Leadership() {}
 

@@ -226,7 +226,7 @@ class ConsoleTest {
             page.sees("Sign in to TernMQ");
             page.fill("Token", "not this one");
             page.click("Sign in");
-            page.sees("That is not the token");
+            page.sees("Invalid token");
             page.fill("Token", Files.readString(other.resolve("http-token")).strip());
             page.fill("Your name", "Ada");
             page.click("Sign in");

@@ -100,7 +100,7 @@ class ClientCommandsTest {
         assertThat(tern.out()).contains("1 messages\n").doesNotContain("wait");
         tern.succeed("pub timed --size 10 --count 3 --property TIMER_DELAY_SEC=3600");
         tern.succeed("topic describe timed");
-        assertThat(tern.out()).contains(", 1 messages, 3 more wait for their time");
+        assertThat(tern.out()).contains(", 1 messages, 3 more are delayed");
         tern.succeed("topic describe timed --json");
         assertThat(tern.json().number("waiting", -1)).isEqualTo(3);
     }
@@ -260,14 +260,14 @@ class ClientCommandsTest {
         bytes[(int) position + 90] ^= 1;
         Files.write(copy.resolve(segment), bytes);
         assertThat(tern.alone("log", "dump", folder.resolve("copy").toString())).isEqualTo(ExitStatus.FAILED);
-        assertThat(tern.err()).isEqualTo("tern log dump: the log is damaged, first at position " + position + "\n");
+        assertThat(tern.err()).isEqualTo("tern log dump: the log is corrupt, first at position " + position + "\n");
     }
 
     @Test
     void namesAFolderThatHoldsNoLog() {
         assertThat(tern.alone("log", "dump", folder.toString())).isEqualTo(ExitStatus.USAGE);
         assertThat(tern.err())
-                .contains("DATA_DIR: '" + folder + "' (expected: a folder that a server keeps its data in");
+                .contains("DATA_DIR: '" + folder + "' (expected: a server's data directory");
     }
 
     @Test

@@ -30,7 +30,7 @@ class DatabaseCommandsTest {
         tern.succeed("pub orders --body later --delay 1h --json");
         assertThat(tern.json().text("recallHandle", "")).isNotEmpty();
         tern.succeed("topic describe orders");
-        assertThat(tern.out()).contains("topic orders: 2 queues, 1 messages, 1 more wait for their time");
+        assertThat(tern.out()).contains("topic orders: 2 queues, 1 messages, 1 more are delayed");
         tern.succeed("list orders --key 42 --json");
         assertThat(tern.json().object("properties").text("colour", "")).isEqualTo("red");
         tern.succeed("sub orders --group billing --from earliest --count 1 --wait 30 --json");
@@ -107,7 +107,7 @@ class DatabaseCommandsTest {
         tern.fail("timer cancel orders " + cancelled);
         assertThat(tern.err()).contains("no message with id '" + cancelled + "'");
         tern.succeed("timer move orders " + moved + " --now");
-        assertThat(tern.out()).startsWith(moved + " comes ");
+        assertThat(tern.out()).startsWith(moved + " is due ");
         tern.succeed("sub orders --group late --from earliest --count 5 --wait 30 --json");
         assertThat(tern.out()).contains("\"body\":\"later\"").doesNotContain("never");
         tern.succeed("timer list");

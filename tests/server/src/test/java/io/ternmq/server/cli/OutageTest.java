@@ -41,7 +41,7 @@ class OutageTest {
             server.close();
             write(lines, "two");
             write(lines, "three");
-            await().atMost(PATIENCE).until(() -> pub.err().contains("; trying again until it works"));
+            await().atMost(PATIENCE).until(() -> pub.err().contains("; retrying until it succeeds"));
             server = ServerFixture.start(folder.resolve("data"), "broker.port=" + port);
             await().atMost(PATIENCE).until(() -> pub.out().lines().count() == 3);
             lines.close();

@@ -35,11 +35,11 @@ class SettingCommandsTest {
         tern.succeed("topic create wide --queues 8 --type fifo");
         tern.succeed("topic create wide");
         assertThat(tern.out()).isEqualTo("topic wide has 8 queues\n");
-        assertThat(tern.err()).isEqualTo("topic wide was there: nothing changed\n");
+        assertThat(tern.err()).isEqualTo("topic wide already exists: nothing changed\n");
         tern.succeed("topic create wide --cleanup compaction --json");
         assertThat(tern.json().number("queues", 0)).isEqualTo(8);
         assertThat(tern.json().text("created", "")).isEqualTo("false");
-        assertThat(tern.err()).isEqualTo("topic wide was there: cleanup delete -> compaction\n");
+        assertThat(tern.err()).isEqualTo("topic wide already exists: cleanup delete -> compaction\n");
         tern.succeed("topic describe wide --json");
         assertThat(tern.json().text("type", "")).isEqualTo("fifo");
         assertThat(tern.json().text("cleanup", "")).isEqualTo("compaction");
@@ -90,7 +90,7 @@ class SettingCommandsTest {
         tern.succeed("timer list reminders --json");
         assertThat(tern.out()).isEqualTo("[]\n");
         tern.fail("timer cancel reminders " + second);
-        assertThat(tern.err()).contains("no message with id '" + second + "' of topic reminders waits for its time");
+        assertThat(tern.err()).contains("no message with id '" + second + "' of topic reminders is pending");
     }
 
     @Test

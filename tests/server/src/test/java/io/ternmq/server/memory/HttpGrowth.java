@@ -19,7 +19,7 @@ final class HttpGrowth {
             BUSY + BUDGET,
             server -> repeat(i -> server.http("PUT", "topics/many" + i, "{\"partitions\":10000}")));
     static final Dimension DEDUPLICATION_IDS = new Dimension(
-            "HTTP deduplication ids", BUSY + "(" + BUDGET + "|ids are remembered)", HttpGrowth::deduplicationIds);
+            "HTTP deduplication ids", BUSY + "(" + BUDGET + "|ids are tracked)", HttpGrowth::deduplicationIds);
 
     static final List<Dimension> TRANSIENT = List.of(new Dimension(
             "HTTP connections",

@@ -11,13 +11,13 @@ import java.io.IOException;
 import java.io.InputStream;
 
 /**
- * Reads requests, but none of so many fields that the objects made of them could fill the memory: a few bytes on the wire are a hundred
- * here. Fields are counted where they lie, before anything is made. Thread-safe.
+ * A request marshaller that limits the number of fields, because a few bytes on the wire can become a hundred on the
+ * heap. Fields are counted in the encoded form, before any object is created. Thread-safe.
  *
- * @param <Q> what is asked
+ * @param <Q> the request type
  */
 public final class BoundedRequests<Q> implements MethodDescriptor.Marshaller<Q> {
-    /** So many fields a request has at most, those of its parts included; a message that is sent has 15 or so. */
+    /** Maximum fields per request, including nested ones. A sent message has about 15. */
     public static final int FIELDS_MAX = 65_536;
 
     private final MethodDescriptor.Marshaller<Q> marshaller;
@@ -27,12 +27,12 @@ public final class BoundedRequests<Q> implements MethodDescriptor.Marshaller<Q> 
     private BoundedRequests(MethodDescriptor.PrototypeMarshaller<Q> marshaller) {
         this.marshaller = marshaller;
         this.prototype = (Message) marshaller.getMessagePrototype();
-        @SuppressWarnings("unchecked") // an empty one of the same type
+        @SuppressWarnings("unchecked") // The builder creates an empty message of the same type.
         Q empty = (Q) prototype.newBuilderForType().build();
         this.refused = empty;
     }
 
-    /** @return the same method, whose requests are read so */
+    /** Returns a copy of the method that uses this marshaller for requests. */
     public static <Q, R> MethodDescriptor<Q, R> of(MethodDescriptor<Q, R> method) {
         return method.toBuilder(
                         new BoundedRequests<>((MethodDescriptor.PrototypeMarshaller<Q>) method.getRequestMarshaller()),
@@ -40,7 +40,7 @@ public final class BoundedRequests<Q> implements MethodDescriptor.Marshaller<Q> 
                 .build();
     }
 
-    /** @return whether the request was not read, because it has too many fields */
+    /** Returns whether the request is the sentinel for one with too many fields. */
     static <Q> boolean isRefused(MethodDescriptor<Q, ?> method, Q request) {
         return method.getRequestMarshaller() instanceof BoundedRequests<Q> bounded && bounded.refused == request;
     }
@@ -58,19 +58,19 @@ public final class BoundedRequests<Q> implements MethodDescriptor.Marshaller<Q> 
                 return refused;
             }
             CodedInputStream input = CodedInputStream.newInstance(bytes);
-            input.enableAliasing(true); // bodies stay where they are
+            input.enableAliasing(true); // Avoids copying message bodies.
             @SuppressWarnings("unchecked")
             Q request = (Q) prototype.getParserForType().parseFrom(input);
             return request;
         } catch (IOException e) {
             throw Status.INTERNAL
-                    .withDescription("a request that cannot be read")
+                    .withDescription("malformed request")
                     .withCause(e)
                     .asRuntimeException();
         }
     }
 
-    /** @return how many more fields there may be; negative when there are too many */
+    /** Returns the remaining field budget, which is negative if there are too many fields. */
     private static int left(CodedInputStream input, Descriptor type, int most) throws IOException {
         int left = most;
         for (int tag = input.readTag(); tag != 0 && left >= 0; tag = input.readTag()) {

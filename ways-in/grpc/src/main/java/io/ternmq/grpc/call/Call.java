@@ -21,10 +21,10 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One call and its answer, which is one message or several. Event-loop thread only; to get there from another thread use
+ * One gRPC call and its response of one or more messages. Confined to the event loop; other threads get there through
  * {@link CallLoop#replies}.
  *
- * @param <R> what it is answered with
+ * @param <R> the response type
  */
 public final class Call<R> implements Client {
     private final ServerCall<?, R> call;
@@ -47,22 +47,19 @@ public final class Call<R> implements Client {
         this.ofStatus = ofStatus;
     }
 
-    /** @return the connection that it came over */
     public CallConnection connection() {
         return connection;
     }
 
-    /** @return where it runs */
     public CallLoop loop() {
         return connection.loop();
     }
 
-    /** @return who calls */
     public ClientHeaders headers() {
         return headers;
     }
 
-    /** @return how long its client still waits, in milliseconds; {@link Long#MAX_VALUE} when it does not say */
+    /** Returns the milliseconds until the call's deadline, or {@link Long#MAX_VALUE} if it has none. */
     public long remainingMs() {
         return deadline == null ? Long.MAX_VALUE : deadline.timeRemaining(TimeUnit.MILLISECONDS);
     }
@@ -87,7 +84,11 @@ public final class Call<R> implements Client {
         return principal;
     }
 
-    /** Finds out who calls. @throws RefusedException when the client is not who it says */
+    /**
+     * Authenticates the caller.
+     *
+     * @throws RefusedException if authentication fails
+     */
     void identify() {
         principal = connection.principal(headers);
     }
@@ -102,7 +103,11 @@ public final class Call<R> implements Client {
         return member;
     }
 
-    /** @param newMember by which its client is known to its group, which has a stream of its own for that; null when it has none */
+    /**
+     * Sets the caller's group membership.
+     *
+     * @param newMember the client's telemetry session; null if it has none
+     */
     public void isOf(@Nullable Connection newMember) {
         member = newMember;
     }
@@ -132,7 +137,7 @@ public final class Call<R> implements Client {
         throttles().sending().took(messages, bytes, nowMs);
     }
 
-    /** Answers with one message. */
+    /** Responds with a single message and ends the call. */
     public void answer(R response) {
         if (isOpen()) {
             write(response);
@@ -140,32 +145,29 @@ public final class Call<R> implements Client {
         }
     }
 
-    /** Answers that it is done, and nothing else. */
+    /** Responds with only an OK status. */
     public void succeed() {
         answer(ofStatus.apply(Statuses.OK));
     }
 
-    /** Answers that the request is not served, and why. */
     public void refuse(Code code, String reason) {
         answer(ofStatus.apply(Statuses.of(code, reason)));
     }
 
-    /** Answers that the request is not served, and why. */
     public void refuse(CallRefused refused) {
         refuse(refused.code(), refused.reason());
     }
 
-    /** Answers that the request is not served, and why. */
     public void refuse(RefusedException refused) {
         refuse(Statuses.code(refused.refusal()), refused.detail());
     }
 
-    /** Answers that something went wrong here, which is in the log. */
+    /** Responds with an internal error. The cause must have been logged. */
     public void fail() {
         refuse(Code.INTERNAL_SERVER_ERROR, "internal error");
     }
 
-    /** Writes one message of an answer that has several; lost when nobody waits for it any more. */
+    /** Writes one message of a streaming response. Does nothing if the call has ended. */
     public void write(R response) {
         if (!isOpen()) {
             return;
@@ -177,12 +179,11 @@ public final class Call<R> implements Client {
         call.sendMessage(response);
     }
 
-    /** Ends an answer. */
     public void end() {
         end(io.grpc.Status.OK);
     }
 
-    /** Ends the call with a status of gRPC's own. */
+    /** Ends the call with a transport-level gRPC status. */
     public void end(io.grpc.Status status) {
         if (isOpen()) {
             answered = true;
@@ -195,7 +196,7 @@ public final class Call<R> implements Client {
         return call.isReady();
     }
 
-    /** Runs it as soon as the client takes what is written; never once the call has ended. */
+    /** Runs the work as soon as the call is writable; never after the call has ended. */
     @Override
     public void whenReady(Completion work) {
         if (call.isReady()) {
@@ -205,12 +206,12 @@ public final class Call<R> implements Client {
         }
     }
 
-    /** Runs it should the call end before its client has taken the answer. */
+    /** Runs the work if the call is cancelled before the client has read the response. */
     public void whenLost(Runnable work) {
         whenLost = work;
     }
 
-    /** The answer holds so many bytes until its client has taken them. */
+    /** Charges the response's bytes to the connection until the client has read them. */
     public void holds(long bytes) {
         if (isOpen() && share == null) {
             share = new OutboundShare(connection, bytes);
@@ -225,7 +226,7 @@ public final class Call<R> implements Client {
         }
     }
 
-    /** The client gave up, or has gone, before it had the whole answer. */
+    /** Called if the client cancels or disconnects before it has the whole response. */
     void lost() {
         ended();
         if (whenLost != null) {

@@ -5,10 +5,10 @@ import io.ternmq.broker.request.Answer;
 import java.util.function.Consumer;
 
 /**
- * Answers a call: refusals with their code, and what was done as the handler says.
+ * A callback that completes a call with the handler's response or an error status.
  *
- * @param done writes the answer
- * @param <T> what was done
+ * @param done writes the success response
+ * @param <T> the result type
  */
 public record CallAnswer<T>(Call<?> call, Consumer<T> done) implements Answer<T> {
     @Override

@@ -11,9 +11,9 @@ import io.ternmq.protocol.message.HostAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 
-/** A client's connection, over which its calls come. Event-loop thread only, but for {@link #isOpen} and {@link #close}. */
+/** A client's gRPC connection. Confined to its event loop, except for {@link #isOpen} and {@link #close}. */
 public final class CallConnection {
-    /** By this its calls know it. */
+    /** The attribute through which calls find their connection. */
     public static final Attributes.Key<CallConnection> KEY = Attributes.Key.create("tern-connection");
 
     private static final HostAddress UNKNOWN_PEER = HostAddress.of(new byte[4], 0);
@@ -25,11 +25,6 @@ public final class CallConnection {
     private final MemoryLimit.Share memory;
     private final Authentication authentication;
 
-    /**
-     * @param throttles hold this connection to its rates
-     * @param memory what is kept for it
-     * @param authentication says who makes its calls
-     */
     public CallConnection(
             Channel channel,
             CallLoop loop,
@@ -45,17 +40,15 @@ public final class CallConnection {
                 channel.remoteAddress() instanceof InetSocketAddress address ? HostAddress.of(address) : UNKNOWN_PEER;
     }
 
-    /** @return where its calls run */
     public CallLoop loop() {
         return loop;
     }
 
-    /** @return the client's side */
     public HostAddress peer() {
         return peer;
     }
 
-    /** @return who makes a call with those headers; refuses who does not say it, or cannot prove it, where that is asked */
+    /** Authenticates a call by its headers. If authentication is required, rejects missing or invalid credentials. */
     public Principal principal(ClientHeaders headers) {
         HeaderSignature signature = headers.signature();
         Principal principal = signature == null
@@ -69,36 +62,35 @@ public final class CallConnection {
         return principal;
     }
 
-    /** Any thread. */
+    /** Callable from any thread. */
     public boolean isOpen() {
         return channel.isActive();
     }
 
-    /** @return what is kept in memory for it; any thread */
+    /** Returns this connection's share of outbound memory. Callable from any thread. */
     public MemoryLimit.Share memory() {
         return memory;
     }
 
-    /** @return what holds it to its rates */
     public ClientThrottles throttles() {
         return throttles;
     }
 
     /**
-     * Ends it with all of its calls, at once: gRPC's own way to close waits for calls to end, which those of a client that does
-     * not read never do. Any thread.
+     * Closes the connection and all its calls immediately. gRPC's graceful close waits for calls to end, which never
+     * happens if the client does not read. Callable from any thread.
      */
     public void close() {
         channel.eventLoop().execute(this::closeNow);
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // its end shows as the end of its calls
+    @SuppressWarnings("FutureReturnValueIgnored") // The close surfaces as the cancellation of the calls.
     private void closeNow() {
         ChannelHandlerContext first = channel.pipeline().firstContext();
         if (first == null) {
             channel.close();
         } else {
-            first.close(); // from the first handler on outwards: past gRPC's
+            first.close(); // Closing from the first handler bypasses gRPC's handlers.
         }
     }
 }

@@ -12,8 +12,8 @@ import io.ternmq.broker.memory.MemoryUse;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Counts the calls that are under way, waiting ones included, over all connections. One too many fails: each takes memory, and
- * what a connection may have is more than all together can. Thread-safe.
+ * Limits the in-flight calls over all connections, including long polls. Each call takes memory, and the
+ * per-connection limit alone would allow too many in total. Thread-safe.
  */
 public final class CallCount extends ServerStreamTracer.Factory implements ServerInterceptor {
     /** The heap estimate of a call, without its headers. */
@@ -25,10 +25,6 @@ public final class CallCount extends ServerStreamTracer.Factory implements Serve
     private final int countMax;
     private final MemoryAccount memory;
 
-    /**
-     * @param countMax so many calls at most
-     * @param memory is charged for each call
-     */
     public CallCount(int countMax, MemoryAccount memory) {
         this.memory = memory;
         this.countMax = countMax;

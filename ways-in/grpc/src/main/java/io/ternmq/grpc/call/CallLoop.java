@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
-/** One event loop with what its calls share. Event-loop thread only, but for {@link #replies}. */
+/** An event loop and the state shared by its calls. Confined to that loop, except for {@link #replies}. */
 public final class CallLoop {
     private static final long SWEEP_MS = 1_000;
 
@@ -19,8 +19,10 @@ public final class CallLoop {
     private final Set<OutboundShare> unread = new LinkedHashSet<>();
 
     /**
-     * @param shard the way to the shard and back
-     * @param stalledMs how long a client may leave an answer unread
+     * Creates the loop's state.
+     *
+     * @param shard the loop's link to the shard
+     * @param stalledMs how long a client may leave a response unread
      */
     public CallLoop(EventLoop loop, ClientLoop shard, long stalledMs) {
         this.loop = loop;
@@ -29,17 +31,16 @@ public final class CallLoop {
                 loop.scheduleWithFixedDelay(() -> sweep(stalledMs), SWEEP_MS, SWEEP_MS, TimeUnit.MILLISECONDS);
     }
 
-    /** @return the way back into this loop for other threads */
+    /** Returns the queue through which other threads reach this loop. */
     public LoopReplies replies() {
         return shard.replies();
     }
 
-    /** Hands a command to the shard. @return false when the shard has too much to do */
+    /** Submits a command to the shard. Returns false if the shard is overloaded. */
     boolean submit(Command command) {
         return shard.submit(command);
     }
 
-    /** Runs it in this loop after so many milliseconds. */
     public void later(long delayMs, Runnable work) {
         Future<?> unused = loop.schedule(work, delayMs, TimeUnit.MILLISECONDS);
     }

@@ -5,11 +5,11 @@ import io.grpc.Metadata;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a client says about itself with each call.
+ * The identity headers that a client sends with each call.
  *
- * @param clientId what it calls itself; empty when it does not
- * @param language what it is written in, as a word; empty when it does not say
- * @param signature in whose name it calls; null when it does not say
+ * @param clientId the client id; empty if missing
+ * @param language the client's programming language; empty if missing
+ * @param signature the credentials; null if missing
  */
 public record ClientHeaders(
         String clientId, String language, @Nullable HeaderSignature signature) {
@@ -18,7 +18,6 @@ public record ClientHeaders(
     private static final Metadata.Key<String> AUTHORIZATION = key("authorization");
     private static final Metadata.Key<String> DATE_TIME = key("x-mq-date-time");
 
-    /** @return as the headers of the call say */
     public static ClientHeaders read(Metadata headers) {
         String authorization = headers.get(AUTHORIZATION);
         return new ClientHeaders(
@@ -27,7 +26,11 @@ public record ClientHeaders(
                 authorization == null ? null : HeaderSignature.parse(authorization, orEmpty(headers.get(DATE_TIME))));
     }
 
-    /** @throws CallRefused when the client does not say who it is */
+    /**
+     * Validates the headers.
+     *
+     * @throws CallRefused if the client id is missing
+     */
     public void check() {
         if (clientId.isBlank()) {
             throw new CallRefused(Code.CLIENT_ID_REQUIRED, "client id cannot be empty");

@@ -5,21 +5,21 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * How clients of RocketMQ prove in whose name they call: the header {@code authorization: MQv2-HMAC-SHA1 Credential=USER,
- * SignedHeaders=x-mq-date-time, Signature=HEX}. Only the time of the call is signed, and some clients write local time as if it were UTC: its
- * age says nothing.
+ * The credentials of RocketMQ's clients, from the header {@code authorization: MQv2-HMAC-SHA1 Credential=USER,
+ * SignedHeaders=x-mq-date-time, Signature=HEX}. Only the call's timestamp is signed. Its age cannot be checked,
+ * because some clients label local time as UTC.
  *
- * @param user whom RocketMQ calls access key
- * @param signature HMAC with SHA-1; empty when it is none
- * @param dateTime what was signed
+ * @param user the access key, in RocketMQ's terms
+ * @param signature the HMAC-SHA1; empty if malformed
+ * @param dateTime the signed timestamp
  */
-@SuppressWarnings("ArrayRecordComponent") // compared by who knows the secret
+@SuppressWarnings("ArrayRecordComponent") // Only the authenticator compares signatures.
 record HeaderSignature(String user, byte[] signature, String dateTime) {
-    /** Some clients put a region and a service behind the user. */
+    /** Some clients append a region and a service to the user name. */
     private static final Pattern FORM =
             Pattern.compile(".*Credential=([^,/ ]+)[^,]*,.*Signature=([0-9a-fA-F]{40})\\b.*");
 
-    /** @return what the header says; one that says nothing useful is as wrong as any other */
+    /** Parses the header. A malformed one yields a signature that fails verification. */
     static HeaderSignature parse(String authorization, String dateTime) {
         Matcher matcher = FORM.matcher(authorization);
         return matcher.matches()

@@ -9,11 +9,11 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Bytes of requests that have arrived, in whole or in part, and are not answered, over all connections. A connection that
- * goes beyond the limit is closed: otherwise many calls that never end their request could fill the memory. Thread-safe.
+ * Tracks the bytes of in-flight requests over all connections, including partly received ones. A connection that
+ * exceeds the limit is closed, because many never-completed requests could otherwise exhaust the memory. Thread-safe.
  */
 public final class InboundBytes extends ServerStreamTracer.Factory {
-    /** Up to this size a request does not cost its connection when the memory budget is used up. */
+    /** A request up to this size does not close its connection when the memory budget is exhausted. */
     private static final int SMALL_REQUEST_BYTES = 4 * 1024;
 
     private final AtomicLong bytes = new AtomicLong();
@@ -22,9 +22,11 @@ public final class InboundBytes extends ServerStreamTracer.Factory {
     private final MemoryAccount memory;
 
     /**
-     * @param bytesMax above it connections are closed
-     * @param busyBytesMax above it sends should be refused
-     * @param memory is charged as well: a request that has arrived is parsed onto the heap
+     * Creates the tracker.
+     *
+     * @param bytesMax the total above which connections are closed
+     * @param busyBytesMax the total above which sends should be rejected
+     * @param memory also charged, because received requests are parsed onto the heap
      */
     public InboundBytes(long bytesMax, long busyBytesMax, MemoryAccount memory) {
         this.memory = memory;
@@ -32,7 +34,7 @@ public final class InboundBytes extends ServerStreamTracer.Factory {
         this.busyBytesMax = busyBytesMax;
     }
 
-    /** @return whether more should not be begun */
+    /** Returns whether new work should be rejected. */
     public boolean isBusy() {
         if (!memory.hasRoom(MemoryUse.REQUESTS, 1)) {
             String unused = memory.reportRejection(MemoryUse.REQUESTS);
@@ -46,7 +48,7 @@ public final class InboundBytes extends ServerStreamTracer.Factory {
         return new OfCall();
     }
 
-    /** What one call holds. Of a stream of requests only what is not whole yet counts. */
+    /** Tracks the bytes of one call. For a client stream, only the incomplete message counts. */
     private final class OfCall extends ServerStreamTracer {
         private @Nullable CallConnection connection;
         private boolean isStream;

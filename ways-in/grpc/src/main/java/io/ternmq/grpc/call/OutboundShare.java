@@ -1,15 +1,15 @@
 package io.ternmq.grpc.call;
 
 /**
- * What one answer holds until its client has taken it; a client that takes too long loses its connection. Event-loop thread
- * only.
+ * The memory held by one response until the client has read it. A client that takes too long is disconnected. Confined
+ * to the event loop.
  */
 public final class OutboundShare {
     private final CallConnection connection;
     private final long bytes;
     private long unreadMs;
 
-    /** It is on its way to the client from now on. */
+    /** Charges the bytes to the connection and starts the timeout. */
     public OutboundShare(CallConnection connection, long bytes) {
         this.connection = connection;
         this.bytes = bytes;
@@ -17,7 +17,7 @@ public final class OutboundShare {
         connection.loop().unread(this);
     }
 
-    /** The client has taken it, or has gone. */
+    /** Called once the client has read the response or disconnected. */
     public void release() {
         connection.memory().release(bytes);
         connection.loop().read(this);
@@ -25,7 +25,7 @@ public final class OutboundShare {
 
     void grownOlder(long passedMs, long maxMs) {
         unreadMs += passedMs;
-        if (unreadMs > connection.memory().patienceMs(maxMs)) { // the first of these times was not a whole one
+        if (unreadMs > connection.memory().patienceMs(maxMs)) { // Strictly greater, because the first interval was only partial.
             connection.close();
         }
     }

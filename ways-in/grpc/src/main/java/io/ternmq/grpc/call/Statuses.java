@@ -4,22 +4,20 @@ import apache.rocketmq.v2.Code;
 import apache.rocketmq.v2.Status;
 import io.ternmq.broker.command.Refusal;
 
-/** What clients are told, as RocketMQ's proxy tells it. */
+/** Builds response statuses that match those of RocketMQ's proxy. */
 public final class Statuses {
-    /** All is well. */
     public static final Status OK = of(Code.OK, Code.OK.name());
 
-    /** What a client is told when too much is under way; clients try again after a while. */
-    public static final String BUSY = "the server has too much to do, try again later";
+    /** The message for an overloaded server. Clients retry after a backoff. */
+    public static final String BUSY = "the server is busy, try again later";
 
     private Statuses() {}
 
-    /** @return a status with an explanation for people */
     public static Status of(Code code, String message) {
         return Status.newBuilder().setCode(code).setMessage(message).build();
     }
 
-    /** @return the code that clients know for each refusal */
+    /** Maps a broker error code to a gRPC protocol code. */
     public static Code code(Refusal refusal) {
         return switch (refusal) {
             case UNKNOWN_TOPIC -> Code.TOPIC_NOT_FOUND;

@@ -17,29 +17,31 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A method with one request. Whatever happens, the call is answered.
+ * Handles a method with a single request, and guarantees a response.
  *
- * @param <Q> what it is asked
- * @param <R> what it is answered with
+ * @param <Q> the request type
+ * @param <R> the response type
  */
 public final class UnaryMethod<Q, R> implements ServerCallHandler<Q, R> {
     private static final Logger LOG = LoggerFactory.getLogger(UnaryMethod.class);
-    /** One more than is expected, so that a second one shows. */
+    /** One more than expected, to detect a second request. */
     private static final int REQUESTS = 2;
 
     private final Function<Status, R> ofStatus;
     private final BiConsumer<Call<R>, Q> handler;
 
     /**
-     * @param method whose answers have a status
-     * @param handler answers, now or later; what it throws is answered here
+     * Creates the handler.
+     *
+     * @param method a method whose response has a status field
+     * @param handler responds synchronously or asynchronously; its exceptions become error responses
      */
     public UnaryMethod(MethodDescriptor<Q, R> method, BiConsumer<Call<R>, Q> handler) {
         Message answer = (Message)
                 ((MethodDescriptor.PrototypeMarshaller<R>) method.getResponseMarshaller()).getMessagePrototype();
         FieldDescriptor field = answer.getDescriptorForType().findFieldByName("status");
         this.ofStatus = status -> {
-            @SuppressWarnings("unchecked") // a copy of a message is of its type
+            @SuppressWarnings("unchecked") // A builder creates messages of its prototype's type.
             R made = (R) answer.newBuilderForType().setField(field, status).build();
             return made;
         };
@@ -65,7 +67,7 @@ public final class UnaryMethod<Q, R> implements ServerCallHandler<Q, R> {
         } catch (RefusedException why) {
             call.refuse(why);
         } catch (RuntimeException e) {
-            LOG.error("A request could not be answered", e);
+            LOG.error("Failed to handle a gRPC request", e);
             call.fail();
         }
     }
@@ -92,7 +94,7 @@ public final class UnaryMethod<Q, R> implements ServerCallHandler<Q, R> {
         @Override
         public void onHalfClose() {
             Q message = request;
-            request = null; // what waits for its answer need not hold it
+            request = null; // Do not retain the request while the response is pending.
             if (message == null) {
                 call.end(io.grpc.Status.INVALID_ARGUMENT.withDescription("a call without a request"));
             } else if (BoundedRequests.isRefused(method, message)) {

@@ -1,6 +1,6 @@
 /**
- * Calls and connections: what surrounds each request, every bound on the way, and the way back from the shard. Knows no
- * request by name. Start at {@link io.ternmq.grpc.call.Call}.
+ * gRPC calls and connections: the request lifecycle, limits and delivery of results from the shard, independently of
+ * request types. Start at {@link io.ternmq.grpc.call.Call}.
  */
 @NullMarked
 package io.ternmq.grpc.call;

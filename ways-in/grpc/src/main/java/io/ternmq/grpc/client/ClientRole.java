@@ -15,22 +15,22 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * What a client says that it is: of its settings what matters after they were answered.
+ * The parts of a client's settings that are retained after the settings exchange.
  *
- * @param type what it calls itself
- * @param topics it says that it sends to; empty for a consumer
+ * @param type the client type
+ * @param topics the topics it declares for sending; empty for a consumer
  * @param group its consumer group; empty for a producer
- * @param subscriptions what it wants of the group's messages
+ * @param subscriptions its subscriptions
  */
 record ClientRole(ClientType type, Set<String> topics, Optional<String> group, List<Subscription> subscriptions) {
     private static final long TOPIC_BYTES = 64;
     private static final int MEMBERSHIP_BYTES = 1_024;
 
     /**
-     * Reads and checks settings.
+     * Parses and validates settings.
      *
-     * @param nowMs newer subscriptions take the place of older ones
-     * @throws CallRefused when the settings name what cannot be, or are of a kind of client that is not served
+     * @param nowMs the subscription version; newer ones replace older ones
+     * @throws CallRefused if a name is invalid or the client type is not supported
      */
     static ClientRole of(Settings settings, long nowMs) {
         ClientRole role = settings.hasPublishing() ? producer(settings) : consumer(settings, nowMs);
@@ -40,7 +40,7 @@ record ClientRole(ClientType type, Set<String> topics, Optional<String> group, L
         return role;
     }
 
-    /** @return how many characters it has, by which one knows about what it holds */
+    /** Returns the total length of its names and filters, as a rough measure of memory use. */
     long chars() {
         long chars = group.map(String::length).orElse(0);
         chars += topics.stream().mapToLong(String::length).sum();
@@ -50,14 +50,14 @@ record ClientRole(ClientType type, Set<String> topics, Optional<String> group, L
         return chars;
     }
 
-    /** @return the heap estimate of its own copy of what it names, in bytes */
+    /** Returns the estimated heap size of its names and subscriptions, in bytes. */
     long heapBytes() {
         long bytes =
                 topics.stream().mapToLong(topic -> TOPIC_BYTES + topic.length()).sum();
         return bytes + subscriptions.stream().mapToLong(Subscription::heldBytes).sum();
     }
 
-    /** @return an upper bound of {@link #heapBytes} together with what its groups keep for it */
+    /** Returns an upper bound of {@link #heapBytes} plus the memory of its group memberships. */
     long heapBytesWithMemberships() {
         return 2 * heapBytes() + (long) MEMBERSHIP_BYTES * (topics.size() + 1);
     }

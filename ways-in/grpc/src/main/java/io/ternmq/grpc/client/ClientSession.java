@@ -24,9 +24,9 @@ import java.util.function.Function;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** A client with an open telemetry stream, and what it said of itself. Thread-safe. */
+/** A client with an open telemetry stream, and its declared settings. Thread-safe. */
 public final class ClientSession implements AskedConsumer {
-    /** So many topics are remembered that a client sent transactions to; of the others only those that it declares. */
+    /** Maximum number of undeclared transaction topics tracked per client. */
     static final int TRANSACTION_TOPICS_MAX = 1_024;
 
     private final TelemetryStream stream;
@@ -44,7 +44,6 @@ public final class ClientSession implements AskedConsumer {
         this.member = new Member(headers.clientId(), headers.language(), RemotingVersion.V5_5_0, this, principal);
     }
 
-    /** @return who it is, as a member of its groups */
     public Member member() {
         return member;
     }
@@ -59,20 +58,17 @@ public final class ClientSession implements AskedConsumer {
         member = new Member(headers.clientId(), headers.language(), RemotingVersion.V5_5_0, this, principal);
     }
 
-    /** @return what it last said that it is */
     ClientRole role() {
         return role;
     }
 
-    /** It says that it is something else from now on. */
     void becomes(ClientRole newRole) {
         role = newRole;
     }
 
     /**
-     * It sends transactions to a topic, of which it need not have said anything.
-     *
-     * @return a topic that it is no longer remembered to have sent to, since there are too many
+     * Records a transactional send to a topic, which may be undeclared. Returns the least recently used topic if one
+     * was evicted.
      */
     Optional<String> sendsTransactions(String topic) {
         synchronized (transactionTopics) {
@@ -87,14 +83,14 @@ public final class ClientSession implements AskedConsumer {
         }
     }
 
-    /** @return the topics that it sent transactions to, the last ones */
+    /** Returns the topics of the most recent transactional sends. */
     List<String> transactionTopics() {
         synchronized (transactionTopics) {
             return List.copyOf(transactionTopics.keySet());
         }
     }
 
-    /** @return whether it says that it sends to the topic, or does */
+    /** Returns whether the client declared the topic or sent transactional messages to it. */
     boolean isProducerOf(String topic) {
         synchronized (transactionTopics) {
             if (transactionTopics.containsKey(topic)) {
@@ -113,17 +109,16 @@ public final class ClientSession implements AskedConsumer {
         return !hasLeft && stream.isOpen();
     }
 
-    /** @return whether its stream is of that connection */
     public boolean isOver(CallConnection connection) {
         return stream.connection() == connection;
     }
 
-    /** It said that it goes; its stream may stay open for a while. */
+    /** Marks the client as terminated. Its stream may stay open for a while. */
     void leaves() {
         hasLeft = true;
     }
 
-    /** Tells the client something, if it takes what it is told; {@code told} runs in any case, in the stream's event loop. */
+    /** Sends a command if the stream is writable. {@code afterSend} always runs, on the stream's event loop. */
     public void tell(TelemetryCommand command, Runnable told) {
         inLoop(open -> {
             try {
@@ -146,13 +141,13 @@ public final class ClientSession implements AskedConsumer {
         return "grpc";
     }
 
-    /** Nothing to tell: what such a client takes is not shared out by queues. */
+    /** No-op: these clients do not rebalance queues. */
     @Override
     public void membersChanged(String group) {}
 
     @Override
     public void close() {
-        inLoop(open -> open.end(Status.ABORTED.withDescription("not heard of for too long")));
+        inLoop(open -> open.end(Status.ABORTED.withDescription("heartbeat timeout")));
     }
 
     @Override
@@ -177,12 +172,12 @@ public final class ClientSession implements AskedConsumer {
                         command == null ? null : verdict(command.getStatus().getCode())));
     }
 
-    /** Event loop: a client's answer. */
+    /** Handles a client's response. Event loop only. */
     void answered(String nonce, TelemetryCommand command) {
         questions.answered(nonce, command);
     }
 
-    /** Event loop: the stream has ended. */
+    /** Called on the event loop when the stream has ended. */
     void ended() {
         questions.giveUpAll();
     }

@@ -4,7 +4,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/** The clients that have a telemetry stream, by their own id. Thread-safe. */
+/** The sessions of clients with a telemetry stream, by client id. Thread-safe. */
 public final class ClientSessions {
     private final ConcurrentHashMap<String, ClientSession> byId = new ConcurrentHashMap<>();
     private final AtomicLong roleChars = new AtomicLong();
@@ -12,32 +12,34 @@ public final class ClientSessions {
     private final long roleCharsMax;
 
     /**
-     * @param countMax so many clients at most
-     * @param roleCharsMax so many characters have the names and filters of all of them at most
+     * Creates the registry.
+     *
+     * @param countMax the maximum number of sessions
+     * @param roleCharsMax the maximum total length of their names and filters
      */
     public ClientSessions(int countMax, long roleCharsMax) {
         this.countMax = countMax;
         this.roleCharsMax = roleCharsMax;
     }
 
-    /** @return the client's session, or null when it has no open stream */
+    /** Returns the client's session, or null if it has no open stream. */
     public @Nullable ClientSession get(String clientId) {
         return byId.get(clientId);
     }
 
-    /** @return the session that this one takes the place of, or null */
+    /** Returns the replaced session, or null. */
     @Nullable
     ClientSession put(ClientSession session) {
         return byId.put(session.member().clientId(), session);
     }
 
-    /** @return whether the client has room, with so many characters more that it names */
+    /** Returns whether the limits allow this client with that many additional characters of names and filters. */
     boolean hasRoom(String clientId, long moreChars) {
         boolean hasPlace = byId.size() < countMax || byId.containsKey(clientId);
         return hasPlace && roleChars.get() + moreChars <= roleCharsMax;
     }
 
-    /** A client's stream holds so many characters more, or fewer. */
+    /** Adjusts the total length of names and filters. The argument may be negative. */
     void named(long moreChars) {
         roleChars.addAndGet(moreChars);
     }

@@ -7,17 +7,19 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** What one client was asked and has not answered. Event-loop thread only. */
+/** The commands sent to one client that await a response. Confined to the event loop. */
 final class PendingQuestions {
-    /** So many at most; one more is given up at once. */
+    /** Further commands fail immediately. */
     static final int COUNT_MAX = 64;
-    /** So long a client has for its answer. */
     static final long ANSWER_MS_MAX = 10_000;
 
     private final Map<String, Consumer<@Nullable TelemetryCommand>> byNonce = new HashMap<>();
     private long lastNonce;
 
-    /** @return by what the answer will be known, or null when too much is asked already */
+    /**
+     * Registers a callback and returns the nonce that will identify the response, or null if too many commands are
+     * pending.
+     */
     @Nullable
     String expect(Consumer<@Nullable TelemetryCommand> answer) {
         if (byNonce.size() >= COUNT_MAX) {
@@ -29,7 +31,7 @@ final class PendingQuestions {
         return nonce;
     }
 
-    /** Tells the answer to who asked; null when there is none. What nobody waits for is dropped. */
+    /** Completes a pending command, with null if there is no response. An unknown nonce is ignored. */
     void answered(String nonce, @Nullable TelemetryCommand command) {
         Consumer<@Nullable TelemetryCommand> answer = byNonce.remove(nonce);
         if (answer != null) {

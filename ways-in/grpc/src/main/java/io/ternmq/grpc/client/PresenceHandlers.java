@@ -14,7 +14,7 @@ import io.ternmq.grpc.call.CallRefused;
 import io.ternmq.grpc.convert.NameRules;
 import java.util.Set;
 
-/** Clients saying that they are still there, or that they go. */
+/** Handles client heartbeats and termination notices. */
 public final class PresenceHandlers {
     private static final Set<ClientType> CONSUMERS = Set.of(ClientType.PUSH_CONSUMER, ClientType.SIMPLE_CONSUMER);
 
@@ -22,14 +22,12 @@ public final class PresenceHandlers {
     private final Registration registration;
     private final Authorizer authorizer;
 
-    /** @param broker has the members */
     public PresenceHandlers(Broker broker, ClientSessions sessions) {
         this.sessions = sessions;
         this.authorizer = broker.authorizer();
         this.registration = new Registration(broker);
     }
 
-    /** Answers a client that is still there. */
     public void heartbeat(Call<HeartbeatResponse> call, HeartbeatRequest request) {
         ClientSession session = known(call);
         if (CONSUMERS.contains(session.role().type())) {
@@ -42,7 +40,6 @@ public final class PresenceHandlers {
         call.succeed();
     }
 
-    /** Answers a client that goes. */
     public void termination(Call<NotifyClientTerminationResponse> call, NotifyClientTerminationRequest request) {
         ClientSession session = known(call);
         if (CONSUMERS.contains(session.role().type())) {
@@ -61,7 +58,7 @@ public final class PresenceHandlers {
         }
         Principal owner = session.member().principal();
         if (!owner.name().isEmpty() && !owner.name().equals(call.principal().name())) {
-            throw new CallRefused(Code.FORBIDDEN, "client id: " + call.id() + " (expected: not that of another user)");
+            throw new CallRefused(Code.FORBIDDEN, "client id: " + call.id() + " (expected: an id that does not belong to another user)");
         }
         ClientType type = session.role().type();
         if (type != ClientType.PRODUCER && !CONSUMERS.contains(type)) {

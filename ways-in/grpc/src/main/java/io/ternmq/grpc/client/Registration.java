@@ -8,7 +8,7 @@ import io.ternmq.broker.member.ConsumerKind;
 import io.ternmq.broker.member.Membership;
 import io.ternmq.broker.memory.MemoryUse;
 
-/** Has clients join and leave the groups that they belong to by what they say and do. Thread-safe. */
+/** Adds clients to groups and removes them, based on their settings and sends. Thread-safe. */
 final class Registration {
     private static final ConsumerKind BY_LEASE = kind(ConsumerKind.Fetch.LEASE);
     private static final ConsumerKind BY_OFFSET = kind(ConsumerKind.Fetch.PULL);
@@ -19,7 +19,7 @@ final class Registration {
         this.broker = broker;
     }
 
-    /** The client is there, or still there: in each of its groups, since one in which it is silent ends it in all. */
+    /** Joins or renews all of the client's groups, because a heartbeat timeout in one group removes it from all. */
     void join(ClientSession session) {
         ClientRole role = session.role();
         Membership membership = broker.membership();
@@ -29,7 +29,7 @@ final class Registration {
         leaveIfGone(session);
     }
 
-    /** The client says that it is something else. */
+    /** Applies a client's changed settings. */
     void becomes(ClientSession session, ClientRole role) {
         ClientRole before = session.role();
         session.becomes(role);
@@ -40,18 +40,17 @@ final class Registration {
         join(session);
     }
 
-    /** The client sends transactions to a topic, and so may be asked about them. */
+    /** Registers the client as a target for transaction checks on the topic. */
     void sendsTransactions(ClientSession session, String topic) {
         if (!session.isProducerOf(topic) && !broker.memory().hasRoom(MemoryUse.SUBSCRIPTIONS, 1)) {
             String unused = broker.memory().reportRejection(MemoryUse.SUBSCRIPTIONS);
-            return; // other producers of the topic are asked instead
+            return; // Transaction checks go to other producers of the topic instead.
         }
         session.sendsTransactions(topic).ifPresent(forgotten -> leaveProducers(session, forgotten));
         broker.membership().joinProducers(session.member(), topic);
         leaveIfGone(session);
     }
 
-    /** The client has gone. */
     void leave(ClientSession session) {
         broker.membership().connectionLost(session);
     }
@@ -81,7 +80,7 @@ final class Registration {
         }
     }
 
-    /** Its stream may have ended meanwhile: who joins after that would stay. */
+    /** The stream may have ended concurrently, and a membership added after that would leak. */
     private void leaveIfGone(ClientSession session) {
         if (!session.isOpen()) {
             leave(session);

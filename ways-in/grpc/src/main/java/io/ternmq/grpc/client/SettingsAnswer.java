@@ -11,19 +11,18 @@ import io.ternmq.grpc.convert.Times;
 import io.ternmq.protocol.message.MessageRecordLayout;
 import java.util.List;
 
-/** What a client is told to do: its own settings, with what is decided here. */
+/** Builds the settings returned to a client: its own settings plus the server's overrides. */
 public final class SettingsAnswer {
     private static final int SEND_ATTEMPTS = 3;
     private static final long SEND_BACKOFF_MS = 10;
     private static final long SEND_BACKOFF_MS_MAX = 1_000;
     private static final int SEND_BACKOFF_MULTIPLIER = 2;
     private static final int RECEIVE_COUNT = 32;
-    /** So long consumers are told to wait for messages, in milliseconds. */
+    /** The long-poll timeout that consumers are configured with, in milliseconds. */
     public static final long RECEIVE_WAIT_MS = 20_000;
 
     private SettingsAnswer() {}
 
-    /** @return for somebody who sends */
     static Settings ofProducer(Settings own) {
         Settings.Builder answer = own.toBuilder().setMetric(Metric.newBuilder().setOn(false));
         answer.getBackoffPolicyBuilder()
@@ -35,7 +34,6 @@ public final class SettingsAnswer {
         return answer.build();
     }
 
-    /** @return for a member of that group */
     static Settings ofConsumer(Settings own, GroupConfig group) {
         Settings.Builder answer = own.toBuilder().setMetric(Metric.newBuilder().setOn(false));
         answer.getSubscriptionBuilder()

@@ -24,11 +24,11 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The stream that each client keeps open: over it a client says what it is and is told how to behave, and the server asks
- * what only a client knows. A client that has none does not count as being there.
+ * Handles the telemetry stream that each client keeps open. It carries the settings exchange and server-to-client
+ * commands. A client without one counts as offline.
  */
 public final class TelemetryMethod implements ServerCallHandler<TelemetryCommand, TelemetryCommand> {
-    /** Settings have so many bytes at most: they are read whole, and answered with themselves. */
+    /** Maximum size of settings, which are parsed whole and echoed in the response. */
     private static final int SETTINGS_BYTES_MAX = 64 * 1024;
 
     private final Broker broker;
@@ -36,7 +36,6 @@ public final class TelemetryMethod implements ServerCallHandler<TelemetryCommand
     private final Registration registration;
     private final GroupFounder founder;
 
-    /** @param creation whether consumers make their groups */
     public TelemetryMethod(Broker broker, CreationRules creation, ClientSessions sessions) {
         this.broker = broker;
         this.sessions = sessions;
@@ -53,7 +52,7 @@ public final class TelemetryMethod implements ServerCallHandler<TelemetryCommand
         return new Listener(stream, ClientHeaders.read(metadata));
     }
 
-    /** One client's stream. Event-loop thread only. */
+    /** One client's stream. Confined to the event loop. */
     private final class Listener extends ServerCall.Listener<TelemetryCommand> {
         private final TelemetryStream stream;
         private final ClientHeaders headers;
@@ -153,7 +152,7 @@ public final class TelemetryMethod implements ServerCallHandler<TelemetryCommand
             stream.next();
         }
 
-        /** A client may say something else over the same stream; then it stays the member that it was. */
+        /** A client may send new settings on the same stream; it then keeps its session. */
         private void join(ClientRole role) {
             sessions.named(role.chars() - roleChars);
             roleChars = role.chars();

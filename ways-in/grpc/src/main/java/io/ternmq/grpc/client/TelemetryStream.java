@@ -8,7 +8,7 @@ import io.ternmq.grpc.call.CallConnection;
 import io.ternmq.grpc.call.OutboundShare;
 import org.jspecify.annotations.Nullable;
 
-/** Commands to one client, for as long as it keeps its stream open. Event-loop thread only, but for {@link #isOpen}. */
+/** The outbound side of a client's telemetry stream. Confined to the event loop, except for {@link #isOpen}. */
 final class TelemetryStream {
     private final ServerCall<TelemetryCommand, TelemetryCommand> call;
     private final CallConnection connection;
@@ -25,7 +25,7 @@ final class TelemetryStream {
         return connection;
     }
 
-    /** Any thread. */
+    /** Callable from any thread. */
     boolean isOpen() {
         return !ended && !call.isCancelled();
     }
@@ -35,7 +35,7 @@ final class TelemetryStream {
         call.request(1);
     }
 
-    /** Asks for one more command of the client, once it takes what is written: each is answered. */
+    /** Requests the client's next command once the stream is writable, because each command gets a response. */
     void next() {
         if (call.isReady()) {
             call.request(1);
@@ -44,7 +44,7 @@ final class TelemetryStream {
         }
     }
 
-    /** The client takes what is written again. */
+    /** Called when the stream becomes writable again. */
     void ready() {
         release();
         if (wantsNext) {
@@ -53,12 +53,11 @@ final class TelemetryStream {
         }
     }
 
-    /** @return whether the client takes what is written */
     boolean isReady() {
         return call.isReady();
     }
 
-    /** Lost when the stream has ended. */
+    /** Writes the command, or drops it if the stream has ended. */
     void write(TelemetryCommand command) {
         if (isOpen()) {
             call.sendMessage(command);

@@ -1,6 +1,6 @@
 /**
- * Who calls: telemetry streams, the settings that clients are given over them, and how clients say that they are there.
- * Start at {@link io.ternmq.grpc.client.TelemetryMethod}.
+ * Client sessions: telemetry streams, the settings exchanged over them, and heartbeats. Start at
+ * {@link io.ternmq.grpc.client.TelemetryMethod}.
  */
 @NullMarked
 package io.ternmq.grpc.client;

@@ -6,15 +6,15 @@ import apache.rocketmq.v2.FilterType;
 import io.ternmq.broker.member.Subscription;
 import io.ternmq.grpc.call.CallRefused;
 
-/** Which messages a client wants. */
+/** Converts a client's filter expression to a subscription. */
 public final class Filters {
     private Filters() {}
 
     /**
-     * Reads and checks a filter.
+     * Parses and validates a filter.
      *
-     * @param version newer subscriptions take the place of older ones
-     * @throws CallRefused when the expression is none
+     * @param version newer subscriptions replace older ones
+     * @throws CallRefused if the expression is invalid
      */
     public static Subscription subscription(String topic, FilterExpression filter, long version) {
         String type = filter.getType() == FilterType.SQL ? Subscription.TYPE_SQL : Subscription.TYPE_TAG;

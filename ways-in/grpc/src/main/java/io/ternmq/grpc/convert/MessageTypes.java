@@ -2,11 +2,10 @@ package io.ternmq.grpc.convert;
 
 import io.ternmq.broker.catalog.MessageType;
 
-/** Kinds of messages in the words of gRPC. */
+/** Converts message types to their protobuf equivalents. */
 public final class MessageTypes {
     private MessageTypes() {}
 
-    /** @return the same kind */
     public static apache.rocketmq.v2.MessageType of(MessageType type) {
         return switch (type) {
             case NORMAL -> apache.rocketmq.v2.MessageType.NORMAL;

@@ -25,41 +25,39 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes of records the messages that clients know. Bodies that were compressed by their senders are made whole, since some clients can undo
- * zlib, some gzip, some neither, and the protocol has one word for both; what cannot be made whole, or would be larger than a body may be, goes
- * out as it is stored. Not thread-safe.
+ * Converts log records to protobuf messages. Bodies compressed by the producer are decompressed, because clients
+ * variously support zlib, gzip or neither, and the protocol has one encoding value for both. A body that cannot be
+ * decompressed, or would exceed the size limit, is sent as stored. Not thread-safe.
  */
 public final class MessageViews {
     private static final HexFormat HEX = HexFormat.of().withUpperCase();
 
     private final MessageDigest digest;
 
-    /** For one thread at a time. */
     public MessageViews() {
         try {
-            digest = MessageDigest.getInstance("MD5"); // what every client of this protocol can check
+            digest = MessageDigest.getInstance("MD5"); // The digest that all clients of this protocol support.
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException("MD5: missing (expected: every Java platform has it)", e);
         }
     }
 
     /**
-     * How a message came to who receives it.
+     * The details of one delivery.
      *
-     * @param receiptHandle names it
-     * @param queueId the queue it was taken of
-     * @param offset its number there
-     * @param attempt how often it was given to the group, with this time
-     * @param invisibleMs how long nobody else gets it
+     * @param receiptHandle identifies the delivery
+     * @param queueId the source queue
+     * @param offset the offset in that queue
+     * @param attempt the number of deliveries to the group, including this one
+     * @param invisibleMs how long the message is invisible to other consumers
      */
     public record Delivery(String receiptHandle, int queueId, long offset, int attempt, long invisibleMs) {}
 
-    /** @return whether the body was compressed by its sender */
     public static boolean isCompressed(MessageRecord record) {
         return (record.sysFlag() & SysFlag.COMPRESSED) != 0;
     }
 
-    /** @return the message as one receives it who asked for that topic */
+    /** Converts a record for a consumer that receives from the given topic by lease. */
     public Message received(MessageRecord record, String topic, Delivery delivery) {
         Map<String, String> properties = propertiesOf(record);
         SystemProperties.Builder system = system(record, properties)
@@ -71,7 +69,7 @@ public final class MessageViews {
         return message(record, topic, properties, system);
     }
 
-    /** @return the message as one gets it who reads that queue of that topic by offset */
+    /** Converts a record for a consumer that pulls by offset. */
     public Message pulled(MessageRecord record, String topic, int queueId, long offset) {
         Map<String, String> properties = propertiesOf(record);
         SystemProperties.Builder system = system(record, properties)
@@ -81,7 +79,7 @@ public final class MessageViews {
         return message(record, topic, properties, system);
     }
 
-    /** @return the message as its own sender knows it */
+    /** Converts a record as its producer sent it, without delivery details. */
     public Message sent(MessageRecord record) {
         Map<String, String> properties = propertiesOf(record);
         return message(record, record.topic(), properties, system(record, properties));
@@ -93,7 +91,7 @@ public final class MessageViews {
         long half = record.preparedTransactionOffset();
         if (half > 0 && properties.containsKey(PropertyNames.TRANSACTION_ID)) {
             properties.put(
-                    PropertyNames.TRANSACTION_ID, TransactionId.encode(half)); // others know it by the message's id
+                    PropertyNames.TRANSACTION_ID, TransactionId.encode(half)); // Other protocols use the message id as the transaction id.
         }
         return properties;
     }
@@ -180,7 +178,7 @@ public final class MessageViews {
         }
     }
 
-    /** The one that its sender gave it, or else the one by which it can be found here. */
+    /** Returns the producer's message id, or else the offset message id. */
     private static String messageId(MessageRecord record, Map<String, String> properties) {
         String given = properties.get(PropertyNames.UNIQUE_KEY);
         return given == null ? new OffsetMessageId(record.storeHost(), record.position()).encode() : given;

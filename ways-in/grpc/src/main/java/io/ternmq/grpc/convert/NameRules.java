@@ -7,15 +7,14 @@ import io.ternmq.broker.catalog.Names;
 import io.ternmq.broker.catalog.Topic;
 import io.ternmq.grpc.call.CallRefused;
 
-/** What a request may name. */
+/** Validates the topic and group names in requests. */
 public final class NameRules {
     private NameRules() {}
 
     /**
-     * Checks a topic's name; whether there is such a topic is another question.
+     * Returns the validated topic name, without checking that the topic exists.
      *
-     * @return its name
-     * @throws CallRefused when clients can have no such topic
+     * @throws CallRefused if the name is invalid or that of a system topic
      */
     public static String topic(Resource topic) {
         String name = topic.getName();
@@ -26,15 +25,15 @@ public final class NameRules {
         }
         if (Names.isSystemTopic(name)) {
             throw new CallRefused(
-                    Code.ILLEGAL_TOPIC, "topic: " + name + " (expected: one that is not the broker's own)");
+                    Code.ILLEGAL_TOPIC, "topic: " + name + " (expected: not a system topic)");
         }
         return name;
     }
 
     /**
-     * Finds a topic.
+     * Looks up a topic.
      *
-     * @throws CallRefused when there is none of that name, or can be none
+     * @throws CallRefused if the name is invalid or the topic does not exist
      */
     public static Topic existing(Resource named, Catalog catalog) {
         String name = topic(named);
@@ -46,10 +45,9 @@ public final class NameRules {
     }
 
     /**
-     * Checks a group's name.
+     * Returns the validated group name.
      *
-     * @return its name
-     * @throws CallRefused when there can be no such group
+     * @throws CallRefused if the name is invalid
      */
     public static String group(Resource group) {
         try {

@@ -7,33 +7,44 @@ import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.message.ReservedProperties;
 import java.util.Map;
 
-/** What senders may give a message besides its body, and which properties are theirs. With the bounds of RocketMQ's proxy. */
+/**
+ * Validates message properties, with the limits of RocketMQ's proxy, and separates user properties from system ones.
+ */
 public final class PropertyRules {
-    /** So many user properties a message has at most. */
+    /** Maximum user properties per message. */
     public static final int COUNT_MAX = 128;
-    /** User properties, tag and keys have so many bytes together at most. */
+    /** Maximum total size of the user properties, tag and keys. */
     public static final int BYTES_MAX = 16 * 1024;
-    /** A message group has fewer bytes. */
+    /** Exclusive upper bound of a message group's size. */
     public static final int GROUP_BYTES_MAX = 64;
 
     private PropertyRules() {}
 
-    /** @return whether a property belongs to the user: also the lane, for which these clients have no other way */
+    /**
+     * Returns whether this is a user property. The lane counts as one, because gRPC clients have no other way to set
+     * it.
+     */
     public static boolean isUsers(String name) {
         return name.equals(PropertyNames.LANE) || !ReservedProperties.contains(name);
     }
 
-    /** @return whether receivers see it among the user's properties, as RocketMQ shows it: the order key and the transaction, too */
+    /**
+     * Returns whether consumers see this among the user properties. As in RocketMQ, that includes the sharding key and
+     * transaction id.
+     */
     static boolean isShown(String name) {
         return isUsers(name) || isOfReceived(name);
     }
 
-    /** @return whether it tells of a received message and means nothing on one that is sent, as when all properties are passed on */
+    /**
+     * Returns whether the property only describes a received message. It is ignored on send, so applications can
+     * forward all properties.
+     */
     static boolean isOfReceived(String name) {
         return name.equals(PropertyNames.SHARDING_KEY) || name.equals(PropertyNames.TRANSACTION_ID);
     }
 
-    /** @return how many bytes they have, once they are found to be properties that users may have */
+    /** Validates user properties and returns their total size in bytes. */
     static int checkUsers(Map<String, String> properties) {
         if (properties.size() > COUNT_MAX) {
             throw new CallRefused(Code.MESSAGE_PROPERTIES_TOO_LARGE, "too many user properties, max is " + COUNT_MAX);

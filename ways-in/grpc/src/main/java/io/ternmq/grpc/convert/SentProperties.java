@@ -11,25 +11,24 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/** Properties of a message as its sender gives them, in the words that all clients share. */
+/** Converts the properties of a sent gRPC message to the protocol-independent stored form. */
 public final class SentProperties {
-    /** A producer may ask to be left alone with a transaction for so long at most. */
+    /** The longest delay of the first transaction check that a producer may request. */
     private static final long RECOVERY_SECONDS_MAX = TimeUnit.HOURS.toSeconds(1);
 
     private SentProperties() {}
 
     /**
-     * Translates and checks them.
+     * Returns the validated properties as a mutable map.
      *
      * @param nowMs the shard's time
-     * @return by name; may be changed
-     * @throws CallRefused when one is not allowed
+     * @throws CallRefused if a property is invalid
      */
     public static Map<String, String> of(Message message, long nowMs) {
         SystemProperties system = message.getSystemProperties();
         int bytes = PropertyRules.checkUsers(message.getUserPropertiesMap());
         Map<String, String> properties = new LinkedHashMap<>(message.getUserPropertiesMap());
-        properties.values().removeIf(String::isEmpty); // nobody could read them back
+        properties.values().removeIf(String::isEmpty); // Empty values cannot be read back.
         properties.keySet().removeIf(PropertyRules::isOfReceived);
         bytes += putTagAndKeys(system, properties);
         if (bytes > PropertyRules.BYTES_MAX) {

@@ -3,7 +3,7 @@ package io.ternmq.grpc.convert;
 import com.google.protobuf.Duration;
 import com.google.protobuf.Timestamp;
 
-/** Milliseconds to protobuf's moments and durations, and back. */
+/** Converts between milliseconds and protobuf timestamps and durations. */
 public final class Times {
     private static final int MS_PER_SECOND = 1_000;
     private static final long SECONDS_MAX = Long.MAX_VALUE / MS_PER_SECOND - 1;
@@ -11,7 +11,6 @@ public final class Times {
 
     private Times() {}
 
-    /** @return the same in protobuf's words */
     public static Duration duration(long ms) {
         return Duration.newBuilder()
                 .setSeconds(Math.floorDiv(ms, MS_PER_SECOND))
@@ -19,7 +18,6 @@ public final class Times {
                 .build();
     }
 
-    /** @return the same in protobuf's words */
     public static Timestamp timestamp(long ms) {
         return Timestamp.newBuilder()
                 .setSeconds(Math.floorDiv(ms, MS_PER_SECOND))
@@ -27,12 +25,12 @@ public final class Times {
                 .build();
     }
 
-    /** @return milliseconds; the greatest or smallest where there are more */
+    /** Returns milliseconds, saturating on overflow. */
     public static long ms(Duration duration) {
         return ms(duration.getSeconds(), duration.getNanos());
     }
 
-    /** @return milliseconds since 1970; the greatest or smallest where there are more */
+    /** Returns epoch milliseconds, saturating on overflow. */
     public static long ms(Timestamp timestamp) {
         return ms(timestamp.getSeconds(), timestamp.getNanos());
     }

@@ -3,24 +3,25 @@ package io.ternmq.grpc.convert;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What clients know a transaction by: before it is decided, and from the properties of the message that it became.
+ * The transaction id that clients see, both while the transaction is pending and in the committed message's
+ * properties.
  *
- * @param position of the half message when it was stored
- * @param offset of the half message; {@link #ANY_OFFSET} where only the position is known, which says it all
+ * @param position the log position of the half message
+ * @param offset the offset of the half message; {@link #ANY_OFFSET} if the id has only the position, which is
+ *     sufficient
  */
 public record TransactionId(long position, long offset) {
-    /** Of ids that were given out since ids are the position alone. */
+    /** The offset of ids in the current format, which holds only the position. */
     public static final long ANY_OFFSET = -1;
 
     private static final char SEPARATOR = '-';
     private static final int RADIX = 16;
 
-    /** @return the text that clients keep for the half message at this position */
     public static String encode(long position) {
         return Long.toHexString(position);
     }
 
-    /** @return the id, or null when the text is none */
+    /** Returns the parsed id, or null if the text is malformed. */
     public static @Nullable TransactionId decode(String text) {
         int middle = text.indexOf(SEPARATOR);
         try {

@@ -1,4 +1,4 @@
-/** Records to messages and back, names to what they may be. Knows nothing of calls. */
+/** Converts between log records and protobuf messages, and validates names. Independent of gRPC calls. */
 @NullMarked
 package io.ternmq.grpc.convert;
 

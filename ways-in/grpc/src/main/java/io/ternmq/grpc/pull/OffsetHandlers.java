@@ -20,29 +20,24 @@ import io.ternmq.grpc.client.ClientSessions;
 import io.ternmq.grpc.convert.NameRules;
 import io.ternmq.grpc.convert.Times;
 
-/** How far groups are, and what queues hold. Any event loop. */
+/** Handles requests for committed offsets and queue offsets. Callable from any event loop. */
 public final class OffsetHandlers {
     private final ConsumerRules rules;
     private final ClientSessions sessions;
     private final Offsets offsets;
 
-    /**
-     * @param receiving knows how far groups are
-     * @param rules say who may consume
-     * @param sessions tell who is there
-     */
     public OffsetHandlers(Receiving receiving, ConsumerRules rules, ClientSessions sessions) {
         this.rules = rules;
         this.sessions = sessions;
         this.offsets = receiving.offsets();
     }
 
-    /** @return the queue's topic; refuses a queue that nobody may read */
+    /** Returns the queue's topic name, or rejects the call if the queue is not readable. */
     private String topic(MessageQueue queue) {
         return rules.queue(NameRules.topic(queue.getTopic()), queue.getId()).name();
     }
 
-    /** Takes note of where a group goes on. While others of it take from the queue by lease, a member's word changes nothing. */
+    /** Commits a group's offset. Has no effect while other members consume the queue by lease. */
     public void update(Call<UpdateOffsetResponse> call, UpdateOffsetRequest request) {
         String topic = topic(request.getMessageQueue());
         String group = rules.group(NameRules.group(request.getGroup())).name();
@@ -55,7 +50,7 @@ public final class OffsetHandlers {
         offsets.commit(call, offset, new CallAnswer<>(call, noted -> call.succeed()));
     }
 
-    /** Tells where a group goes on. */
+    /** Returns a group's committed offset. */
     public void get(Call<GetOffsetResponse> call, GetOffsetRequest request) {
         String topic = topic(request.getMessageQueue());
         int queueId = request.getMessageQueue().getId();
@@ -74,7 +69,7 @@ public final class OffsetHandlers {
         }));
     }
 
-    /** Tells the first offset of a queue, the next one, or the first of a time. */
+    /** Returns a queue's first offset, its end offset, or the first offset at or after a timestamp. */
     public void query(Call<QueryOffsetResponse> call, QueryOffsetRequest request) {
         String topic = topic(request.getMessageQueue());
         int queueId = request.getMessageQueue().getId();
@@ -83,7 +78,7 @@ public final class OffsetHandlers {
             case END -> answer(call, offsets.range(call, topic, queueId).end());
             case TIMESTAMP -> {
                 if (!request.hasTimestamp()) {
-                    throw new CallRefused(Code.BAD_REQUEST, "timestamp: none (expected: one, as the policy says)");
+                    throw new CallRefused(Code.BAD_REQUEST, "timestamp: missing (expected: a value, because the policy is TIMESTAMP)");
                 }
                 long timeMs = Times.ms(request.getTimestamp());
                 offsets.ofTime(call, topic, queueId, timeMs, new CallAnswer<>(call, offset -> answer(call, offset)));

@@ -14,7 +14,7 @@ import io.ternmq.grpc.receive.AnswerMessages;
 import io.ternmq.log.RecordSink;
 import io.ternmq.protocol.message.MessageRecord;
 
-/** The answer to who reads by offset: messages, or the word that there are none, and the offset to go on from. */
+/** Builds a pull response: a status, any messages, and the next offset. */
 final class PullAnswer implements Gathering<RecordSink, ReadEnd> {
     private final Call<PullMessageResponse> call;
     private final Read request;

@@ -12,18 +12,16 @@ import io.ternmq.grpc.convert.NameRules;
 import io.ternmq.grpc.convert.Times;
 import io.ternmq.grpc.receive.ReceiveLimits;
 
-/** Gives messages by offset. Any event loop. */
+/** Handles pull requests, which read messages by offset. Callable from any event loop. */
 public final class PullHandler {
     private final Receiving receiving;
     private final ClientSessions sessions;
 
-    /** @param sessions tell who is there */
     public PullHandler(Receiving receiving, ClientSessions sessions) {
         this.receiving = receiving;
         this.sessions = sessions;
     }
 
-    /** Answers with messages, or with the word that there are none; and with the offset to go on from. */
     public void pull(Call<PullMessageResponse> call, PullMessageRequest request) {
         String topic = NameRules.topic(request.getMessageQueue().getTopic());
         long wantedMs = request.hasLongPollingTimeout()

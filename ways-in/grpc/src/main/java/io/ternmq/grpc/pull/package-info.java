@@ -1,12 +1,10 @@
 /**
- * Messages by offset: read from where the client says, and how far groups and queues are.
- *
+ * Pull consumption by offset, and queries of group and queue offsets.
  * <pre>
- *   pull ──► the queue is asked for, if the client shares its group's queues ──► read ─┬─ messages ──► answer
- *                                                                   ▲                └─ none: waits as an object of the shard
- *                                                                   └──────────────────────────────────┘
+ *   pull ──► claim the queue, if the group shares its queues ──► read ─┬─ messages ──► response
+ *                                                                ▲     └─ none: long-poll in the shard
+ *                                                                └──────────────┘
  * </pre>
- *
  * Start at {@link io.ternmq.grpc.pull.PullHandler}.
  */
 @NullMarked

@@ -6,9 +6,9 @@ import io.ternmq.protocol.message.MessageRecord;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The messages of one answer, with the bounds of what it may hold and of the work that it may take. For one thread. */
+/** The messages of one response, limited in size and in decompression work. Not thread-safe. */
 public final class AnswerMessages {
-    /** Nothing was gathered; not to be added to. */
+    /** The shared empty instance. Must not be modified. */
     public static final AnswerMessages NONE = new AnswerMessages(0);
 
     private final List<Message> messages = new ArrayList<>();
@@ -21,12 +21,16 @@ public final class AnswerMessages {
         this.unpackMax = unpackMax;
     }
 
-    /** @param isQuick whether an event loop waits, which has no time to unpack much */
+    /**
+     * Starts a response.
+     *
+     * @param isQuick whether it is built on an event loop, which limits decompression
+     */
     public static AnswerMessages begin(boolean isQuick) {
         return new AnswerMessages(isQuick ? ReceiveLimits.UNPACKED_HERE_MAX : Long.MAX_VALUE);
     }
 
-    /** @return whether a record may be made a message of this answer; it may still prove too large */
+    /** Returns whether the record may be converted for this response. The converted message may still be too large. */
     public boolean admits(MessageRecord record, int recordBytes) {
         if (!hasRoom(recordBytes)) {
             return false;
@@ -36,7 +40,7 @@ public final class AnswerMessages {
         return !isLaborious;
     }
 
-    /** Adds what a record was made. @return false when there is no room for it */
+    /** Adds a converted message. Returns false if it does not fit. */
     public boolean add(Message message, MessageRecord record, int recordBytes) {
         long wholeBytes = recordBytes + (long) message.getBody().size() - record.bodyLength();
         if (!hasRoom(wholeBytes)) {
@@ -47,17 +51,16 @@ public final class AnswerMessages {
         return true;
     }
 
-    /** @return whether there was more to unpack than may be here: somebody with more time has to read anew */
+    /** Returns whether the decompression limit was exceeded, so that a reader thread must repeat the read. */
     public boolean isLaborious() {
         return isLaborious;
     }
 
-    /** @return in their order */
     public List<Message> messages() {
         return messages;
     }
 
-    /** @return what they have, about */
+    /** Returns the approximate total size. */
     public long bytes() {
         return bytes;
     }

@@ -30,18 +30,17 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** What becomes of messages that were received: done, kept for longer, or given up. Any event loop. */
+/** Acknowledges, extends or dead-letters leased messages. Callable from any event loop. */
 public final class LeaseHandlers {
     private static final String EXPIRED = "receipt handle is expired";
 
     private final Settling settling;
 
-    /** @param settling takes in what became of messages */
     public LeaseHandlers(Settling settling) {
         this.settling = settling;
     }
 
-    /** Ends leases: their messages are done. Each is answered for itself. */
+    /** Acknowledges messages. Each entry gets its own status. */
     public void acknowledge(Call<AckMessageResponse> call, AckMessageRequest request) {
         String topic = NameRules.topic(request.getTopic());
         String group = NameRules.group(request.getGroup());
@@ -98,7 +97,7 @@ public final class LeaseHandlers {
                 : Statuses.of(Statuses.code(refused.refusal()), refused.detail());
     }
 
-    /** Gives a lease another deadline: to go on working, or to get the message again by then. */
+    /** Changes a lease's deadline, either to extend processing or to schedule a redelivery. */
     public void change(Call<ChangeInvisibleDurationResponse> call, ChangeInvisibleDurationRequest request) {
         LeaseHandle lease = lease(request.getTopic(), request.getGroup(), request.getReceiptHandle());
         ReceiptHandle handle = handle(request.getReceiptHandle());
@@ -110,7 +109,7 @@ public final class LeaseHandlers {
                 new CallAnswer<>(call, changed -> answer(call, handle, changed)));
     }
 
-    /** Makes a message a dead letter. */
+    /** Moves a message to the dead-letter queue. */
     public void forward(
             Call<ForwardMessageToDeadLetterQueueResponse> call, ForwardMessageToDeadLetterQueueRequest request) {
         LeaseHandle lease = lease(request.getTopic(), request.getGroup(), request.getReceiptHandle());

@@ -7,10 +7,11 @@ import io.ternmq.grpc.client.ClientSessions;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps what a client was given with it while it is there: while the telemetry stream is open that it had then, or a later one over the
- * connection by which it asked, since C++ clients begin a new one each hour. One over another connection counts for nothing: the client may
- * have been started anew and know of none of it. Who had no stream, as Go and Python clients for minutes after a restart of the server,
- * is there while that connection is open. Thread-safe.
+ * Renews a client's leases while it is online. That means its telemetry stream at delivery time is still open, or a
+ * later stream on the receiving connection is (C++ clients open a new one every hour). A stream on another connection
+ * does not count, because the client may have restarted and lost the messages. A client that had no stream, like Go
+ * and Python clients for minutes after a server restart, is online while the receiving connection is open.
+ * Thread-safe.
  */
 final class PresenceRenewal implements Renewal {
     private final ClientSessions sessions;
@@ -19,20 +20,24 @@ final class PresenceRenewal implements Renewal {
     private volatile @Nullable ClientSession holder;
     private volatile boolean isGiven;
 
-    /** @param connection by which the client asks */
+    /**
+     * Creates the renewal.
+     *
+     * @param connection the connection of the receive call
+     */
     PresenceRenewal(ClientSessions sessions, String clientId, CallConnection connection) {
         this.sessions = sessions;
         this.clientId = clientId;
         this.connection = connection;
     }
 
-    /** The client is given the messages now. */
+    /** Called when the messages are delivered. */
     void given() {
         holder = sessions.get(clientId);
         isGiven = true;
     }
 
-    /** The client has not taken them. */
+    /** Called if the client did not read the response. */
     void lost() {
         isGiven = false;
     }

@@ -6,15 +6,15 @@ import io.ternmq.broker.lease.QueueRef;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a client names a message by that it received. Clients keep it as it is:
+ * Identifies a received message. Opaque to clients:
  * <pre>
  *   mark.queueId.offset.popTimeMs       numbers in base 36
  * </pre>
  *
- * @param isOfRetryTopic whether the queue is of the group's retry topic, and not of the topic itself
+ * @param isOfRetryTopic whether the queue belongs to the group's retry topic
  * @param queueId the queue
- * @param offset the message's number in it
- * @param popTimeMs when it was handed out or last given another deadline
+ * @param offset the message's offset
+ * @param popTimeMs when the message was delivered or its deadline last changed
  */
 record ReceiptHandle(boolean isOfRetryTopic, int queueId, long offset, long popTimeMs) {
     private static final int RADIX = 36;
@@ -23,7 +23,6 @@ record ReceiptHandle(boolean isOfRetryTopic, int queueId, long offset, long popT
     private static final String OF_RETRY_TOPIC = "r";
     private static final int CHARS_MAX = 64;
 
-    /** @return the text that clients keep */
     String encode() {
         return (isOfRetryTopic ? OF_RETRY_TOPIC : OF_TOPIC)
                 + '.'
@@ -34,7 +33,7 @@ record ReceiptHandle(boolean isOfRetryTopic, int queueId, long offset, long popT
                 + Long.toString(popTimeMs, RADIX);
     }
 
-    /** @return the handle, or null when the text is none */
+    /** Returns the parsed handle, or null if the text is malformed. */
     static @Nullable ReceiptHandle decode(String text) {
         String[] words = text.length() > CHARS_MAX ? new String[0] : text.split("\\.", -1);
         if (words.length != WORDS || !(words[0].equals(OF_TOPIC) || words[0].equals(OF_RETRY_TOPIC))) {
@@ -51,7 +50,6 @@ record ReceiptHandle(boolean isOfRetryTopic, int queueId, long offset, long popT
         }
     }
 
-    /** @return the lease as the shard knows it */
     LeaseHandle lease(String group, String topic) {
         String of = isOfRetryTopic ? Names.retryTopic(group) : topic;
         return new LeaseHandle(new QueueRef(group, of, queueId), new long[] {offset}, popTimeMs);

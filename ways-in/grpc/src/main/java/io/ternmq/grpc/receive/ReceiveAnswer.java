@@ -15,7 +15,7 @@ import io.ternmq.grpc.convert.Times;
 import io.ternmq.protocol.message.MessageRecord;
 import org.agrona.concurrent.EpochClock;
 
-/** The answer to who takes by lease: messages, or the word that there are none. */
+/** Builds a receive response: a status and any leased messages. */
 final class ReceiveAnswer implements TakeGathering {
     private final Call<ReceiveMessageResponse> call;
     private final Take request;
@@ -23,7 +23,11 @@ final class ReceiveAnswer implements TakeGathering {
     private AnswerMessages messages = AnswerMessages.NONE;
     private long popTimeMs;
 
-    /** @param clock clients measure by it how long an answer was on its way */
+    /**
+     * Creates the builder.
+     *
+     * @param clock provides the delivery timestamp, from which clients measure response latency
+     */
     ReceiveAnswer(Call<ReceiveMessageResponse> call, Take request, EpochClock clock) {
         this.call = call;
         this.request = request;

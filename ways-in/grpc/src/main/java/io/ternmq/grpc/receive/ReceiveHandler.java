@@ -17,9 +17,9 @@ import io.ternmq.grpc.convert.Times;
 import org.agrona.concurrent.EpochClock;
 import org.jspecify.annotations.Nullable;
 
-/** Hands messages out by lease. Any event loop. */
+/** Handles receive requests, which deliver messages under a lease. Callable from any event loop. */
 public final class ReceiveHandler {
-    /** A group of which nothing is known, and whose queues have lost their first messages, begins with what comes next. */
+    /** A group without offsets starts at the latest message if a queue's first messages have been deleted. */
     private static final boolean FROM_LATEST = true;
 
     private final Receiving receiving;
@@ -27,11 +27,6 @@ public final class ReceiveHandler {
     private final ClientSessions sessions;
     private final EpochClock clock;
 
-    /**
-     * @param rules know the groups
-     * @param sessions tell who is there
-     * @param clock wall-clock milliseconds
-     */
     public ReceiveHandler(Receiving receiving, ConsumerRules rules, ClientSessions sessions, EpochClock clock) {
         this.receiving = receiving;
         this.rules = rules;
@@ -39,7 +34,6 @@ public final class ReceiveHandler {
         this.clock = clock;
     }
 
-    /** Answers with messages, or with the word that there are none. */
     public void receive(Call<ReceiveMessageResponse> call, ReceiveMessageRequest request) {
         String topic = NameRules.topic(request.getMessageQueue().getTopic());
         String group = NameRules.group(request.getGroup());
@@ -68,7 +62,10 @@ public final class ReceiveHandler {
         receiving.take(call, wanted, new ReceiveAnswer(call, wanted, clock));
     }
 
-    /** The C++ push consumer and the Go simple consumer do not say it, but give up a request timeout after what they want. */
+    /**
+     * The C++ push consumer and the Go simple consumer send no long-poll timeout; their deadline is that timeout plus
+     * the request timeout.
+     */
     private static long wantedWaitMs(ReceiveMessageRequest request, long remainingMs) {
         return request.hasLongPollingTimeout()
                 ? Times.ms(request.getLongPollingTimeout())

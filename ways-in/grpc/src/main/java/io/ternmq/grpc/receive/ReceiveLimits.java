@@ -3,39 +3,48 @@ package io.ternmq.grpc.receive;
 import apache.rocketmq.v2.Code;
 import io.ternmq.grpc.call.CallRefused;
 
-/** What one request may take, for how long, and how long it may wait. */
+/** The limits of receive requests: batch size, invisible time and long-poll time. */
 public final class ReceiveLimits {
-    /** One request takes so many messages at most; one that wants more gets so many. */
+    /** Maximum messages per response. Larger requests are capped. */
     public static final int COUNT_MAX = 256;
-    /** One request takes so many bytes at most, unless the first message alone is larger. */
+    /** Maximum stored bytes per response, unless the first message alone is larger. */
     public static final int BYTES_MAX = 256 * 1024;
-    /** An answer has so many bytes at most once bodies are unpacked, unless the first message alone is larger. */
+    /** Maximum decompressed bytes per response, unless the first message alone is larger. */
     static final int UNPACKED_BYTES_MAX = 2 * BYTES_MAX;
-    /** An event loop unpacks so many bytes for one answer at most; more is for a reader thread. */
+    /** Maximum compressed bytes that an event loop decompresses per response. More is left to a reader thread. */
     static final int UNPACKED_HERE_MAX = 16 * 1024;
-    /** A request waits so long at most. */
+    /** Maximum long-poll time. */
     static final long WAIT_MS_MAX = 60_000;
-    /** So long before its client gives up, a request is answered. */
+    /** A long poll ends this long before the call's deadline. */
     static final long WAIT_ENDS_EARLY_MS = 200;
-    /** The same for one that does not say how long it wants to wait: half the request timeout of official clients, as with RocketMQ's proxy. */
+    /**
+     * The deadline margin for a request without a long-poll timeout: half the official clients' request timeout, as in
+     * RocketMQ's proxy.
+     */
     static final long UNSAID_WAIT_ENDS_EARLY_MS = 1_500;
-    /** Messages are taken for so long at least, as with RocketMQ's proxy: a client needs time to acknowledge. */
+    /** Minimum invisible time, as in RocketMQ's proxy. Gives the client time to acknowledge. */
     static final long INVISIBLE_MS_MIN = 10_000;
-    /** A lease ends within so long, unless it is renewed. */
+    /** Maximum invisible time, unless the lease is renewed. */
     static final long INVISIBLE_MS_MAX = 12 * 3_600_000L;
     /**
-     * A client that leaves the time to us has its messages for so long, again and again while it is there. When it breaks down,
-     * others get its messages after that time at the latest.
+     * The invisible time of auto-renewed leases. If the client crashes, its messages are redelivered within this time.
      */
     static final long RENEWED_MS = 30_000;
-    /** One request acknowledges so many messages at most. */
+    /** Maximum messages per acknowledgement request. */
     static final int ACKNOWLEDGED_COUNT_MAX = 1_024;
-    /** The name that a request gives itself, and by which its messages are known for a while, has so many characters at most. */
+    /**
+     * Maximum length of the attempt id, which identifies a request's messages for a while so that a retry gets the
+     * same ones.
+     */
     static final int ATTEMPT_ID_CHARS_MAX = 256;
 
     private ReceiveLimits() {}
 
-    /** @throws CallRefused when messages cannot be out of sight for so long */
+    /**
+     * Validates an invisible time.
+     *
+     * @throws CallRefused if it is out of range
+     */
     static long invisible(long ms, long minMs) {
         if (ms < minMs) {
             throw new CallRefused(Code.ILLEGAL_INVISIBLE_TIME, "the invisibleTime is too small. min is " + minMs);
@@ -48,11 +57,11 @@ public final class ReceiveLimits {
     }
 
     /**
-     * Says how long a request may wait.
+     * Returns the effective long-poll time.
      *
-     * @param wantedMs what it asks for
-     * @param remainingMs until its client gives up
-     * @throws CallRefused when the client would not hear the answer
+     * @param wantedMs the requested time
+     * @param remainingMs the time until the call's deadline
+     * @throws CallRefused if the deadline is too close for a response
      */
     public static long wait(long wantedMs, long remainingMs) {
         if (remainingMs <= WAIT_ENDS_EARLY_MS) {

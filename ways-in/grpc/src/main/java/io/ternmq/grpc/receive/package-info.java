@@ -1,12 +1,10 @@
 /**
- * Messages on their way out, by lease: taken, read and sent, acknowledged, kept for longer, given up.
- *
+ * Lease-based consumption: receive, acknowledge, change invisible time and dead-letter.
  * <pre>
- *   receive (waits as an object of the shard) ──► read, here or on a reader thread ──► answer, message by message
- *                                                  │ filtered, gone ──► acknowledged
- *                                                  │ nobody there, does not read ──► taken back
+ *   receive (long-polls in the shard) ──► read, here or on a reader thread ──► streamed response
+ *                                          │ filtered out or deleted ──► acknowledged
+ *                                          │ client disconnected or not reading ──► released
  * </pre>
- *
  * Start at {@link io.ternmq.grpc.receive.ReceiveHandler}.
  */
 @NullMarked

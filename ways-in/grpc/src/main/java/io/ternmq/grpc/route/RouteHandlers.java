@@ -30,14 +30,16 @@ import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
-/** Tells clients the queues of a topic. The addresses are those by which the client reached us, where it says so. */
+/**
+ * Handles route and assignment queries. Responses use the endpoints that the client connected to, if it sends them.
+ */
 public final class RouteHandlers {
-    /** Stands for every queue of a topic. */
+    /** Stands for all queues of a topic. */
     private static final int ANY_QUEUE = -1;
 
-    /** A client reaches us by so many addresses at most. */
+    /** Maximum addresses in a client's endpoints. */
     private static final int ADDRESSES_MAX = 16;
-    /** These have so many bytes at most, since each queue of an answer repeats them. */
+    /** Maximum size of the endpoints, which the response repeats for every queue. */
     private static final int ENDPOINTS_BYTES_MAX = 1_024;
 
     private final Catalog catalog;
@@ -48,8 +50,10 @@ public final class RouteHandlers {
     private final Endpoints advertised;
 
     /**
-     * @param shard has the topics, and knows where else they are
-     * @param advertised where clients are sent that do not say how they reached us
+     * Creates the handlers.
+     *
+     * @param shard the local shard, which also knows its peers
+     * @param advertised the endpoints for clients that send none
      */
     public RouteHandlers(io.ternmq.broker.access.Broker shard, String brokerName, Endpoints advertised) {
         this.catalog = shard.catalog();
@@ -60,7 +64,6 @@ public final class RouteHandlers {
         this.advertised = advertised;
     }
 
-    /** @return one address in the words of gRPC */
     public static Endpoints endpoints(String host, int port) {
         AddressScheme scheme = NetUtil.isValidIpV4Address(host)
                 ? AddressScheme.IPv4
@@ -71,7 +74,6 @@ public final class RouteHandlers {
                 .build();
     }
 
-    /** Answers with every queue of the topic. */
     public void route(Call<QueryRouteResponse> call, QueryRouteRequest request) {
         call.principal().toSeeTopic(request.getTopic().getName());
         TopicConfig topic = NameRules.existing(request.getTopic(), catalog).config();
@@ -99,7 +101,7 @@ public final class RouteHandlers {
         }
     }
 
-    /** Every node answers for every shard, on ports of its own for each. */
+    /** Returns the broker entry of a peer shard. Every node serves every shard, each on its own ports. */
     private static Broker other(Broker broker, OtherShard shard) {
         Endpoints.Builder endpoints = broker.getEndpoints().toBuilder();
         endpoints.getAddressesBuilderList().forEach(address -> address.setPort(address.getPort() + shard.portsAbove()));
@@ -109,7 +111,7 @@ public final class RouteHandlers {
                 .build();
     }
 
-    /** Answers with what a consumer of the group takes from: whatever it is, each takes from all queues. */
+    /** Returns a consumer's assignment. Every consumer is assigned all queues. */
     public void assignment(Call<QueryAssignmentResponse> call, QueryAssignmentRequest request) {
         call.principal()
                 .toReceive(request.getTopic().getName(), request.getGroup().getName());

@@ -1,4 +1,4 @@
-/** Where clients find the queues of a topic, and which of them a consumer takes from. */
+/** Topic routes and queue assignments for gRPC clients. */
 @NullMarked
 package io.ternmq.grpc.route;
 

@@ -16,7 +16,9 @@ import io.ternmq.protocol.message.SysFlag;
 import java.util.List;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** The messages of a request, as a draft. What this protocol does not allow is refused as soon as its message is looked at. */
+/**
+ * Adapts the messages of a gRPC send request to the broker's {@link Draft}. Each message is validated as it is read.
+ */
 final class MessagesDraft implements Draft {
     private final String topic;
     private final List<Message> messages;
@@ -24,7 +26,11 @@ final class MessagesDraft implements Draft {
     private final long nowMs;
     private int next;
 
-    /** @param nowMs the shard's time */
+    /**
+     * Creates the request.
+     *
+     * @param nowMs the shard's time
+     */
     MessagesDraft(String topic, List<Message> messages, long contentBytes, long nowMs) {
         this.topic = topic;
         this.messages = messages;
@@ -52,7 +58,10 @@ final class MessagesDraft implements Draft {
         return contentBytes;
     }
 
-    /** @return the topic: clients of this protocol have no producer groups, and who sends to the topic may be asked */
+    /**
+     * Returns the topic name. gRPC clients have no producer groups, so any producer of the topic may get transaction
+     * checks.
+     */
     @Override
     public String producerGroup() {
         return topic;

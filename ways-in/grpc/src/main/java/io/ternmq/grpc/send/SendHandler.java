@@ -16,7 +16,10 @@ import io.ternmq.grpc.convert.NameRules;
 import java.util.List;
 import org.agrona.concurrent.EpochClock;
 
-/** Takes messages in. A request's messages go to one queue of one topic, all or none. Any event loop. */
+/**
+ * Handles send requests. A request's messages are stored atomically in one queue of one topic. Callable from any event
+ * loop.
+ */
 public final class SendHandler {
     private final EpochClock clock;
     private final Sending sending;
@@ -26,9 +29,11 @@ public final class SendHandler {
     private final SendPace pace;
 
     /**
+     * Creates the handler.
+     *
      * @param clock the shard's time
-     * @param inbound says when there is too much under way
-     * @param producers learns who may be asked about a transaction
+     * @param inbound signals overload
+     * @param producers registers targets for transaction checks
      */
     public SendHandler(
             EpochClock clock,
@@ -44,7 +49,6 @@ public final class SendHandler {
         this.producers = producers;
     }
 
-    /** Answers with where the messages came to lie. */
     public void send(Call<SendMessageResponse> call, SendMessageRequest request) {
         if (inbound.isBusy()) {
             throw new CallRefused(Code.TOO_MANY_REQUESTS, Statuses.BUSY);

@@ -7,11 +7,11 @@ import io.ternmq.grpc.call.CallRefused;
 import org.agrona.concurrent.EpochClock;
 
 /**
- * Holds connections to the rate at which they may send: who waits for an answer gets it once what went is made up for, and who
- * does not wait is told to come later. Called in the event loop of the call.
+ * Enforces the send rate of a connection by delaying responses, and rejects sends from clients that do not wait for
+ * them. Called on the call's event loop.
  */
 final class SendPace {
-    /** A connection is let so far ahead of its rate; beyond it sends are refused. */
+    /** How far a connection may run ahead of its rate before sends are rejected. */
     static final long AHEAD_MS_MAX = 1_000;
 
     private final EpochClock clock;
@@ -20,15 +20,19 @@ final class SendPace {
         this.clock = clock;
     }
 
-    /** @throws CallRefused when the connection is too far ahead */
+    /**
+     * Checks the rate.
+     *
+     * @throws CallRefused if the connection is too far ahead
+     */
     void check(Call<?> call) {
         Throttle sending = call.connection().throttles().sending();
         if (sending != Throttle.OPEN && sending.waitMs(clock.time()) > AHEAD_MS_MAX) {
-            throw new CallRefused(Code.TOO_MANY_REQUESTS, "messages come too fast over this connection");
+            throw new CallRefused(Code.TOO_MANY_REQUESTS, "the send rate limit of this connection is exceeded");
         }
     }
 
-    /** Answers as soon as the connection may go on. */
+    /** Responds as soon as the connection is within its rate again. */
     <R> void answer(Call<R> call, R response) {
         Throttle sending = call.connection().throttles().sending();
         long waitMs = sending == Throttle.OPEN ? 0 : sending.waitMs(clock.time());

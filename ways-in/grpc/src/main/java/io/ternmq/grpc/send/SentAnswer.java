@@ -14,10 +14,11 @@ import io.ternmq.grpc.convert.TransactionId;
 import java.util.List;
 
 /**
- * Answers a send with where each message came to lie. Of the request it keeps the ids only, since it waits for the disk.
+ * Responds to a send with each message's offset. Retains only the ids from the request, because it lives until the
+ * write is durable.
  *
- * @param ids of the messages, as their sender named them
- * @param isHalf whether it is one message that waits for what its producer decides
+ * @param ids the producer's message ids
+ * @param isHalf whether the request is a single transactional (half) message
  */
 record SentAnswer(Call<SendMessageResponse> call, SendPace pace, String brokerName, List<String> ids, boolean isHalf)
         implements SendAnswer {

@@ -1,4 +1,4 @@
-/** Messages on their way in, and timed ones taken back. Start at {@link io.ternmq.grpc.send.SendHandler}. */
+/** The produce path for gRPC clients. Start at {@link io.ternmq.grpc.send.SendHandler}. */
 @NullMarked
 package io.ternmq.grpc.send;
 

@@ -13,20 +13,18 @@ import javax.net.ssl.SSLException;
 import org.agrona.concurrent.EpochClock;
 import org.jspecify.annotations.Nullable;
 
-/** What gRPC's handshakes need to know about this server, kept until the server has another certificate. Thread-safe. */
+/** Caches the server's TLS context for gRPC until the certificate changes. Thread-safe. */
 public final class TlsContexts implements Supplier<SslContext> {
     private final ServerTls tls;
     private final EpochClock clock;
     private @Nullable ServerIdentity identity;
     private @Nullable SslContext context;
 
-    /** @param tls who the server is */
     public TlsContexts(ServerTls tls, EpochClock clock) {
         this.tls = tls;
         this.clock = clock;
     }
 
-    /** @return the same as before unless the certificate has changed */
     @Override
     public synchronized SslContext get() {
         ServerIdentity now = tls.identity(clock.time());
@@ -49,7 +47,7 @@ public final class TlsContexts implements Supplier<SslContext> {
         try {
             return GrpcSslContexts.configure(builder, SslProvider.JDK).build();
         } catch (SSLException e) {
-            throw new IllegalStateException("TLS cannot be used: " + e.getMessage(), e);
+            throw new IllegalStateException("Cannot initialize TLS: " + e.getMessage(), e);
         }
     }
 }

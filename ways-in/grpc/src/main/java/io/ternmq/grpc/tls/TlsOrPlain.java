@@ -21,12 +21,11 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets each client choose: one whose first byte begins a TLS handshake gets TLS, any other plain text. gRPC's public
- * interface knows only one of both a port; so this stands on the three classes that it names {@code Internal…} and that other
- * servers build on, too.
+ * Serves TLS and plaintext on one port, chosen by the client's first byte. gRPC's public API allows only one of them
+ * per port, so this uses three {@code Internal…} classes that other servers rely on too.
  */
 public final class TlsOrPlain implements InternalProtocolNegotiator.ProtocolNegotiator {
-    /** What the first byte of a TLS record says about its content. */
+    /** The content type (first byte) of a TLS handshake record. */
     private static final int TLS_HANDSHAKE = 22;
 
     private final Supplier<SslContext> context;
@@ -39,10 +38,12 @@ public final class TlsOrPlain implements InternalProtocolNegotiator.ProtocolNego
     private InternalProtocolNegotiator.@Nullable ProtocolNegotiator tls;
 
     /**
-     * @param context asked for by each client that wants TLS
-     * @param isTlsRequired whether others are turned away
-     * @param aside runs what takes a moment, and no event loop should do
-     * @param arrival tells what the calls of a new connection know about it
+     * Creates the negotiator.
+     *
+     * @param context supplies the context for each TLS connection
+     * @param isTlsRequired whether plaintext connections are closed
+     * @param aside runs slow work off the event loops
+     * @param arrival creates the attributes of a new connection
      */
     public TlsOrPlain(
             Supplier<SslContext> context,
@@ -84,8 +85,8 @@ public final class TlsOrPlain implements InternalProtocolNegotiator.ProtocolNego
         return known;
     }
 
-    /** Waits for the first byte, and gives way to who understands it. */
-    @SuppressWarnings("FutureReturnValueIgnored") // that it was closed, its client sees
+    /** Waits for the first byte, then replaces itself with the TLS or plaintext handler. */
+    @SuppressWarnings("FutureReturnValueIgnored") // Nothing depends on the result of closing.
     private final class FirstByte extends ByteToMessageDecoder {
         private final GrpcHttp2ConnectionHandler grpcHandler;
         private ProtocolNegotiationEvent begun = InternalProtocolNegotiationEvent.getDefault();

@@ -1,4 +1,4 @@
-/** TLS and plain text on one port, and a certificate for those who have none. Start at {@link io.ternmq.grpc.tls.TlsOrPlain}. */
+/** TLS and plaintext on the same gRPC port. Start at {@link io.ternmq.grpc.tls.TlsOrPlain}. */
 @NullMarked
 package io.ternmq.grpc.tls;
 

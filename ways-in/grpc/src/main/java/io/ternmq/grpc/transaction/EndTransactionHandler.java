@@ -12,16 +12,14 @@ import io.ternmq.grpc.call.CallRefused;
 import io.ternmq.grpc.convert.NameRules;
 import io.ternmq.grpc.convert.TransactionId;
 
-/** Ends a transaction as its producer says. Any event loop. */
+/** Commits or rolls back a transaction. Callable from any event loop. */
 public final class EndTransactionHandler {
     private final Sending sending;
 
-    /** @param sending has taken the half messages */
     public EndTransactionHandler(Sending sending) {
         this.sending = sending;
     }
 
-    /** Answers once it is decided. */
     public void end(Call<EndTransactionResponse> call, EndTransactionRequest request) {
         String topic = NameRules.topic(request.getTopic());
         if (request.getTransactionId().isBlank()) {
@@ -32,12 +30,12 @@ public final class EndTransactionHandler {
             throw new CallRefused(
                     Code.INVALID_TRANSACTION_ID,
                     "transaction id: '" + request.getTransactionId()
-                            + "' (expected: one that a send was answered with)");
+                            + "' (expected: an id from a send response)");
         }
         switch (request.getResolution()) {
             case COMMIT -> end(call, id, topic, Verdict.COMMIT);
             case ROLLBACK -> end(call, id, topic, Verdict.ROLL_BACK);
-            default -> call.succeed(); // the producer will be asked
+            default -> call.succeed(); // A transaction check will follow.
         }
     }
 

@@ -11,7 +11,7 @@ import io.ternmq.grpc.convert.TransactionId;
 import io.ternmq.protocol.message.MessageRecord;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** Asks producers that are connected by gRPC about their transactions. */
+/** Sends transaction checks to gRPC producers. */
 public final class OrphanCourier implements QuestionCourier {
     @Override
     public boolean reaches(Connection producer) {
@@ -20,7 +20,7 @@ public final class OrphanCourier implements QuestionCourier {
 
     @Override
     public boolean hasRoom(Connection producer) {
-        return true; // a stream that is not read is passed over when it comes to writing
+        return true; // An unwritable stream is skipped at write time.
     }
 
     @Override

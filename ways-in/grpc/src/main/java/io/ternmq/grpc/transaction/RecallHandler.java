@@ -9,16 +9,14 @@ import io.ternmq.grpc.call.CallAnswer;
 import io.ternmq.grpc.call.Statuses;
 import io.ternmq.grpc.convert.NameRules;
 
-/** Takes a timed message back. */
+/** Recalls a scheduled message. */
 public final class RecallHandler {
     private final Recalls recalls;
 
-    /** @param brokerName the broker that has the timers, as clients know it */
     public RecallHandler(Broker broker, String brokerName) {
         this.recalls = new Recalls(broker, brokerName);
     }
 
-    /** Answers once it is known what became of it. */
     public void recall(Call<RecallMessageResponse> call, RecallMessageRequest request) {
         recalls.recall(
                 call,

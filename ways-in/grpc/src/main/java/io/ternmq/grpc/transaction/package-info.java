@@ -1,4 +1,4 @@
-/** What producers say about their transactions, how they are asked, and timed messages taken back. */
+/** Ending transactions, transaction checks and the recall of scheduled messages. */
 @NullMarked
 package io.ternmq.grpc.transaction;
 

@@ -20,7 +20,7 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** What is wrong, by which rules it is found, and who is told. */
+/** REST resource for active alerts, alert rules, notification channels and silences. */
 public final class AlertResource {
     private static final String ALERTS = Call.BASE + "/alerts";
     private static final String RULE = ALERTS + "/rules/{rule}";
@@ -29,19 +29,15 @@ public final class AlertResource {
 
     private final Alerts alerts;
 
-    /** @param alerts finds and tells */
     public AlertResource(Alerts alerts) {
         this.alerts = alerts;
     }
 
     /**
-     * Something that is wrong.
+     * An active alert.
      *
-     * @param rule that found it
      * @param subject the group, topic or schedule, or "server"
-     * @param since when it began
-     * @param text what it is
-     * @param silenced whether nobody is told for now
+     * @param silenced whether notifications are currently suppressed
      */
     public record AlertJson(String rule, String subject, Instant since, String text, boolean silenced) {
         static AlertJson of(AlertView view) {
@@ -55,17 +51,16 @@ public final class AlertResource {
     }
 
     /**
-     * A rule. When it is put, what is not given has its default.
+     * An alert rule. On PUT, omitted properties get their defaults.
      *
-     * @param name names it; not read, as the path has it
-     * @param watch what it looks at
-     * @param above what is higher is wrong
-     * @param of only such groups, topics or schedules, as in ["billing*"]
-     * @param except not these
-     * @param lasting how long it must be wrong before people are told, such as 5m
-     * @param repeat after which time they are told again, such as 4h
-     * @param channels who is told; all channels when it is empty
-     * @param enabled whether it is looked at
+     * @param name ignored on PUT, where the path has the name
+     * @param watch the metric
+     * @param above the threshold
+     * @param of name patterns of the groups, topics or schedules to include, such as ["billing*"]
+     * @param except name patterns to exclude
+     * @param lasting how long the threshold must be exceeded before the alert fires, such as 5m
+     * @param repeat the repeat interval of notifications, such as 4h
+     * @param channels the channels to notify; empty for all
      */
     public record RuleJson(
             @Nullable String name,
@@ -93,7 +88,7 @@ public final class AlertResource {
         AlertRule rule(String givenName) {
             if (watch == null) {
                 throw new ProblemException(
-                        Problem.wrongValue("watch", "missing", "what to look at, such as no-consumer"));
+                        Problem.wrongValue("watch", "missing", "a metric such as no-consumer"));
             }
             return new AlertRule(
                     givenName,
@@ -108,21 +103,15 @@ public final class AlertResource {
         }
     }
 
-    /**
-     * What became of a test message.
-     *
-     * @param delivered whether the service took it
-     * @param problem why not
-     */
+    /** The result of a test notification. */
     public record TestResult(boolean delivered, @Nullable String problem) {}
 
     /**
-     * For how long nobody is told.
+     * A request to silence alerts.
      *
-     * @param rule of rules with such a name, as in far-*; all when it is not given
-     * @param subject about such groups, topics or schedules; all when it is not given
-     * @param lasting for how long, such as 2h
-     * @param reason why, for people
+     * @param rule a rule name pattern such as far-*; all rules if absent
+     * @param subject a group, topic or schedule name pattern; all if absent
+     * @param lasting the duration, such as 2h
      */
     public record SilenceBody(
             @Nullable String rule,
@@ -130,15 +119,7 @@ public final class AlertResource {
             @Nullable String lasting,
             @Nullable String reason) {}
 
-    /**
-     * Nobody is told for a time.
-     *
-     * @param id names it
-     * @param rule of rules with such a name
-     * @param subject about such groups, topics or schedules
-     * @param until when it ends
-     * @param reason why, for people
-     */
+    /** An active silence, which suppresses notifications for matching rules and subjects. */
     public record SilenceJson(String id, String rule, String subject, Instant until, String reason) {
         static SilenceJson of(Silence silence) {
             return new SilenceJson(
@@ -150,14 +131,13 @@ public final class AlertResource {
         }
     }
 
-    /** @return what callers can do */
     public List<Operation> operations() {
         return List.of(
                 Operation.get(
                                 ALERTS + "/reading",
-                                "Says what alert rules look at, as this server measures it of itself.")
+                                "Returns this server's current sample of the metrics that alert rules evaluate.")
                         .answers(Shape.of(Reading.class), call -> call.answer(alerts::reading)),
-                Operation.get(ALERTS, "Lists what is wrong, the oldest first.")
+                Operation.get(ALERTS, "Lists active alerts, oldest first.")
                         .answers(
                                 Shape.list(AlertJson.class),
                                 call -> call.json(Map.of(
@@ -165,7 +145,7 @@ public final class AlertResource {
                                         alerts.list().stream()
                                                 .map(AlertJson::of)
                                                 .toList()))),
-                Operation.get(ALERTS + "/rules", "Lists the rules by which alerts are found, the usual ones included.")
+                Operation.get(ALERTS + "/rules", "Lists alert rules, including the built-in ones.")
                         .answers(
                                 Shape.list(RuleJson.class),
                                 call -> call.json(Map.of(
@@ -177,19 +157,19 @@ public final class AlertResource {
                         .answers(
                                 Shape.of(RuleJson.class),
                                 call -> call.json(RuleJson.of(alerts.rule(call.path("rule"))))),
-                Operation.put(RULE, "Makes or replaces a rule.")
+                Operation.put(RULE, "Creates or replaces a rule.")
                         .takes(RuleJson.class)
                         .noted("alert rule set", "rule")
                         .answers(Shape.of(RuleJson.class), call -> {
                             AlertRule rule = call.body(RuleJson.class).rule(call.path("rule"));
                             call.answer(desk -> RuleJson.of(alerts.putRule(rule)));
                         }),
-                Operation.delete(RULE, "Deletes a rule; one of the usual rules becomes as it was at first.")
+                Operation.delete(RULE, "Deletes a rule; a built-in rule is reset to its defaults.")
                         .noted("alert rule delete", "rule")
                         .answers(
                                 Shape.of(RuleJson.class),
                                 call -> call.answer(desk -> RuleJson.of(alerts.deleteRule(call.path("rule"))))),
-                Operation.get(ALERTS + "/channels", "Lists the ways to people. Their secrets are not shown.")
+                Operation.get(ALERTS + "/channels", "Lists notification channels, without their secrets.")
                         .answers(
                                 Shape.list(ChannelJson.class),
                                 call -> call.json(Map.of(
@@ -203,7 +183,7 @@ public final class AlertResource {
                                 call -> call.json(ChannelJson.of(alerts.channel(call.path("channel"))))),
                 Operation.put(
                                 CHANNEL,
-                                "Makes or replaces a channel: webhook, e-mail, DingTalk, Feishu, WeCom or Slack.")
+                                "Creates or replaces a channel: webhook, e-mail, DingTalk, Feishu, WeCom or Slack.")
                         .takes(ChannelBody.class)
                         .notedWithoutDetails("alert channel set", "channel")
                         .answers(Shape.of(ChannelJson.class), this::putChannel),
@@ -213,14 +193,14 @@ public final class AlertResource {
                                 Shape.of(ChannelJson.class),
                                 call -> call.answer(
                                         desk -> ChannelJson.of(alerts.deleteChannel(call.path("channel"))))),
-                Operation.post(CHANNEL + "/test", "Sends a test message, and tells what the service said.")
+                Operation.post(CHANNEL + "/test", "Sends a test notification and returns the result.")
                         .answers(
                                 Shape.of(TestResult.class),
                                 call -> call.then(
                                         alerts.test(call.path("channel")),
                                         problem -> call.json(new TestResult(
                                                 problem.isEmpty(), problem.isEmpty() ? null : problem)))),
-                Operation.get(ALERTS + "/silences", "Lists the alerts that nobody is told of for a time.")
+                Operation.get(ALERTS + "/silences", "Lists active silences.")
                         .answers(
                                 Shape.list(SilenceJson.class),
                                 call -> call.json(Map.of(
@@ -228,7 +208,7 @@ public final class AlertResource {
                                         alerts.silences().stream()
                                                 .map(SilenceJson::of)
                                                 .toList()))),
-                Operation.post(ALERTS + "/silences", "Has nobody told of some alerts for a time.")
+                Operation.post(ALERTS + "/silences", "Silences matching alerts for a period.")
                         .takes(SilenceBody.class)
                         .noted("alert silence", "")
                         .answers(Shape.of(SilenceJson.class), this::silence),

@@ -16,9 +16,12 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** What a person should look at: groups that nobody consumes for or that are far behind, dead letters, undecided transactions, the server. */
+/**
+ * REST resource for issues that need an operator's attention: groups with no consumers or high lag, dead letters,
+ * pending transactions and server health.
+ */
 public final class AttentionResource {
-    /** So many things are told, the worst first. */
+    /** Maximum number of issues returned, most severe first. */
     static final int ITEMS_MAX = 20;
 
     private static final long NOBODY_MS_MIN = 60_000;
@@ -28,43 +31,38 @@ public final class AttentionResource {
 
     private final HealthResource health;
 
-    /** @param health knows how the server itself is */
     public AttentionResource(HealthResource health) {
         this.health = health;
     }
 
-    /** What it is about. */
     public enum Kind {
-        /** A group is behind, and none of its members is connected. */
+        /** The group has lag and no connected members. */
         NOBODY_CONSUMES,
-        /** A group is behind, although members are connected. */
+        /** The group has lag although members are connected. */
         BEHIND,
-        /** A group has dead letters that were not sent again. */
+        /** The group has dead letters that were not redriven. */
         DEAD_LETTERS,
-        /** Transactions that their producers do not decide. */
+        /** Transactions that their producers have neither committed nor rolled back. */
         UNDECIDED,
-        /** The server is not well. */
+        /** The server is unhealthy. */
         SERVER
     }
 
-    /** How much it matters. */
     public enum Severity {
-        /** Work stands still. */
+        /** Processing has stopped. */
         BAD,
-        /** Something goes wrong. */
+        /** Processing continues, but something is failing. */
         WARN
     }
 
     /**
-     * A thing to look at.
+     * An issue.
      *
-     * @param kind what it is about
-     * @param severity how much it matters
-     * @param group whose; null for the server
-     * @param topic on which the group waits longest; null for other kinds
-     * @param messages how many it is about
-     * @param seconds how long the oldest has waited; 0 where that says nothing
-     * @param detail why, where somebody said so
+     * @param group null for server issues
+     * @param topic the topic on which the group has waited longest; null for other kinds
+     * @param messages the number of affected messages
+     * @param seconds the age of the oldest affected message; 0 if not applicable
+     * @param detail the reason, if known
      */
     public record Attention(
             Kind kind,
@@ -75,11 +73,10 @@ public final class AttentionResource {
             long seconds,
             @Nullable String detail) {}
 
-    /** @return what callers can do */
     public List<Operation> operations() {
         return List.of(Operation.get(
                         Call.BASE + "/attention",
-                        "Lists what a person should look at, the worst first; 20 things at most.")
+                        "Lists up to 20 issues that need attention, most severe first.")
                 .answers(Shape.list(Attention.class), call -> call.answerList(this::list)));
     }
 
@@ -108,7 +105,7 @@ public final class AttentionResource {
                 .toList();
     }
 
-    /** One thing for each group, with the topic on which it waits longest. */
+    /** Returns one issue per lagging group, with the topic on which it has waited longest. */
     private static List<Attention> behind(Desk desk) {
         Map<String, Backlog.Lag> longest = new HashMap<>();
         Map<String, Long> messages = new HashMap<>();
@@ -149,7 +146,7 @@ public final class AttentionResource {
                 .toList();
     }
 
-    /** @return why the newest one failed; null when its consumer did not say */
+    /** Returns the failure reason of the newest dead letter; null if the consumer gave none. */
     private static @Nullable String reason(Desk desk, DeadLetters.Summary group) {
         return desk
                 .deadLetters()

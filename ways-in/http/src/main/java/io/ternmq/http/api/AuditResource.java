@@ -13,28 +13,26 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/** Who did what when, by whichever way. */
+/** REST resource for the audit log, which covers all protocols. */
 public final class AuditResource {
     private static final Parameter<String> TEXT =
-            Parameter.text("text", "Only lines that contain it, such as a group.");
+            Parameter.text("text", "Only entries that contain this text, such as a group name.");
     private static final TypeReference<LinkedHashMap<String, Object>> MEMBERS = new TypeReference<>() {};
 
     private AuditResource() {}
 
     /**
-     * Something that somebody did.
+     * An audit log entry.
      *
-     * @param time when
-     * @param who did it: a user's name, as his machine or he himself says
-     * @param action what, such as {@code group reset}
-     * @param subject the topic or group that it was about
-     * @param details what else there is to say: from where, with which outcome
+     * @param who the user name, authenticated or as reported by the client
+     * @param action such as {@code group reset}
+     * @param subject the affected topic or group
+     * @param details further fields, such as origin and outcome
      */
     public record Deed(Instant time, String who, String action, String subject, Map<String, Object> details) {}
 
-    /** @return what callers can do */
     public static List<Operation> operations() {
-        return List.of(Operation.get(Call.BASE + "/audit", "Lists who did what when, the newest first.")
+        return List.of(Operation.get(Call.BASE + "/audit", "Lists audit log entries, newest first.")
                 .with(TEXT, Call.CURSOR, Call.LIMIT)
                 .answers(Shape.page(Deed.class), call -> {
                     String text = call.get(TEXT);

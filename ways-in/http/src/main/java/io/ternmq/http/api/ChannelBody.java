@@ -12,21 +12,15 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A channel as it is set. Of a channel that there is already, url and secret stay as they are when they are not given; the secret only
- * where the address stays, too.
+ * A request to create or update a notification channel. For an existing channel, an omitted url or secret is kept; the
+ * secret only if the address is unchanged too.
  *
- * @param name names it in a document of definitions; elsewhere the path does
- * @param kind the service
- * @param url the address that the service gave you; none for e-mail
- * @param secret what DingTalk and Feishu sign with, the password of a mail server, or the bearer token of a webhook; empty for none
- * @param keyword begins each message, for robots that ask for one
- * @param enabled whether it is used
- * @param host of the mail server
- * @param port of the mail server; 587 when it is not given
- * @param security of the way there; starttls when it is not given
- * @param user who logs in there
- * @param from the sender's address
- * @param to the receivers' addresses
+ * @param name used in a definitions document; otherwise the path has the name
+ * @param url the webhook URL; none for e-mail
+ * @param secret the DingTalk or Feishu signing key, the mail password, or a webhook's bearer token; empty for none
+ * @param keyword a prefix for each message, for bots that require one
+ * @param port the mail server's port; 587 by default
+ * @param security starttls by default
  */
 public record ChannelBody(
         @Nullable String name,
@@ -43,7 +37,7 @@ public record ChannelBody(
         @Nullable List<String> to) {
     private static final int MAIL_PORT = 587;
 
-    /** Without its secrets: where there is no such channel it has to be given them. */
+    /** Omits the secrets, so they must be supplied when the channel does not exist on the importing server. */
     static ChannelBody of(ChannelView view) {
         ChannelJson json = ChannelJson.of(view);
         return new ChannelBody(
@@ -79,7 +73,7 @@ public record ChannelBody(
                 givenName, kind, address, newSecret, given(keyword), mail, Objects.requireNonNullElse(enabled, true));
     }
 
-    /** A password is not shown to another server than it was given for. */
+    /** A stored password is never sent to a different mail server than the one it was set for. */
     private static boolean isSameServer(@Nullable MailServer mail, @Nullable MailServer known) {
         if (mail == null || known == null) {
             return true;

@@ -10,22 +10,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A channel as it is shown: without its secrets.
+ * A notification channel in responses, without its secrets.
  *
- * @param name names it
- * @param kind the service
- * @param url the beginning of its address; the rest may be a key
- * @param hasSecret whether it has one
- * @param keyword begins each message
- * @param enabled whether it is used
- * @param host of the mail server
- * @param port of the mail server
- * @param security of the way there
- * @param user who logs in there
- * @param from the sender's address
- * @param to the receivers' addresses
- * @param toldAt when it was told something last, since the server started
- * @param problem why the latest message could not be delivered
+ * @param url only the start of the URL, because the rest may be a key
+ * @param toldAt the time of the last notification since the server started
+ * @param problem why the last notification failed
  */
 public record ChannelJson(
         String name,

@@ -13,7 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The nodes of the server's cluster, and whether producers are offered its topics. */
+/** REST resource for cluster nodes and for draining the server. */
 public final class ClusterResource {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterResource.class);
     private static final String NODES = Call.BASE + "/cluster/nodes";
@@ -22,45 +22,42 @@ public final class ClusterResource {
 
     private final Broker broker;
 
-    /** @param broker knows its cluster */
     public ClusterResource(Broker broker) {
         this.broker = broker;
     }
 
     /**
-     * Whether producers are offered topics.
+     * Whether topics are advertised to producers.
      *
-     * @param offered false while the server is drained: RocketMQ's producers look for another one, and consumers go on
+     * @param offered false while the server is drained: RocketMQ producers switch to another broker, and consumers
+     *     continue
      */
     public record Writes(boolean offered) {}
 
-    /** @return what callers can do */
     public List<Operation> operations() {
         return List.of(
-                Operation.get(NODES, "Lists the nodes of the cluster; none where the server is on its own.")
+                Operation.get(NODES, "Lists the cluster's nodes; empty for a standalone server.")
                         .answers(
                                 Shape.list(Cluster.Node.class),
                                 call -> call.then(
                                         broker.cluster().nodes(), nodes -> call.json(Map.of("items", nodes)))),
                 Operation.post(
                                 NODE + "/lead",
-                                "Has another node lead. The answer comes before it does, since all connections end"
-                                        + " then; the list of nodes tells when it leads.")
+                                "Transfers leadership to a node. Responds before the transfer, which closes all " + "connections; poll the node list to see the new leader.")
                         .noted("cluster transfer", "node")
                         .answers(Shape.of(Cluster.Node.class), this::lead),
-                Operation.delete(NODE, "Takes a node out of the cluster that is gone for good. Stop it before.")
+                Operation.delete(NODE, "Removes a node from the cluster permanently. Stop the node first.")
                         .noted("cluster remove", "node")
                         .answers(
                                 Shape.NOTHING,
                                 call -> call.then(broker.cluster().remove(call.path("node")), done -> call.done())),
-                Operation.get(WRITES, "Says whether producers are offered the server's topics.")
+                Operation.get(WRITES, "Returns whether the server's topics are advertised to producers.")
                         .answers(
                                 Shape.of(Writes.class),
                                 call -> call.json(new Writes(broker.writes().isOpen()))),
                 Operation.put(
                                 WRITES,
-                                "Takes all topics from RocketMQ's producers, within 30 seconds, so that the server runs"
-                                        + " dry, or offers them again. A restart offers them, too.")
+                                "Drains the server by withdrawing all topics from RocketMQ producers within 30 seconds, " + "or advertises them again. A restart also advertises them.")
                         .takes(Writes.class)
                         .noted("server writes", "")
                         .answers(Shape.of(Writes.class), this::write));
@@ -75,7 +72,7 @@ public final class ClusterResource {
                     .orElseThrow(() -> new ProblemException(Problem.wrongValue(
                             "node",
                             address,
-                            "one that answers, of "
+                            "a reachable node of "
                                     + nodes.stream().map(Cluster.Node::address).toList())));
             if (!node.role().equals("leader")) {
                 call.whenEnded(() -> handOver(address));
@@ -87,7 +84,7 @@ public final class ClusterResource {
     private void handOver(String address) {
         CompletableFuture<Void> unused = broker.cluster().handOver(address).whenComplete((done, failure) -> {
             if (failure != null) {
-                LOG.warn("{} was to lead, and does not: {}", address, failure.getMessage());
+                LOG.warn("Leadership transfer to {} failed: {}", address, failure.getMessage());
             }
         });
     }

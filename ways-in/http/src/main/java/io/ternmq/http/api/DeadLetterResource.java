@@ -19,20 +19,20 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Messages that groups could not consume, and the jobs that send many of them again. */
+/** REST resource for dead letters and the jobs that redrive them in bulk. */
 public final class DeadLetterResource {
     private static final String OF_GROUP = Call.BASE + "/groups/{group}/dead-letters";
     private static final int RATE_DEFAULT = 100;
 
-    /** The most ids that one redrive request may name. */
+    /** Maximum number of ids in one redrive request. */
     public static final int IDS_MAX = 1_000;
 
     private static final Parameter<MessageResource.Order> ORDER =
-            Parameter.oneOf("order", MessageResource.Order.class, "Which come first; the newest when it is not given.");
+            Parameter.oneOf("order", MessageResource.Order.class, "The sort order; newest first by default.");
     private static final Parameter<String> GROUP = Parameter.text("group", "Only dead letters of this group.");
     private static final Parameter<String> TAG = Parameter.text("tag", "Only messages that have this tag.");
     private static final Parameter<String> SQL =
-            Parameter.text("sql", "Only messages whose properties meet this SQL92 expression.");
+            Parameter.text("sql", "Only messages whose properties match this SQL92 expression.");
     private static final Parameter<String> TEXT =
             Parameter.text("text", "Only messages whose body contains this text.");
 
@@ -43,11 +43,7 @@ public final class DeadLetterResource {
     /**
      * A dead letter.
      *
-     * @param message as it is kept
-     * @param originTopic where it came from
-     * @param group whose it is
-     * @param reason why it failed the last time, as its consumer's client says
-     * @param redriven whether it was sent again
+     * @param reason the last failure, as reported by the consumer's client
      */
     public record DeadLetterJson(
             MessageJson message,
@@ -66,12 +62,9 @@ public final class DeadLetterResource {
     }
 
     /**
-     * What is changed of a message that is sent again; what is not given stays.
+     * Changes to a message that is resent; omitted properties stay unchanged.
      *
-     * @param topic another topic than it came from
-     * @param body another body
-     * @param encoding what that body is
-     * @param properties more, by name; an empty value takes one away
+     * @param properties properties to set; an empty value removes one
      */
     public record EditBody(
             @Nullable String topic,
@@ -86,32 +79,31 @@ public final class DeadLetterResource {
     }
 
     /**
-     * How they are sent again.
+     * Options of a bulk redrive.
      *
-     * @param perSecond so many at most; 100 when it is not given
-     * @param ids of these only, in this order; all that were not sent again yet when it is not given
+     * @param perSecond the rate limit; 100 by default
+     * @param ids the dead letters to redrive, in this order; by default all that were not redriven yet
      */
     public record RedriveBody(
             @Nullable Integer perSecond, @Nullable List<String> ids) {
         static final RedriveBody DEFAULT = new RedriveBody(null, null);
     }
 
-    /** @return what callers can do */
     public static List<Operation> operations() {
         return List.of(
-                Operation.get(Call.BASE + "/dead-letters", "Lists the groups that have dead letters, with how many.")
+                Operation.get(Call.BASE + "/dead-letters", "Lists the groups that have dead letters, with counts.")
                         .answers(
                                 Shape.list(DeadLetters.Summary.class),
                                 call -> call.answerList(
                                         desk -> desk.deadLetters().summaries())),
                 Operation.get(
                                 Call.BASE + "/dead-letters/messages",
-                                "Looks through the dead letters of all groups, the newest first.")
+                                "Browses the dead letters of all groups, newest first.")
                         .with(GROUP, TAG, SQL, TEXT, MessageResource.ENCODING, Call.CURSOR, Call.LIMIT)
                         .answers(Shape.page(DeadLetterJson.class), DeadLetterResource::search),
                 Operation.get(
                                 Call.BASE + "/dead-letters/export",
-                                "Writes the dead letters of all groups, or of one, into a file, the newest first.")
+                                "Exports the dead letters of all groups or of one group to a file, newest first.")
                         .with(GROUP, TAG, SQL, TEXT, Export.FORMAT, Export.COUNT_MAX)
                         .answers(Export.SHAPE, call -> {
                             String group = call.get(GROUP);
@@ -128,7 +120,7 @@ public final class DeadLetterResource {
                                                     .map(DeadLetters.DeadLetter::message))
                                     .start("dead-letters");
                         }),
-                Operation.get(OF_GROUP, "Looks through the dead letters of a group.")
+                Operation.get(OF_GROUP, "Browses the dead letters of a group.")
                         .with(
                                 ORDER,
                                 TAG,
@@ -144,15 +136,13 @@ public final class DeadLetterResource {
                         .answers(Shape.of(DeadLetterJson.class), DeadLetterResource::get),
                 Operation.post(
                                 OF_GROUP + "/{id}/redrive",
-                                "Sends a dead letter to the topic that it came from again, with the changes that the"
-                                        + " request names.")
+                                "Redrives a dead letter to its original topic, with optional changes.")
                         .takes(EditBody.class)
                         .noted("dlq redrive", "group")
                         .answers(Shape.of(DeadLetterJson.class), DeadLetterResource::redrive),
                 Operation.post(
                                 OF_GROUP + "/redrive",
-                                "Begins to send dead letters of a group again: some, or all that were not yet. The"
-                                        + " answer is a job, which tells how far it has come.")
+                                "Starts redriving a group's dead letters: the given ones, or all that were not redriven " + "yet. Returns a job that reports progress.")
                         .takes(RedriveBody.class)
                         .noted("dlq redrive", "group")
                         .answers(Shape.of(Jobs.Job.class), DeadLetterResource::redriveAll),
@@ -161,21 +151,21 @@ public final class DeadLetterResource {
                         .answers(
                                 Shape.of(DeadLetters.Summary.class),
                                 call -> call.answer(desk -> desk.deadLetters().purge(call.path("group")))),
-                Operation.get(Call.BASE + "/jobs", "Lists the jobs that run or ended lately.")
+                Operation.get(Call.BASE + "/jobs", "Lists running and recently finished jobs.")
                         .answers(
                                 Shape.list(Jobs.Job.class),
                                 call -> call.answerList(desk -> desk.jobs().list())),
-                Operation.get(Call.BASE + "/jobs/{job}", "Shows how far a job has come.")
+                Operation.get(Call.BASE + "/jobs/{job}", "Shows a job's progress.")
                         .answers(Shape.of(Jobs.Job.class), call -> {
                             long id = JOB.parse(call.path("job"));
                             call.answer(desk -> desk.jobs().get(id));
                         }),
-                Operation.get(Call.BASE + "/jobs/{job}/outcomes", "Lists what became of each step, the first 1,000.")
+                Operation.get(Call.BASE + "/jobs/{job}/outcomes", "Lists the outcomes of a job's first 1,000 steps.")
                         .answers(Shape.list(Jobs.StepOutcome.class), call -> {
                             long id = JOB.parse(call.path("job"));
                             call.answerList(desk -> desk.jobs().outcomes(id));
                         }),
-                Operation.delete(Call.BASE + "/jobs/{job}", "Stops a job. What it did stays done.")
+                Operation.delete(Call.BASE + "/jobs/{job}", "Stops a job. Completed steps are not undone.")
                         .noted("job stop", "job")
                         .answers(Shape.of(Jobs.Job.class), call -> {
                             long id = JOB.parse(call.path("job"));
@@ -230,7 +220,7 @@ public final class DeadLetterResource {
         int perSecond = Objects.requireNonNullElse(asked.perSecond, RATE_DEFAULT);
         List<String> ids = asked.ids;
         if (ids != null && (ids.isEmpty() || ids.size() > IDS_MAX)) {
-            throw new ProblemException(Problem.wrongValue("ids", ids.size() + " of them", "1.." + IDS_MAX));
+            throw new ProblemException(Problem.wrongValue("ids", ids.size() + " ids", "1.." + IDS_MAX));
         }
         call.ask(
                 desk -> ids == null

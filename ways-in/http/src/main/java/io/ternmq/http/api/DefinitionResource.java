@@ -22,31 +22,23 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Topics, groups, schedules and alerts as one file, to be kept, compared, and read in by another server. */
+/** REST resource that exports and imports topics, groups, schedules and alerts as one document. */
 public final class DefinitionResource {
     private static final String DEFINITIONS = Call.BASE + "/definitions";
 
     private final Schedules schedules;
     private final Alerts alerts;
 
-    /**
-     * @param schedules what is sent when
-     * @param alerts who is told of what
-     */
     public DefinitionResource(Schedules schedules, Alerts alerts) {
         this.schedules = schedules;
         this.alerts = alerts;
     }
 
     /**
-     * Everything that applications and operators have defined.
+     * The definitions document; each list is sorted by name.
      *
-     * @param version of this form; 1
-     * @param topics by name
-     * @param groups by name
-     * @param schedules by name
-     * @param alertChannels by name, without their secrets
-     * @param alertRules by name
+     * @param version the format version, 1
+     * @param alertChannels without their secrets
      */
     public record Document(
             @Nullable Integer version,
@@ -57,26 +49,20 @@ public final class DefinitionResource {
             @Nullable List<RuleJson> alertRules) {}
 
     /**
-     * What a document has changed.
+     * The result of an import, as counts per kind.
      *
-     * @param topics how many it has
-     * @param groups how many it has
-     * @param schedules how many it has
-     * @param alertChannels how many were set
-     * @param alertRules how many were set
-     * @param skipped what was not set, and why: documents have no secrets
+     * @param skipped the entries that were not imported, with reasons; documents contain no secrets
      */
     public record Imported(
             int topics, int groups, int schedules, int alertChannels, int alertRules, List<String> skipped) {}
 
-    /** @return what callers can do */
     public List<Operation> operations() {
         return List.of(
                 Operation.get(
                                 DEFINITIONS,
                                 "Exports all topics, groups, schedules and alerts with their settings, without secrets.")
                         .answers(Shape.of(Document.class), call -> call.answer(this::export)),
-                Operation.post(DEFINITIONS, "Makes or changes what such a document has; all else stays as it is.")
+                Operation.post(DEFINITIONS, "Imports a definitions document: creates or updates its entries and leaves everything " + "else unchanged.")
                         .takes(Document.class)
                         .noted("definitions import", "")
                         .answers(Shape.of(Imported.class), call -> {
@@ -98,7 +84,7 @@ public final class DefinitionResource {
                 alerts.rules().stream().map(RuleJson::of).toList());
     }
 
-    /** What is wrong is found before anything is changed. */
+    /** Validates the document before changing anything. */
     Imported read(Desk desk, Document document) {
         List<Schedule> newSchedules = all(document.schedules).stream()
                 .map(schedule -> schedule.schedule(name(schedule.name())))
@@ -111,7 +97,7 @@ public final class DefinitionResource {
         for (ChannelBody body : all(document.alertChannels)) {
             String name = name(body.name());
             if (alerts.find(name) == null && body.kind() != ChannelKind.EMAIL) {
-                skipped.add("alert channel " + name + ": its address is a secret, so it has to be set by itself");
+                skipped.add("alert channel " + name + ": its address is a secret, so it must be set separately");
             } else {
                 channels.add(body.channel(name, alerts.find(name)));
             }

@@ -23,24 +23,23 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Tells browsers how the server is, as long as they listen: server-sent events, one stream for each browser. */
+/** Streams stats and new messages to browsers as server-sent events, one stream per browser. */
 public final class EventResource {
-    /** So many listen at most. */
     static final int STREAMS_MAX = 64;
 
     private static final String EVENT_STREAM = "text/event-stream";
     private static final long EVERY_MS = 1_000;
     private static final int FIGURES_EVERY = 2;
-    /** So many new messages are told at most each time; the others the next times. */
+    /** Maximum number of new messages per event; the rest follow in later events. */
     private static final int MESSAGES_MAX = 100;
 
     private static final int BODY_BYTES_MAX = 4 * 1024;
-    private static final Parameter<String> TOPIC = Parameter.text("topic", "Tells of this topic, too.");
-    private static final Parameter<String> GROUP = Parameter.text("group", "Tells of this group, too.");
-    private static final Parameter<String> TAIL = Parameter.text("tail", "Tells of new messages of this topic, too.");
+    private static final Parameter<String> TOPIC = Parameter.text("topic", "Also streams this topic's state.");
+    private static final Parameter<String> GROUP = Parameter.text("group", "Also streams this group's state.");
+    private static final Parameter<String> TAIL = Parameter.text("tail", "Also streams new messages of this topic.");
     private static final Parameter<String> TAG = Parameter.text("tag", "Only new messages that have this tag.");
     private static final Parameter<String> SQL =
-            Parameter.text("sql", "Only new messages whose properties meet this SQL92 expression.");
+            Parameter.text("sql", "Only new messages whose properties match this SQL92 expression.");
     private static final Parameter<String> TEXT =
             Parameter.text("text", "Only new messages whose body contains this text.");
 
@@ -49,18 +48,14 @@ public final class EventResource {
     private final ServerResource server;
     private final AtomicInteger streams = new AtomicInteger();
 
-    /** @param server says how much it does */
     public EventResource(ServerResource server) {
         this.server = server;
     }
 
-    /** @return what callers can do */
     public List<Operation> operations() {
         return List.of(Operation.get(
                         Call.BASE + "/events",
-                        "Streams events. Every two seconds 'stats' with what /api/v1/stats answers, and 'topic' and"
-                                + " 'group' with the topic and the group that are asked for. Every second 'messages'"
-                                + " with an array of those that have come; their bodies are cut at 4 KiB. The filters and encoding need tail.")
+                        "Streams events. Every two seconds: 'stats' with the response of /api/v1/stats, and " + "'topic' and 'group' for the requested topic and group. Every second: 'messages' with an " + "array of new messages, their bodies truncated to 4 KiB. The filters and encoding require" + " tail.")
                 .with(TOPIC, GROUP, TAIL, KEY, TAG, SQL, TEXT, MessageResource.ENCODING)
                 .answers(Shape.text(EVENT_STREAM), this::listen));
     }
@@ -77,15 +72,15 @@ public final class EventResource {
             call.problem(Problem.of(
                     429,
                     "busy",
-                    "Too many listen",
+                    "Too many event streams",
                     "streams: " + STREAMS_MAX + " are open (expected: fewer; close a page)"));
             return;
         }
         HttpServerResponse response = call.response();
         response.setChunked(true)
                 .putHeader("Content-Type", EVENT_STREAM)
-                .putHeader("X-Accel-Buffering", "no") // or nginx holds events back until its buffer is full
-                .putHeader("Content-Encoding", "identity"); // packed, an event would wait for the next one
+                .putHeader("X-Accel-Buffering", "no") // otherwise nginx holds events back until its buffer is full
+                .putHeader("Content-Encoding", "identity"); // compression would delay each event until the next one
         stream.tell();
         long timer = call.loop().owner().setPeriodic(EVERY_MS, tick -> stream.tell());
         call.whenEnded(() -> {
@@ -94,7 +89,7 @@ public final class EventResource {
         });
     }
 
-    /** What one browser is told. In the event loop of its connection. */
+    /** The event stream of one browser. Confined to the connection's event loop. */
     private final class Stream {
         private final Call call;
         private final @Nullable String topic;
@@ -124,7 +119,7 @@ public final class EventResource {
                             BODY_BYTES_MAX);
         }
 
-        /** A browser that takes nothing misses figures, and gets the next ones; it misses no messages. */
+        /** Sends the events that are due. A slow browser skips stats updates but never misses messages. */
         void tell() {
             if (call.response().closed() || call.response().writeQueueFull() || endIfUnauthorized()) {
                 return;
@@ -191,7 +186,7 @@ public final class EventResource {
             }
         }
 
-        /** @param path where the API has the same figures, with a name */
+        /** @param path the API path that returns the same data for a cluster; {@code name} fills its placeholder */
         private void tell(String event, String path, String name, Function<Desk, Object> figures) {
             ClusterReader cluster = call.cluster();
             if (cluster == null) {
@@ -201,7 +196,7 @@ public final class EventResource {
             }
         }
 
-        /** What cannot be told, since a topic was deleted for example, is an event, too. */
+        /** Reports a failure, such as a deleted topic, as an event. */
         private void tellProblem(Problem problem) {
             write("problem", problem);
         }
@@ -230,7 +225,10 @@ public final class EventResource {
             }
         }
 
-        /** Ends the stream with a problem event once its user has lost the right to it. Returns whether it has ended. */
+        /**
+         * Ends the stream with a problem event if the user is no longer authorized. Returns whether the stream has
+         * ended.
+         */
         private boolean endIfUnauthorized() {
             if (call.response().ended()) {
                 return true;

@@ -26,12 +26,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Writes messages into a file, page by page as fast as the caller takes them. In the event loop of its connection. */
+/** Streams messages as a file download, page by page at the client's pace. Runs on the connection's event loop. */
 final class Export {
     static final Parameter<Format> FORMAT =
             Parameter.oneOf("format", Format.class, "JSON Lines, or CSV for spreadsheets.");
     static final Parameter<Long> COUNT_MAX =
-            Parameter.count("max", "So many messages at most; all when it is not given.");
+            Parameter.count("max", "Maximum number of messages; all by default.");
 
     static final Shape SHAPE = Shape.text("application/jsonl", "text/csv");
 
@@ -40,10 +40,10 @@ final class Export {
     private static final int COLUMNS = 8;
     private static final String BROKER = "broker";
     private static final int PAGE = 500;
-    /** So spreadsheets read it as UTF-8. */
+    /** Makes spreadsheets read the file as UTF-8. */
     private static final String BYTE_ORDER_MARK = "\ufeff";
 
-    /** The wide forms count, too, where spreadsheets speak Chinese or Japanese. */
+    /** Includes the full-width forms, which start a formula in Chinese and Japanese spreadsheets. */
     private static final String FORMULA_STARTS = "=+-@\t\r\n\uff1d\uff0b\uff0d\uff20";
 
     private final Call call;
@@ -52,25 +52,23 @@ final class Export {
     private final Format format;
     private long left;
 
-    /** What the file is. */
     enum Format {
-        /** A JSON object a line. */
+        /** One JSON object per line. */
         JSON_LINES,
-        /** Comma-separated values. */
         CSV
     }
 
     /**
-     * Where the API lists the same messages for a whole cluster.
+     * The API operation that lists the same messages for a whole cluster.
      *
-     * @param path behind {@link Call#BASE}
-     * @param name in the place of its braces; empty for none
-     * @param parameters that count there as well
-     * @param more parameters that are always passed
+     * @param path relative to {@link Call#BASE}
+     * @param name the value of the path's placeholder; empty for none
+     * @param parameters the request parameters to forward
+     * @param more additional parameters that are always passed
      */
     record Listing(String path, String name, List<Parameter<?>> parameters, Map<String, String> more) {}
 
-    /** @param pages gives the messages of the broker, as the listing does for a cluster */
+    /** @param pages reads the local broker's messages; {@code listing} is the equivalent for a cluster */
     Export(Call call, Listing listing, BiFunction<Desk, Page.Request, Page<MessageView>> pages) {
         this.call = call;
         this.listing = listing;
@@ -79,7 +77,10 @@ final class Export {
         this.left = call.get(COUNT_MAX, Long.MAX_VALUE);
     }
 
-    /** Begins to answer with the file. The first page is there before the answer begins, so that it can still be a problem. */
+    /**
+     * Starts the download. The first page is read before the response starts, so that an error can still be returned
+     * as a problem.
+     */
     void start(String name) {
         next("", page -> {
             boolean isCsv = format == Format.CSV;
@@ -118,13 +119,13 @@ final class Export {
         call.then(cluster.get(listing.path, listing.name, query).thenApply(Export::page), then);
     }
 
-    /** A file that lacks a shard would look as if it were whole. */
+    /** Fails if a shard is missing, because the file would otherwise look complete. */
     private static Page<MessageJson> page(ObjectNode answer) {
         if (answer.has("missing")) {
             throw new ProblemException(Problem.of(
                     503,
                     "shard-silent",
-                    "A part of the cluster does not answer",
+                    "Part of the cluster is unreachable",
                     "missing: " + answer.get("missing") + "; try again in a moment"));
         }
         List<MessageJson> messages = new ArrayList<>();
@@ -136,7 +137,7 @@ final class Export {
         return new Page<>(messages, answer.has("next") ? answer.get("next").asText() : null);
     }
 
-    /** @param cursor with which the page was read */
+    /** @param cursor the cursor that the page was read with */
     private void write(String cursor, Page<MessageJson> page, String head) {
         HttpServerResponse response = call.response();
         if (response.closed() || response.ended()) {
@@ -184,7 +185,7 @@ final class Export {
                 .collect(Collectors.joining(","));
     }
 
-    /** @return the value as text, also for a spreadsheet that would take it for a formula */
+    /** Formats a CSV cell, escaping text that a spreadsheet would treat as a formula. */
     static String cell(@Nullable Object value) {
         String text = Objects.toString(value, "");
         String plain = text.isEmpty() || FORMULA_STARTS.indexOf(text.charAt(0)) < 0 ? text : "'" + text;

@@ -10,15 +10,18 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Gives a server that has nothing yet the topics, groups, schedules and alerts of a file, as {@code /api/v1/definitions} has them. */
+/**
+ * Seeds an empty server with the topics, groups, schedules and alerts of a file in the format of
+ * {@code /api/v1/definitions}.
+ */
 public final class FirstDefinitions {
     private FirstDefinitions() {}
 
     /**
-     * Reads the file in unless the server has a topic or a group of applications already.
+     * Imports the file unless the server already has an application topic or group.
      *
-     * @return whether it did
-     * @throws IllegalArgumentException when the file cannot be read, or has something wrong
+     * @return whether the file was imported
+     * @throws IllegalArgumentException if the file is unreadable or invalid
      */
     public static boolean read(Path file, Management management, Schedules schedules, Alerts alerts) {
         if (!management.askHere(desk -> desk.definitions().isEmpty())) {
@@ -31,7 +34,7 @@ public final class FirstDefinitions {
             DefinitionResource.Imported unused = management.askHere(desk -> definitions.read(desk, document));
             return true;
         } catch (IOException e) {
-            throw new IllegalArgumentException(file + ": " + e + " (expected: a file that can be read)", e);
+            throw new IllegalArgumentException(file + ": " + e + " (expected: a readable file)", e);
         } catch (ProblemException | RefusedException | IllegalArgumentException wrong) {
             throw new IllegalArgumentException(file + ": " + wrong.getMessage(), wrong);
         }

@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Paths that users of LiteMQ and GoMQ have in their scripts. New scripts use the others. */
+/** Compatibility routes for scripts written for LiteMQ and GoMQ. New scripts should use the regular API. */
 public final class FormerPaths {
     private static final String BROKER = Call.BASE + "/broker";
     private static final String NAME_SERVER = Call.BASE + "/nameserver";
@@ -30,29 +30,22 @@ public final class FormerPaths {
     private final ServerResource.Identity identity;
     private final SendResource sends;
 
-    /** @param server answers for the broker */
     public FormerPaths(ServerResource server, ServerResource.Identity identity, SendResource sends) {
         this.server = server;
         this.identity = identity;
         this.sends = sends;
     }
 
-    /**
-     * How many partitions a topic gets.
-     *
-     * @param partitions 8 when it is not given
-     */
+    /** The partition count of a new topic; 8 by default. */
     public record PartitionsBody(@Nullable Integer partitions) {
         static final PartitionsBody DEFAULT = new PartitionsBody(null);
     }
 
     /**
-     * A message as GoMQ takes it.
+     * A message in GoMQ's format.
      *
-     * @param topic its topic
-     * @param body its text
-     * @param qos of MQTT; every message is stored
-     * @param retain of MQTT; has no meaning here
+     * @param qos the MQTT QoS; ignored, since every message is stored
+     * @param retain the MQTT retain flag; ignored
      */
     public record PubBody(
             @Nullable String topic,
@@ -60,17 +53,16 @@ public final class FormerPaths {
             @Nullable Integer qos,
             @Nullable Integer retain) {}
 
-    /** @return what callers can do */
     public List<Operation> operations() {
         return List.of(
-                Operation.get(BROKER + "/info", "LiteMQ's path of /api/v1/server.")
+                Operation.get(BROKER + "/info", "LiteMQ alias of /api/v1/server.")
                         .answers(Shape.of(ServerResource.Identity.class), call -> call.json(identity)),
-                Operation.get(BROKER + "/stats", "LiteMQ's path of /api/v1/stats.")
+                Operation.get(BROKER + "/stats", "LiteMQ alias of /api/v1/stats.")
                         .answers(Shape.of(ServerResource.Stats.class), call -> call.answer(server::stats)),
-                Operation.get(BROKER + "/topics", "LiteMQ's path of /api/v1/topics.")
+                Operation.get(BROKER + "/topics", "LiteMQ alias of /api/v1/topics.")
                         .with(Call.CURSOR, Call.LIMIT)
                         .answers(Shape.page(TopicView.class), FormerPaths::topics),
-                Operation.post(BROKER + "/topics/{topic}", "Makes a topic, as LiteMQ does.")
+                Operation.post(BROKER + "/topics/{topic}", "Creates a topic, as LiteMQ does.")
                         .takes(PartitionsBody.class)
                         .noted("topic create", "topic")
                         .answers(Shape.of(TopicView.class), FormerPaths::create),
@@ -79,13 +71,13 @@ public final class FormerPaths {
                         .answers(
                                 Shape.of(TopicView.class),
                                 call -> call.answer(desk -> desk.topics().delete(call.path("topic")))),
-                Operation.get(NAME_SERVER + "/stats", "LiteMQ's path; the name service is part of the server.")
+                Operation.get(NAME_SERVER + "/stats", "LiteMQ alias of /api/v1/stats; the name server is built into the server.")
                         .answers(Shape.of(ServerResource.Stats.class), call -> call.answer(server::stats)),
-                Operation.get(NAME_SERVER + "/brokers", "Lists the brokers that clients are told of, as LiteMQ does.")
+                Operation.get(NAME_SERVER + "/brokers", "Lists the brokers advertised to clients, as LiteMQ does.")
                         .answers(
                                 Shape.list(ServerResource.Identity.class),
                                 call -> call.json(Map.of("items", List.of(identity)))),
-                Operation.get("/version", "Says the version, as GoMQ does.")
+                Operation.get("/version", "Returns the version, as GoMQ does.")
                         .answers(
                                 Shape.text("text/plain"),
                                 call -> call.text(200, "text/plain", identity.version() + "\n")),
@@ -123,7 +115,7 @@ public final class FormerPaths {
 
     private void publish(Call call) {
         PubBody body = call.body(PubBody.class);
-        if (body.topic == null || body.body == null || body.body.isNull()) { // which may be empty
+        if (body.topic == null || body.body == null || body.body.isNull()) { // an empty body is allowed
             throw new ProblemException(Problem.wrongValue("topic, body", "missing", "both"));
         }
         sends.send(call, body.topic, BodyText.bytes(body.body, null));

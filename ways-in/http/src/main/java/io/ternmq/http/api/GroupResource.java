@@ -20,14 +20,14 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Consumer groups: settings, progress, members, lanes, and where they go on. */
+/** REST resource for consumer groups: settings, offsets, members, lanes and offset resets. */
 public final class GroupResource {
     private static final String GROUPS = Call.BASE + "/groups";
     private static final String GROUP = GROUPS + "/{group}";
-    private static final Parameter<String> TEXT = Parameter.text("text", "Only groups whose names contain it.");
+    private static final Parameter<String> TEXT = Parameter.text("text", "Only groups whose names contain this text.");
 
     private static final Parameter<Groups.Sort> SORT =
-            Parameter.oneOf("sort", Groups.Sort.class, "Which come first; by name when it is not given.");
+            Parameter.oneOf("sort", Groups.Sort.class, "The sort order; by name by default.");
 
     private static final Parameter<String> ONLY_GROUP =
             Parameter.text("group", "Only consumers and producers of that group.");
@@ -37,14 +37,11 @@ public final class GroupResource {
     private GroupResource() {}
 
     /**
-     * What a group shall be; what is not given stays as it is.
+     * A request to create or update a group; omitted properties stay unchanged.
      *
-     * @param consumeEnabled whether its members get messages at all
-     * @param broadcastEnabled whether each of its members may get all messages
-     * @param ordered whether it is declared to consume in order
-     * @param retriesMax how often a failed message is given again before it becomes a dead letter
-     * @param retryDelays how long it waits before each retry, such as ["10s", "1m"]; the last one is that of all later ones
-     * @param attributes more settings by name; an empty value takes one away
+     * @param retriesMax the number of redeliveries before a message is dead-lettered
+     * @param retryDelays the delay before each retry, such as ["10s", "1m"]; the last one applies to all later retries
+     * @param attributes attributes to set; an empty value removes one
      */
     public record GroupBody(
             @Nullable Boolean consumeEnabled,
@@ -80,14 +77,10 @@ public final class GroupResource {
     }
 
     /**
-     * Where a group shall go on. One of {@code to}, {@code time} and {@code offset} is given.
+     * A request to reset a group's offsets. Exactly one of {@code to}, {@code time} and {@code offset} must be set.
      *
-     * @param topic in which topic
-     * @param partition in this partition only
-     * @param to earliest or latest
-     * @param time with the first message that was stored then or later
-     * @param offset with this message of the partition
-     * @param preview whether nothing is changed, only said what would be
+     * @param time resets to the first message stored at or after this time
+     * @param preview whether to report the effect without changing anything
      */
     public record ResetBody(
             @Nullable String topic,
@@ -98,75 +91,65 @@ public final class GroupResource {
             boolean preview) {}
 
     /**
-     * Which group leads the way.
+     * A request to copy offsets from another group.
      *
-     * @param from the other group
-     * @param topic in this topic only; in all that it has consumed when it is not given
+     * @param from the source group
+     * @param topic by default, all topics that the source group has consumed
      */
     public record CopyBody(@Nullable String from, @Nullable String topic) {}
 
-    /**
-     * A message that a group shall never get again.
-     *
-     * @param topic its topic
-     * @param partition its partition
-     * @param offset its number there
-     */
+    /** A message that the group should skip permanently. */
     public record SkipBody(
             @Nullable String topic,
             @Nullable Integer partition,
             @Nullable Long offset) {}
 
-    /** @return what callers can do */
     public static List<Operation> operations() {
         return List.of(
-                Operation.get(GROUPS, "Lists consumer groups, with how far behind they are.")
+                Operation.get(GROUPS, "Lists consumer groups with their lag.")
                         .with(TEXT, SORT, Call.CURSOR, Call.LIMIT)
                         .needs(Needed.LOGIN)
                         .answers(Shape.page(GroupView.class), GroupResource::list),
-                Operation.get(GROUP, "Shows a group with its progress in each partition.")
+                Operation.get(GROUP, "Shows a group with its offsets in each partition.")
                         .needs(Needed.LOGIN)
                         .answers(
                                 Shape.of(GroupView.class),
                                 call -> call.answer(desk -> desk.groups().get(call.path("group")))),
-                Operation.put(GROUP, "Makes a group, or changes what the request names.")
+                Operation.put(GROUP, "Creates a group, or updates the given properties.")
                         .takes(GroupBody.class)
                         .noted("group set", "group")
                         .needs(Needed.LOGIN)
                         .answers(Shape.of(GroupView.class), GroupResource::put),
-                Operation.delete(GROUP, "Deletes a group with its progress. Its dead letters stay.")
+                Operation.delete(GROUP, "Deletes a group and its offsets. Its dead letters are kept.")
                         .noted("group delete", "group")
                         .needs(Needed.LOGIN)
                         .answers(
                                 Shape.of(GroupView.class),
                                 call -> call.answer(desk -> desk.groups().delete(call.path("group")))),
-                Operation.get(GROUP + "/members", "Lists the members of a group that are connected.")
+                Operation.get(GROUP + "/members", "Lists the connected members of a group.")
                         .needs(Needed.LOGIN)
                         .answers(
                                 Shape.list(MemberView.class),
                                 call -> call.answerList(desk -> desk.groups().members(call.path("group")))),
-                Operation.get(GROUP + "/lanes", "Lists the lanes that a group has open.")
+                Operation.get(GROUP + "/lanes", "Lists the open lanes of a group.")
                         .needs(Needed.LOGIN)
                         .answers(
                                 Shape.list(Groups.LaneView.class),
                                 call -> call.answerList(desk -> desk.groups().lanes(call.path("group")))),
                 Operation.post(
                                 GROUP + "/reset",
-                                "Has a group go on elsewhere in a topic, and tells its members; with preview it only"
-                                        + " says what that would mean. Refused while members are connected that pull"
-                                        + " and keep their place themselves.")
+                                "Resets a group's offsets in a topic and notifies its members; with preview, only reports" + " the effect. Rejected while pull consumers that track their own offsets are connected.")
                         .takes(ResetBody.class)
                         .noted("group reset", "group")
                         .needs(Needed.LOGIN)
                         .answers(Shape.of(Resets.Reset.class), GroupResource::reset),
-                Operation.post(GROUP + "/copy", "Has a group go on where another one is.")
+                Operation.post(GROUP + "/copy", "Copies another group's offsets to this group.")
                         .takes(CopyBody.class)
                         .noted("group copy", "group")
                         .answers(Shape.of(GroupView.class), GroupResource::copy),
                 Operation.get(
                                 GROUP + "/in-flight",
-                                "Lists messages that members were given by lease and have not done, the oldest first:"
-                                        + " who has which, since when.")
+                                "Lists leased messages that are not acknowledged yet, oldest first, with the member that " + "holds each and since when.")
                         .with(Call.LIMIT)
                         .needs(Needed.LOGIN)
                         .answers(Shape.list(InFlight.Given.class), call -> {
@@ -175,13 +158,12 @@ public final class GroupResource {
                         }),
                 Operation.post(
                                 GROUP + "/skip",
-                                "Has the group never get a message again that its members cannot handle: one in flight,"
-                                        + " or the next one of a partition.")
+                                "Permanently skips a message that the group cannot process: one in flight, or the next " + "one of a partition.")
                         .takes(SkipBody.class)
                         .noted("group skip", "group")
                         .needs(Needed.LOGIN)
                         .answers(Shape.NOTHING, GroupResource::skip),
-                Operation.get(Call.BASE + "/connections", "Lists the clients that are connected, by group.")
+                Operation.get(Call.BASE + "/connections", "Lists connected clients by group.")
                         .with(ONLY_GROUP, Call.CURSOR, Call.LIMIT)
                         .needs(Needed.LOGIN)
                         .answers(Shape.page(MemberView.class), GroupResource::connections));
@@ -201,9 +183,9 @@ public final class GroupResource {
 
     private static void copy(Call call) {
         CopyBody body = call.body(CopyBody.class);
-        String from = Problem.needed("from", body.from, "the group that leads the way");
+        String from = Problem.needed("from", body.from, "the group to copy offsets from");
         call.answer(desk -> {
-            GroupView unused = desk.groups().get(from); // refuses one that does not exist
+            GroupView unused = desk.groups().get(from); // rejects an unknown group
             desk.resets().copy(from, call.path("group"), body.topic);
             return desk.groups().get(call.path("group"));
         });
@@ -211,7 +193,7 @@ public final class GroupResource {
 
     private static void reset(Call call) {
         ResetBody body = call.body(ResetBody.class);
-        String topic = Problem.needed("topic", body.topic, "the topic in which the group goes on");
+        String topic = Problem.needed("topic", body.topic, "the topic whose offsets to reset");
         Resets.Target target = new Resets.Target(topic, body.partition, body.to, body.time, body.offset);
         if (body.preview) {
             call.doNotNote();
@@ -223,7 +205,7 @@ public final class GroupResource {
         SkipBody body = call.body(SkipBody.class);
         String topic = Problem.needed("topic", body.topic, "the message's topic");
         int partition = Problem.needed("partition", body.partition, "its partition");
-        long offset = Problem.needed("offset", body.offset, "its number there");
+        long offset = Problem.needed("offset", body.offset, "its offset");
         call.ask(
                 desk -> {
                     desk.inFlight().skip(call.path("group"), topic, partition, offset);

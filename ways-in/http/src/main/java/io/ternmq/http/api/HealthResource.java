@@ -18,11 +18,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Whether the server lives, is ready, and is well. */
+/** REST resource for liveness, readiness and health. */
 public final class HealthResource {
     private static final long MIB = 1024 * 1024;
 
-    /** A node of the cluster that is longer silent is away, not busy. */
+    /** A node without a heartbeat for longer than this is considered down rather than busy. */
     private static final long NODE_SILENT_MS = 10_000;
 
     private static final long NODE_BEHIND_BATCHES = 1_000;
@@ -33,8 +33,8 @@ public final class HealthResource {
     private final boolean isReached;
 
     /**
-     * @param folder of the data
-     * @param reserveBytes with less space than that on its disk messages are refused
+     * @param folder the data directory
+     * @param reserveBytes sends are rejected when the data disk has less free space than this
      * @param isReached whether other machines can connect
      */
     public HealthResource(Broker broker, Path folder, long reserveBytes, boolean isReached) {
@@ -44,40 +44,35 @@ public final class HealthResource {
         this.isReached = isReached;
     }
 
-    /** How it is. */
     public enum Status {
-        /** All is well. */
         UP,
-        /** It answers, and something needs attention. */
+        /** Serving requests, but something needs attention. */
         DEGRADED,
-        /** It cannot do its work. */
+        /** Unable to serve requests. */
         DOWN
     }
 
     /**
-     * How the server is.
+     * The server's health.
      *
-     * @param status in a word
-     * @param reasons why it is not up; what to do about each
+     * @param reasons why the status is not UP, each with a remedy
      */
     public record Health(Status status, List<String> reasons) {}
 
-    /** @return what callers can do */
     public List<Operation> operations() {
         return List.of(
-                Operation.get("/health/live", "Answers 200 while the process answers at all.")
-                        .needs(Needed.NOTHING) // probes have no login
+                Operation.get("/health/live", "Returns 200 while the process is responsive.")
+                        .needs(Needed.NOTHING) // probes do not authenticate
                         .answers(Shape.of(Health.class), call -> call.json(new Health(Status.UP, List.of()))),
                 Operation.get(
                                 "/health/ready",
-                                "Answers 200 while the server takes requests, 503 when it does not. A full disk or"
-                                        + " damage is no reason: consumers are still served.")
-                        .needs(Needed.NOTHING) // probes have no login
+                                "Returns 200 while the server accepts requests, otherwise 503. A full disk or corruption " + "does not make it unready, since consumers are still served.")
+                        .needs(Needed.NOTHING) // probes do not authenticate
                         .answers(Shape.of(Health.class), this::ready),
-                Operation.get("/health", "As /health/ready.")
-                        .needs(Needed.NOTHING) // probes have no login
+                Operation.get("/health", "Same as /health/ready.")
+                        .needs(Needed.NOTHING) // probes do not authenticate
                         .answers(Shape.of(Health.class), this::ready),
-                Operation.get(Call.BASE + "/health", "How the server is, with all reasons why it is not well.")
+                Operation.get(Call.BASE + "/health", "Returns the server's health, with all reasons if it is unhealthy.")
                         .answers(Shape.of(Health.class), this::details));
     }
 
@@ -99,16 +94,14 @@ public final class HealthResource {
         });
     }
 
-    /** @return that other machines can do everything here, and what ends it; null when they cannot */
+    /** Returns a warning if remote clients have unauthenticated full access, otherwise null. */
     @Nullable
     String openness() {
         return isReached && !broker.authentication().isRequired()
-                ? "no users: whoever reaches a RocketMQ port may do everything; 'tern user create admin --role admin --save"
-                        + " admin.credentials' closes it"
+                ? "no users: any client that can reach a RocketMQ port has full access; 'tern user create " + "admin --role admin --save admin.credentials' enables authentication"
                 : null;
     }
 
-    /** @return how the server is now */
     Health health(Desk desk) {
         return health(desk.condition().figures());
     }
@@ -121,15 +114,15 @@ public final class HealthResource {
         }
         String readOnly = broker.readOnlyReason();
         if (readOnly != null) {
-            reasons.add("read-only: " + readOnly + "; log.accept-damage=true lets it write again");
+            reasons.add("read-only: " + readOnly + "; set log.accept-damage=true to allow writes again");
         }
         String disk = diskProblem();
         if (disk != null) {
             reasons.add(disk);
         }
         if (figures.damageCount() > 0) {
-            reasons.add("damage: " + figures.damageCount()
-                    + " places of the log cannot be read; the server's log names them");
+            reasons.add("corruption: " + figures.damageCount()
+                    + " ranges of the log are unreadable; see the server log for their positions");
         }
         for (Follower node : broker.followers()) {
             String problem = problem(node);
@@ -144,19 +137,19 @@ public final class HealthResource {
         }
         long aheadMs = broker.timeAheadMs();
         if (aheadMs > 1_000) {
-            reasons.add("clock: it is " + aheadMs + " ms behind the time of the log; it was set back");
+            reasons.add("clock: it is " + aheadMs + " ms behind the log's time; the system clock was set back");
         }
         return new Health(reasons.isEmpty() ? Status.UP : Status.DEGRADED, reasons);
     }
 
     private static @Nullable String problem(Follower node) {
         if (node.silentMs() > NODE_SILENT_MS) {
-            return "cluster: the node " + node.address() + " was not heard of for "
-                    + TimeUnit.MILLISECONDS.toSeconds(node.silentMs()) + " s; start it again, or replace it";
+            return "cluster: the node " + node.address() + " has been unreachable for "
+                    + TimeUnit.MILLISECONDS.toSeconds(node.silentMs()) + " s; restart or replace it";
         }
         return node.behind() > NODE_BEHIND_BATCHES
-                ? "cluster: the node " + node.address() + " lacks " + node.behind()
-                        + " batches; if that does not become less, its disk or network is too slow"
+                ? "cluster: the node " + node.address() + " lags by " + node.behind()
+                        + " batches; if the lag does not shrink, its disk or network is too slow"
                 : null;
     }
 
@@ -165,14 +158,14 @@ public final class HealthResource {
             long freeBytes = Files.getFileStore(folder).getUsableSpace();
             if (freeBytes < reserveBytes) {
                 return "disk full: " + freeBytes / MIB + " MiB free (expected: at least " + reserveBytes / MIB
-                        + "); messages are refused until there is room";
+                        + "); messages are rejected until space is freed";
             }
             return freeBytes < 2 * reserveBytes
-                    ? "disk nearly full: " + freeBytes / MIB + " MiB free; messages are refused below "
+                    ? "disk nearly full: " + freeBytes / MIB + " MiB free; messages are rejected below "
                             + reserveBytes / MIB
                     : null;
         } catch (IOException e) {
-            return "disk: " + folder + " cannot be looked at: " + e.getMessage();
+            return "disk: " + folder + " cannot be checked: " + e.getMessage();
         }
     }
 }

@@ -11,27 +11,26 @@ import io.ternmq.http.history.History;
 import java.time.Duration;
 import java.util.List;
 
-/** The main figures over time. */
+/** REST resource for the history of the key metrics. */
 public final class HistoryResource {
     private static final Parameter<Figure> FIGURE = Parameter.oneOf(
             "figure",
             Figure.class,
-            "Messages a second (sent, given), or what waits: messages (lag), seconds (waiting).");
-    private static final Parameter<String> TOPIC = Parameter.text("topic", "Of this topic only.");
-    private static final Parameter<String> GROUP = Parameter.text("group", "Of this group only.");
+            "The metric: messages per second (sent, given), or the backlog in messages (lag) or " + "seconds (waiting).");
+    private static final Parameter<String> TOPIC = Parameter.text("topic", "Only this topic.");
+    private static final Parameter<String> GROUP = Parameter.text("group", "Only this group.");
     private static final Parameter<String> OF =
-            Parameter.text("of", "Of that topic for what was sent, else of that group: short for both above.");
+            Parameter.text("of", "Shorthand: the topic for the metric sent, the group for the other metrics.");
     private static final Parameter<Span> SPAN =
             Parameter.oneOf("span", Span.class, "The last hour, every 10 s; the last day or month, every 5 min.");
 
     private final History history;
 
-    /** @param history what is kept */
     public HistoryResource(History history) {
         this.history = history;
     }
 
-    /** How far back. */
+    /** The time range. */
     public enum Span {
         /** Every 10 s. */
         HOUR(Duration.ofHours(1)),
@@ -47,12 +46,10 @@ public final class HistoryResource {
         }
     }
 
-    /** @return what callers can do */
     public List<Operation> operations() {
         return List.of(Operation.get(
                         Call.BASE + "/history",
-                        "A main figure over time, for charts without Grafana. Times when the server did not run have no"
-                                + " points.")
+                        "Returns a key metric over time, for charts without Grafana. There are no points for " + "periods when the server was down.")
                 .with(FIGURE, TOPIC, GROUP, OF, SPAN)
                 .answers(Shape.list(History.Point.class), this::points));
     }
@@ -64,7 +61,7 @@ public final class HistoryResource {
         History.Subject of =
                 new History.Subject(call.get(TOPIC, isSent ? name : ""), call.get(GROUP, isSent ? "" : name));
         if (isSent && !of.group().isEmpty()) {
-            throw new ProblemException(Problem.wrongValue("group", of.group(), "none, since groups send nothing"));
+            throw new ProblemException(Problem.wrongValue("group", of.group(), "none, since groups do not send"));
         }
         Duration time = call.get(SPAN, Span.HOUR).time;
         call.answerList(desk -> history.points(figure, of, time));

@@ -12,28 +12,24 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** What the server has of the machine that it runs on. */
+/** REST resource for the host's disk and memory usage. */
 public final class HostResource {
     private final Path folder;
 
-    /** @param folder of the data */
     public HostResource(Path folder) {
         this.folder = folder;
     }
 
     /**
-     * Disk and memory.
+     * Disk and memory usage.
      *
-     * @param diskBytes size of the disk that the data lie on
-     * @param diskFreeBytes what the server may still use of it
-     * @param heapBytes that Java's heap may have
-     * @param heapUsedBytes that it has now, with what is not cleared away yet
+     * @param diskBytes the size of the data disk
+     * @param heapUsedBytes includes garbage that is not collected yet
      */
     public record Host(long diskBytes, long diskFreeBytes, long heapBytes, long heapUsedBytes) {}
 
-    /** @return what callers can do */
     public List<Operation> operations() {
-        return List.of(Operation.get(Call.BASE + "/host", "Tells how much disk and memory the server has.")
+        return List.of(Operation.get(Call.BASE + "/host", "Returns the server's disk and memory usage.")
                 .answers(Shape.of(Host.class), call -> call.answer(desk -> host())));
     }
 
@@ -43,7 +39,7 @@ public final class HostResource {
             MemoryUsage heap = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage();
             return new Host(disk.getTotalSpace(), disk.getUsableSpace(), heap.getMax(), heap.getUsed());
         } catch (IOException e) {
-            throw new UncheckedIOException("the disk of " + folder + " cannot be looked at", e);
+            throw new UncheckedIOException("Cannot read the disk usage of " + folder, e);
         }
     }
 }

@@ -9,39 +9,31 @@ import io.ternmq.http.call.Shape;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Short texts that tools keep on the server, in namespaces: RocketMQ's 'KV config'. */
+/** REST resource for the namespaced strings that tools store on the server: RocketMQ's KV config. */
 public final class KeyValueResource {
     private static final String NAMESPACE = Call.BASE + "/key-values/{namespace}";
     private static final String KEY = NAMESPACE + "/{key}";
 
     private KeyValueResource() {}
 
-    /**
-     * A text that is kept.
-     *
-     * @param key its name
-     * @param value the text
-     */
     public record KeyValue(String key, String value) {}
 
-    /** @param value the text */
     public record ValueBody(@Nullable String value) {}
 
-    /** @return what callers can do */
     public static List<Operation> operations() {
         return List.of(
-                Operation.get(NAMESPACE, "Lists the texts that tools keep in a namespace, by key.")
+                Operation.get(NAMESPACE, "Lists the entries of a namespace, sorted by key.")
                         .answers(
                                 Shape.list(KeyValue.class),
                                 call -> call.answerList(
                                         desk -> desk.keyValues().in(call.path("namespace")).entrySet().stream()
                                                 .map(entry -> new KeyValue(entry.getKey(), entry.getValue()))
                                                 .toList())),
-                Operation.put(KEY, "Keeps a text, instead of an earlier one of that key.")
+                Operation.put(KEY, "Sets the value of a key.")
                         .takes(ValueBody.class)
                         .noted("key-value set", "key")
                         .answers(Shape.of(KeyValue.class), KeyValueResource::put),
-                Operation.delete(KEY, "Forgets a text.")
+                Operation.delete(KEY, "Deletes a key.")
                         .noted("key-value delete", "key")
                         .answers(
                                 Shape.NOTHING,
@@ -53,7 +45,7 @@ public final class KeyValueResource {
     private static void put(Call call) {
         String value = call.body(ValueBody.class).value;
         if (value == null) {
-            throw new ProblemException(Problem.wrongValue("value", "missing", "a text"));
+            throw new ProblemException(Problem.wrongValue("value", "missing", "a string"));
         }
         SettingKey key = key(call);
         call.answer(desk -> new KeyValue(key.key(), desk.keyValues().put(key, value)));
@@ -66,8 +58,8 @@ public final class KeyValueResource {
             call.problem(Problem.of(
                     404,
                     "unknown-name",
-                    "There is no such thing",
-                    "key: " + call.path("key") + " (expected: one that the namespace has)"));
+                    "Not found",
+                    "key: " + call.path("key") + " (expected: an existing key of the namespace)"));
         }
     }
 

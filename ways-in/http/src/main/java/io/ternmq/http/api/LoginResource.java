@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** The console's login: a person shows a user's password, or the server's token, and then has a session. */
+/** REST resource for console login: exchanges a user's password or the server token for a session. */
 public final class LoginResource {
     private static final String PATH = Call.BASE + "/login";
     private static final int NAME_CHARS_MAX = 100;
@@ -26,7 +26,7 @@ public final class LoginResource {
     private final @Nullable Token token;
     private final Authentication authentication;
 
-    /** @param token the server's; null when only this machine can connect */
+    /** @param token the server token; null if only local clients can connect */
     public LoginResource(Sessions sessions, Visitors visitors, @Nullable Token token, Authentication authentication) {
         this.sessions = sessions;
         this.visitors = visitors;
@@ -35,13 +35,13 @@ public final class LoginResource {
     }
 
     /**
-     * Whoever asks.
+     * The caller's login state.
      *
-     * @param mayAsk whether it is known who he is, or nobody has to say: else he has to log in
-     * @param hasUsers whether he can do so as a user
-     * @param needsToken whether he can do so by the server's token
-     * @param name of the user, or as he called himself; null when he did not
-     * @param role what he may do everywhere; null when he may not ask
+     * @param mayAsk whether the caller is authenticated or needs no authentication; if false, login is required
+     * @param hasUsers whether login with a user name is available
+     * @param needsToken whether login with the server token is available
+     * @param name the user name or self-declared name; null if there is none
+     * @param role the caller's global role; null if login is required
      */
     public record Session(
             boolean mayAsk,
@@ -51,35 +51,31 @@ public final class LoginResource {
             @Nullable Role role) {}
 
     /**
-     * What a person shows.
+     * Login credentials: a user and password, or the server token.
      *
-     * @param user his name, with the password
-     * @param password of that user
-     * @param token instead of both: that of the file http-token in the server's data folder
-     * @param name under which is noted what is done, where no user does it
+     * @param token the content of the file http-token in the data directory
+     * @param name the name recorded in the audit log for a token login
      */
     public record LoginBody(
             @Nullable String user,
             @Nullable String password,
             @Nullable String token,
             @Nullable String name) {
-        /** Without what is secret. */
+        /** Omits secrets. */
         @Override
         public String toString() {
             return "login of " + (user == null ? name : user);
         }
     }
 
-    /** @return what callers can do */
     public List<Operation> operations() {
         return List.of(
-                Operation.get(PATH, "Says who a browser belongs to, and whether somebody has to log in.")
+                Operation.get(PATH, "Returns the browser's current user, and whether login is required.")
                         .needs(Needed.NOTHING)
                         .answers(Shape.of(Session.class), this::show),
                 Operation.post(
                                 PATH,
-                                "Begins a session of 30 days, by the password of a user or the server's token: sets a"
-                                        + " cookie.")
+                                "Starts a 30-day session with a user's password or the server token, and sets a cookie.")
                         .takes(LoginBody.class)
                         .needs(Needed.NOTHING)
                         .answers(Shape.of(Session.class), this::begin),
@@ -109,7 +105,7 @@ public final class LoginResource {
         LoginBody login = call.body(LoginBody.class);
         if (login.user != null && authentication.isRequired()) {
             String password = Objects.requireNonNullElse(login.password, "");
-            call.ask( // a password takes a tenth of a second
+            call.ask( // hashing a password takes about 100 ms
                     desk -> authentication.login(call.client().address(), login.user, password), who -> {
                         sessions.begin(new Sessions.Session(true, who.name()), call);
                         call.json(session(who, who.name()));
@@ -126,9 +122,8 @@ public final class LoginResource {
                             : Problem.of(
                                     401,
                                     "token-wrong",
-                                    "That is not the token",
-                                    "token: another one (expected: that of the file http-token in the server's data"
-                                            + " folder)"));
+                                    "Invalid token",
+                                    "token: incorrect (expected: the content of the file http-token in the server's data " + "directory)"));
         }
         String name = Objects.requireNonNullElse(login.name, "").strip();
         if (name.length() > NAME_CHARS_MAX) {

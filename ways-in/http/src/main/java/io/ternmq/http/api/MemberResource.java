@@ -15,66 +15,58 @@ import io.ternmq.http.call.Shape;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The members of groups, asked themselves, and how they get messages. */
+/** REST resource that queries group members directly and sets their consumption mode. */
 public final class MemberResource {
     private static final String GROUP = Call.BASE + "/groups/{group}";
     private static final String MEMBER = GROUP + "/members/{client}";
     private static final Parameter<Boolean> THREADS =
-            Parameter.flag("threads", "Also what its threads do, which takes it longer.");
+            Parameter.flag("threads", "Also returns a thread dump, which takes longer.");
 
     private final Assignments assignments;
 
-    /** @param rules know the groups */
     public MemberResource(Broker broker, ConsumerRules rules) {
         this.assignments = new Assignments(broker, rules);
     }
 
     /**
-     * A message that a member shall try.
+     * A message for a member to consume directly.
      *
-     * @param topic its topic
-     * @param id given by its sender, or its offset id
+     * @param id the message id or offset id
      */
     public record TrialBody(
             @Nullable String topic, @Nullable String id) {}
 
-    /** How members get messages. */
+    /** The consumption mode. */
     public enum Mode {
-        /** Each reads the partitions that are its own, and says where it is. */
+        /** Each member reads its assigned partitions and commits offsets (pull). */
         OFFSET,
-        /** Each takes messages of all partitions, and acknowledges them one by one. */
+        /** Each member receives from all partitions and acknowledges individual messages (POP). */
         LEASE
     }
 
     /**
-     * How the members of a group get the messages of a topic.
+     * The consumption mode of a group for a topic.
      *
-     * @param topic the topic
-     * @param mode by offset or by lease
-     * @param shared by lease: with how many other members a member shares its partitions; 0 for with all
+     * @param shared in lease mode, the number of other members that a member shares its partitions with; 0 for all
      */
     public record ModeBody(@Nullable String topic, @Nullable Mode mode, int shared) {}
 
-    /** @return what callers can do */
     public List<Operation> operations() {
         return List.of(
                 Operation.get(
                                 MEMBER,
-                                "Asks a member how it is: settings, subscriptions, what it has of each partition, how"
-                                        + " fast it is. Clients that speak gRPC only tell what their threads do.")
+                                "Queries a member's state: settings, subscriptions, per-partition state and throughput. " + "gRPC clients only report a thread dump.")
                         .with(THREADS)
                         .answers(Shape.of(ConsumerReport.class), MemberResource::describe),
                 Operation.post(
                                 MEMBER + "/consume",
-                                "Has a member handle a message now, and tells how it went. The group's progress stays"
-                                        + " as it is.")
+                                "Makes a member consume a message directly and returns the result. The group's offsets " + "are unchanged.")
                         .takes(TrialBody.class)
                         .noted("member consume", "group")
                         .answers(Shape.of(ConsumerTrial.class), MemberResource::consume),
                 Operation.put(
                                 GROUP + "/mode",
-                                "Sets how RocketMQ's push consumers of a group get the messages of a topic: by offset,"
-                                        + " as at first, or by lease.")
+                                "Sets how a group's RocketMQ push consumers consume a topic: by offset (the default) or " + "by lease.")
                         .takes(ModeBody.class)
                         .noted("group mode", "group")
                         .needs(Needed.LOGIN)

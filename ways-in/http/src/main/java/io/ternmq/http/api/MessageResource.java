@@ -16,36 +16,36 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Messages of a topic, looked through and found. */
+/** REST resource for browsing and looking up the messages of a topic. */
 public final class MessageResource {
     static final String MESSAGES = Call.BASE + "/topics/{topic}/messages";
 
     static final Parameter<BodyText.Encoding> ENCODING = Parameter.oneOf(
             "encoding",
             BodyText.Encoding.class,
-            "How bodies are written: text when they are, else base64; json for those that are JSON.");
+            "The body encoding. By default text for text bodies, otherwise base64; json embeds JSON " + "bodies.");
 
     private static final int BODY_BYTES_MAX = 8 * 1024 * 1024;
     private static final int PARTITIONS_MAX = 65_535;
     private static final Parameter<Order> ORDER = Parameter.oneOf(
-            "order", Order.class, "Which come first; the newest when it is not given, and no offset or time either.");
+            "order", Order.class, "The sort order; newest first by default, unless an offset or start time is given.");
     private static final Parameter<Integer> PARTITION =
             Parameter.number("partition", 0, PARTITIONS_MAX, "Only messages of this partition.");
     private static final Parameter<Long> OFFSET =
-            Parameter.count("offset", "Begins with this message of the partition.");
+            Parameter.count("offset", "Starts at this offset of the partition.");
     private static final Parameter<Instant> FROM =
-            Parameter.time("from", "Only messages that were stored then or later.");
-    private static final Parameter<Instant> TO = Parameter.time("to", "Only messages that were stored before then.");
+            Parameter.time("from", "Only messages stored at or after this time.");
+    private static final Parameter<Instant> TO = Parameter.time("to", "Only messages stored before this time.");
     private static final Parameter<String> KEY = Parameter.text(
             "key",
             "Only messages that have this key. Without other filters, order and cursor, the key index gives the newest ones as a single page.");
     private static final Parameter<String> TAG = Parameter.text("tag", "Only messages that have this tag.");
     private static final Parameter<String> SQL =
-            Parameter.text("sql", "Only messages whose properties meet this SQL92 expression.");
+            Parameter.text("sql", "Only messages whose properties match this SQL92 expression.");
     private static final Parameter<String> TEXT =
             Parameter.text("text", "Only messages whose body contains this text.");
     static final Parameter<Integer> BODY_MAX =
-            Parameter.number("body-max", 0, BODY_BYTES_MAX, "So many bytes of each body at most.");
+            Parameter.number("body-max", 0, BODY_BYTES_MAX, "Truncates each body to this many bytes.");
 
     /** With any of these, a search by key scans the topic instead of using the key index. */
     public static final List<Parameter<?>> SCANNING =
@@ -53,21 +53,16 @@ public final class MessageResource {
 
     private MessageResource() {}
 
-    /** Which messages come first. */
     public enum Order {
-        /** The oldest. */
         OLDEST,
-        /** The newest. */
         NEWEST
     }
 
-    /** @return what callers can do */
     public static List<Operation> operations() {
         return List.of(
                 Operation.get(
                                 MESSAGES,
-                                "Looks through the messages of a topic. With a filter a page may be empty and have a"
-                                        + " next one, since each looks at a limited number of messages.")
+                                "Browses the messages of a topic. With a filter, a page may be empty and still have a " + "next page, because each request scans a limited number of messages.")
                         .with(
                                 ORDER,
                                 PARTITION,
@@ -85,7 +80,7 @@ public final class MessageResource {
                         .answers(Shape.page(MessageJson.class), MessageResource::browse),
                 Operation.get(
                                 MESSAGES + "/export",
-                                "Writes the messages of a topic into a file, those that pass, in their order.")
+                                "Exports the matching messages of a topic to a file, in order.")
                         .with(ORDER, PARTITION, OFFSET, FROM, TO, KEY, TAG, SQL, TEXT, Export.FORMAT, Export.COUNT_MAX)
                         .answers(Export.SHAPE, call -> {
                             MessageQuery query = query(call, BODY_BYTES_MAX);
@@ -106,8 +101,7 @@ public final class MessageResource {
                         }),
                 Operation.post(
                                 MESSAGES + "/{id}/resend",
-                                "Sends a message again to all groups of its topic, with the changes that the request"
-                                        + " names. The answer says where the new one lies.")
+                                "Resends a message to all groups of its topic, with optional changes. Returns the " + "position of the new message.")
                         .takes(DeadLetterResource.EditBody.class)
                         .noted("message resend", "topic")
                         .answers(Shape.of(SentMessage.class), call -> {
@@ -120,7 +114,7 @@ public final class MessageResource {
                         }),
                 Operation.get(
                                 MESSAGES + "/{id}",
-                                "Shows a message, by the id that its sender gave it or by its offset id.")
+                                "Shows a message by its message id or offset id.")
                         .with(ENCODING)
                         .answers(Shape.of(MessageJson.class), MessageResource::get));
     }

@@ -21,23 +21,16 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a schedule shall do. Either cron or every is given.
+ * A request to create or replace a schedule. Either {@code cron} or {@code every} must be set.
  *
- * @param name names it in a document of definitions; elsewhere the path does
- * @param cron a cron expression
- * @param form how it is written: unix, quartz or spring
- * @param timeZone whose clocks count; the server's when it is not given
- * @param every how long it is from one message to the next, such as 10m
- * @param start one of the moments of an interval, and the first; now when it is not given
- * @param missed what happens to ticks that could not be sent in time: one message for the latest, one for all of them, or none
+ * @param name used in a definitions document; otherwise the path has the name
+ * @param timeZone the server's by default
+ * @param every the interval, such as 10m
+ * @param start the first fire time of an interval; now by default
+ * @param missed the misfire policy: one message for the latest missed tick, one for all of them, or none
  * @param paused true pauses the schedule, false resumes it; if absent, an existing schedule keeps its state
- * @param topic where the message is sent to
- * @param body a text; any JSON; or bytes in Base64, with encoding "base64"
- * @param encoding what the body is; when it is not given, a text is a text and anything else JSON
- * @param key by which the message is found
- * @param tag by which consumers choose
- * @param properties more, by name
- * @param orderingKey in order with the others of this key
+ * @param body text, any JSON, or Base64 bytes with encoding "base64"
+ * @param encoding by default text for a string and JSON for anything else
  */
 public record ScheduleBody(
         @Nullable String name,

@@ -18,27 +18,13 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A schedule and how it is doing.
+ * A schedule and its state.
  *
- * @param name names it
- * @param cron its cron expression; null for an interval
- * @param form how that is written
- * @param timeZone whose clocks count
- * @param every how long it is from one message to the next; null for cron
- * @param start the first moment of an interval
- * @param missed what happens to ticks that could not be sent in time
- * @param paused whether it waits to be resumed
- * @param topic where the message is sent to
- * @param body of the message
- * @param encoding what the body is here
- * @param key by which the message is found
- * @param tag by which consumers choose
- * @param orderingKey in order with the others of this key
- * @param properties more, by name
- * @param next its next moments
- * @param sent how many messages it has sent
- * @param last what became of the latest one
- * @param waiting why the message that is due cannot be sent yet
+ * @param cron null for an interval schedule
+ * @param every the interval; null for a cron schedule
+ * @param next the next fire times
+ * @param last the outcome of the last run
+ * @param waiting why a due message cannot be sent yet
  */
 public record ScheduleJson(
         String name,

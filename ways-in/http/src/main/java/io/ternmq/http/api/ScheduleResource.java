@@ -22,38 +22,36 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Messages that are sent by the clock. */
+/** REST resource for schedules, which send messages by cron expression or at fixed intervals. */
 public final class ScheduleResource {
     private static final String SCHEDULES = Call.BASE + "/schedules";
     private static final String SCHEDULE = SCHEDULES + "/{schedule}";
-    private static final Parameter<String> TEXT = Parameter.text("text", "Only schedules whose names contain it.");
+    private static final Parameter<String> TEXT = Parameter.text("text", "Only schedules whose names contain this text.");
     private static final Parameter<String> CRON =
             Parameter.text("cron", "A cron expression.").required();
     private static final Parameter<CronForm> FORM = Parameter.oneOf(
-                    "form", CronForm.class, "How it is written: weekday 2 is Monday in Quartz, else Tuesday.")
+                    "form", CronForm.class, "The cron dialect: weekday 2 is Monday in Quartz and Tuesday in the others.")
             .required();
     private static final Parameter<String> ZONE =
-            Parameter.text("timeZone", "Whose clocks count, such as Europe/Berlin; the server's if it is not given.");
+            Parameter.text("timeZone", "The time zone, such as Europe/Berlin; the server's by default.");
     private static final Parameter<Integer> COUNT =
-            Parameter.number("count", 1, 100, "So many moments; 5 if it is not given.");
+            Parameter.number("count", 1, 100, "The number of fire times; 5 by default.");
     private static final int COUNT_DEFAULT = 5;
 
     private final Schedules schedules;
 
-    /** @param schedules what is sent when */
     public ScheduleResource(Schedules schedules) {
         this.schedules = schedules;
     }
 
-    /** @return what callers can do */
     public List<Operation> operations() {
         return List.of(
-                Operation.get(SCHEDULES, "Lists messages that are sent by the clock, with their next moments.")
+                Operation.get(SCHEDULES, "Lists schedules with their next fire times.")
                         .with(TEXT, Call.CURSOR, Call.LIMIT)
                         .answers(Shape.page(ScheduleJson.class), this::list),
-                Operation.get(SCHEDULE, "Shows a schedule, its next moments and what became of its latest message.")
+                Operation.get(SCHEDULE, "Shows a schedule, its next fire times and the outcome of its last run.")
                         .answers(Shape.of(ScheduleJson.class), call -> answer(call, schedules::get)),
-                Operation.put(SCHEDULE, "Makes or replaces a schedule: a message that is sent by cron or at intervals.")
+                Operation.put(SCHEDULE, "Creates or replaces a schedule, which sends a message by cron expression or at fixed " + "intervals.")
                         .takes(ScheduleBody.class)
                         .noted("schedule set", "schedule")
                         .answers(Shape.of(ScheduleJson.class), call -> {
@@ -61,21 +59,21 @@ public final class ScheduleResource {
                             Schedule schedule = body.schedule(call.path("schedule"));
                             answer(call, name -> schedules.put(schedule, body.paused() != null));
                         }),
-                Operation.delete(SCHEDULE, "Deletes a schedule. The messages that it sent stay.")
+                Operation.delete(SCHEDULE, "Deletes a schedule. Messages that it has sent are kept.")
                         .noted("schedule delete", "schedule")
                         .answers(Shape.of(ScheduleJson.class), call -> answer(call, schedules::delete)),
-                Operation.post(SCHEDULE + "/pause", "Has a schedule send nothing until it is resumed.")
+                Operation.post(SCHEDULE + "/pause", "Pauses a schedule until it is resumed.")
                         .noted("schedule pause", "schedule")
                         .answers(Shape.of(ScheduleJson.class), call -> answer(call, schedules::pause)),
-                Operation.post(SCHEDULE + "/resume", "Has a schedule go on with its next moment.")
+                Operation.post(SCHEDULE + "/resume", "Resumes a schedule at its next fire time.")
                         .noted("schedule resume", "schedule")
                         .answers(Shape.of(ScheduleJson.class), call -> answer(call, schedules::resume)),
-                Operation.post(SCHEDULE + "/run", "Sends a schedule's message now, beside its moments.")
+                Operation.post(SCHEDULE + "/run", "Sends a schedule's message now, in addition to its regular runs.")
                         .noted("schedule run", "schedule")
                         .answers(Shape.of(ScheduleJson.class), call -> answer(call, schedules::run)),
                 Operation.get(
                                 Call.BASE + "/schedule-times",
-                                "Tells the next moments of a cron expression, without making a schedule.")
+                                "Returns the next fire times of a cron expression without creating a schedule.")
                         .with(CRON, FORM, ZONE, COUNT)
                         .answers(Shape.list(Instant.class), this::times));
     }

@@ -10,7 +10,7 @@ import io.ternmq.http.call.Shape;
 import java.util.List;
 import java.util.Map;
 
-/** Finds messages whose topic is not known. */
+/** REST resource that finds messages by id or key across all topics. */
 public final class SearchResource {
     private static final int FOUND_MAX = 50;
     private static final int BODY_BYTES_MAX = 1_024;
@@ -19,11 +19,10 @@ public final class SearchResource {
 
     private SearchResource() {}
 
-    /** @return what callers can do */
     public static List<Operation> operations() {
         return List.of(Operation.get(
                         Call.BASE + "/messages",
-                        "Finds messages by id or key in all topics, newest first, with the beginning of their bodies.")
+                        "Finds messages by id or key in all topics, newest first, with truncated bodies.")
                 .with(TEXT)
                 .answers(Shape.list(MessageJson.class), SearchResource::find));
     }

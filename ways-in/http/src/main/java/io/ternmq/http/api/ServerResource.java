@@ -15,10 +15,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 
-/** What the server says of itself: who it is, how much it does, how it is set. */
+/** REST resource for the server's identity, stats, settings and metrics. */
 public final class ServerResource {
     private final Broker broker;
-    /** In Accept-Encoding, unless it is refused there. */
+    /** Matches gzip in Accept-Encoding, unless it has q=0. */
     private static final Pattern GZIP = Pattern.compile("\\bgzip\\b(?!\\s*;\\s*q=0(\\.0*)?\\s*(,|$))");
 
     private final Metrics metrics;
@@ -26,43 +26,24 @@ public final class ServerResource {
     private final List<SettingView> settings;
 
     /**
-     * Who the server is.
+     * The server's identity.
      *
-     * @param product TernMQ
-     * @param version of the product
-     * @param cluster its name
-     * @param broker its name
-     * @param address that clients are told
-     * @param started when the process began to serve
+     * @param address the address advertised to clients
      */
     public record Identity(
             String product, String version, String cluster, String broker, String address, Instant started) {}
 
-    /**
-     * A setting.
-     *
-     * @param key its name
-     * @param value as it would be written
-     * @param source where it was set
-     * @param doc what it does
-     */
+    /** A setting with its effective value and the source of that value. */
     public record SettingView(String key, String value, String source, String doc) {}
 
     /**
-     * How much the server does.
+     * Server stats. Totals count since the start; rates cover the last minute.
      *
-     * @param sentMessages since the start
-     * @param givenMessages that consumers were given since the start
-     * @param sentPerSecond in the last minute
-     * @param givenPerSecond in the last minute
-     * @param topics of applications
-     * @param groups consumer groups
-     * @param lagMessages that wait for groups, or that their members have not done
-     * @param oldestWaitingSeconds how long the oldest of them has waited
-     * @param deadLetters that are kept
-     * @param timedMessages that are not due yet
-     * @param undecidedTransactions that nobody has decided on
-     * @param logBytes size of the log
+     * @param givenMessages messages delivered to consumers
+     * @param topics the number of application topics
+     * @param lagMessages undelivered or unacknowledged messages of all groups
+     * @param timedMessages scheduled messages that are not due yet
+     * @param undecidedTransactions pending transactions
      */
     public record Stats(
             long sentMessages,
@@ -78,7 +59,6 @@ public final class ServerResource {
             long undecidedTransactions,
             long logBytes) {}
 
-    /** @param identity and settings do not change while the server runs */
     public ServerResource(Broker broker, Metrics metrics, Identity identity, List<SettingView> settings) {
         this.broker = broker;
         this.metrics = metrics;
@@ -86,16 +66,15 @@ public final class ServerResource {
         this.settings = List.copyOf(settings);
     }
 
-    /** @return what callers can do */
     public List<Operation> operations() {
         return List.of(
-                Operation.get(Call.BASE + "/server", "Says who the server is.")
+                Operation.get(Call.BASE + "/server", "Returns the server's identity.")
                         .answers(Shape.of(Identity.class), call -> call.json(identity)),
-                Operation.get(Call.BASE + "/stats", "How much the server does, and what waits in it.")
+                Operation.get(Call.BASE + "/stats", "Returns the server's throughput and backlog.")
                         .answers(Shape.of(Stats.class), call -> call.answer(this::stats)),
-                Operation.get(Call.BASE + "/settings", "Lists the settings with where each value comes from.")
+                Operation.get(Call.BASE + "/settings", "Lists the settings with the source of each value.")
                         .answers(Shape.list(SettingView.class), call -> call.json(Map.of("items", settings))),
-                Operation.get("/metrics", "Figures for Prometheus, as text or in the OpenMetrics format.")
+                Operation.get("/metrics", "Returns metrics for Prometheus, in the text or OpenMetrics format.")
                         .answers(Shape.text("text/plain", "application/openmetrics-text"), this::scrape));
     }
 
@@ -113,7 +92,6 @@ public final class ServerResource {
                 });
     }
 
-    /** @return how much the server does now */
     Stats stats(Desk desk) {
         List<Backlog.Lag> lags = desk.backlog().recent().lags();
         Condition.Waiting waiting = desk.condition().waiting();

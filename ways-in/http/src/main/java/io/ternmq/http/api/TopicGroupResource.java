@@ -8,21 +8,18 @@ import io.ternmq.http.call.Shape;
 import java.util.Comparator;
 import java.util.List;
 
-/** Who consumes a topic. */
+/** REST resource for the groups that consume a topic. */
 public final class TopicGroupResource {
     private TopicGroupResource() {}
 
     /**
      * A group that consumes a topic.
      *
-     * @param group its name
-     * @param members how many consumers of it are connected
-     * @param lagMessages how many messages of the topic it has not done
-     * @param lagSeconds how long the oldest of them has waited; 0 when none waits
+     * @param members the number of connected consumers
+     * @param lagSeconds the age of the oldest unconsumed message; 0 if there is no lag
      */
     public record TopicGroup(String group, int members, long lagMessages, long lagSeconds) {}
 
-    /** @return what callers can do */
     public static List<Operation> operations() {
         return List.of(Operation.get(
                         Call.BASE + "/topics/{topic}/groups", "Lists the groups that have consumed the topic.")

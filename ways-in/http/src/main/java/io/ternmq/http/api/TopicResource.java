@@ -14,29 +14,25 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Topics and their partitions. */
+/** REST resource for topics and their partitions. */
 public final class TopicResource {
     private static final String TOPICS = Call.BASE + "/topics";
     private static final String TOPIC = TOPICS + "/{topic}";
-    private static final Parameter<String> TEXT = Parameter.text("text", "Only topics whose names contain it.");
+    private static final Parameter<String> TEXT = Parameter.text("text", "Only topics whose names contain this text.");
     private static final Parameter<Boolean> ALL = Parameter.flag(
-            "all", "Also topics that are not of applications: for retries, for dead letters, and the server's own.");
+            "all", "Also lists retry, dead-letter and system topics.");
 
     private static final Parameter<Topics.Sort> SORT =
-            Parameter.oneOf("sort", Topics.Sort.class, "Which come first; by name when it is not given.");
+            Parameter.oneOf("sort", Topics.Sort.class, "The sort order; by name by default.");
 
     private TopicResource() {}
 
     /**
-     * A topic that is to be made.
+     * A request to create or update a topic.
      *
-     * @param name its name
-     * @param partitions how many it has; 8 when it is not given
-     * @param type normal, fifo, delay, transaction or priority for one kind of messages only, or any
-     * @param compacted whether the newest message of each key is kept
-     * @param readable whether consumers may read
-     * @param writable whether producers may write
-     * @param attributes more settings by name; an empty value takes one away
+     * @param partitions 8 by default
+     * @param type normal, fifo, delay, transaction or priority to allow only that message type, or any
+     * @param attributes attributes to set; an empty value removes one
      */
     public record TopicBody(
             @Nullable String name,
@@ -53,14 +49,13 @@ public final class TopicResource {
         }
     }
 
-    /** @return what callers can do */
     public static List<Operation> operations() {
         return List.of(
                 Operation.get(TOPICS, "Lists topics.")
                         .with(TEXT, ALL, SORT, Call.CURSOR, Call.LIMIT)
                         .needs(Needed.LOGIN)
                         .answers(Shape.page(TopicView.class), TopicResource::list),
-                Operation.post(TOPICS, "Makes a topic.")
+                Operation.post(TOPICS, "Creates a topic.")
                         .takes(TopicBody.class)
                         .noted("topic create", "name")
                         .needs(Needed.LOGIN)
@@ -72,19 +67,18 @@ public final class TopicResource {
                                 call -> call.answer(desk -> desk.topics().get(call.path("topic")))),
                 Operation.put(
                                 TOPIC,
-                                "Makes a topic, or changes what the request names; partitions can be added while"
-                                        + " clients run.")
+                                "Creates a topic, or updates the given properties; partitions can be added while clients " + "are running.")
                         .takes(TopicBody.class)
                         .noted("topic set", "topic")
                         .needs(Needed.LOGIN)
                         .answers(Shape.of(TopicView.class), TopicResource::put),
-                Operation.delete(TOPIC, "Deletes a topic with its messages and the groups' progress on it.")
+                Operation.delete(TOPIC, "Deletes a topic with its messages and all group offsets for it.")
                         .noted("topic delete", "topic")
                         .needs(Needed.LOGIN)
                         .answers(
                                 Shape.of(TopicView.class),
                                 call -> call.answer(desk -> desk.topics().delete(call.path("topic")))),
-                Operation.get(TOPIC + "/partitions", "Lists the partitions of a topic: what they hold, and since when.")
+                Operation.get(TOPIC + "/partitions", "Lists the partitions of a topic with their offset and time ranges.")
                         .with(Call.CURSOR, Call.LIMIT)
                         .needs(Needed.LOGIN)
                         .answers(Shape.page(PartitionView.class), TopicResource::partitions));

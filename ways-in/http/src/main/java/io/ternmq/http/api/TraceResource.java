@@ -6,17 +6,16 @@ import io.ternmq.http.call.Operation;
 import io.ternmq.http.call.Shape;
 import java.util.List;
 
-/** The way of one message. */
+/** REST resource for message traces. */
 public final class TraceResource {
     private TraceResource() {}
 
     /**
-     * A message's way so far.
+     * The trace of a message.
      *
-     * @param message as it is stored
-     * @param groups what each group of its topic made of it
-     * @param reports what clients with tracing switched on told about it, the oldest first
-     * @param reported whether any client did; where not, the rest is still what the server itself knows
+     * @param groups the message's state in each group of its topic
+     * @param reports the reports of clients that have tracing enabled, oldest first
+     * @param reported whether any client reported; the other properties come from the server either way
      */
     public record TraceJson(
             MessageJson message,
@@ -24,11 +23,10 @@ public final class TraceResource {
             List<MessageTrace.Report> reports,
             boolean reported) {}
 
-    /** @return what callers can do */
     public static List<Operation> operations() {
         return List.of(Operation.get(
                         MessageResource.MESSAGES + "/{id}/trace",
-                        "Follows a message: who sent it, what each group made of it, with which attempts.")
+                        "Traces a message: its producer, and the outcome and delivery attempts in each group.")
                 .with(MessageResource.ENCODING)
                 .answers(Shape.of(TraceJson.class), call -> {
                     var encoding = call.get(MessageResource.ENCODING);

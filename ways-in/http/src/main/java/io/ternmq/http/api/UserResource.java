@@ -25,7 +25,7 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Users, what they may do, and the tokens of their programs. The broker notes by itself what changes. */
+/** REST resource for users, grants and API tokens. The broker writes the audit entries for these changes itself. */
 public final class UserResource {
     private static final String USERS = Call.BASE + "/users";
     private static final String USER = USERS + "/{user}";
@@ -35,10 +35,10 @@ public final class UserResource {
                     "kind", Grant.Kind.class, "Whether the rights are on topics or groups.")
             .required();
     private static final Parameter<String> PATTERN = Parameter.text(
-                    "pattern", "The name, or how names begin, exactly as it was granted.")
+                    "pattern", "The name or prefix pattern, exactly as it was granted.")
             .required();
     private static final String KINDS = "topic or group";
-    private static final String PATTERNS = "a name, or the beginning of names with * behind it";
+    private static final String PATTERNS = "a name, or a prefix followed by *";
     private static final Parameter<String> OF_USER = Parameter.text("user", "Tokens of this user only.");
 
     private UserResource() {}
@@ -46,9 +46,7 @@ public final class UserResource {
     /**
      * Rights on topics or groups.
      *
-     * @param kind on which of the two
-     * @param pattern a name; with a star at its end, all that begin so; a star alone, all
-     * @param rights send, receive or manage
+     * @param pattern a name, a prefix followed by *, or * for all
      */
     public record GrantBody(
             Grant.@Nullable Kind kind,
@@ -67,13 +65,11 @@ public final class UserResource {
     }
 
     /**
-     * What a user shall be; what is left out stays as it is.
+     * A request to create or update a user; omitted properties stay unchanged.
      *
-     * @param role application, reader, operator or admin
-     * @param enabled whether he may do anything at all
-     * @param password by which a person logs in; empty takes it away
-     * @param secret with which applications sign, and which is a password as well; empty takes it away
-     * @param grants what he may do besides his role, instead of what was granted before
+     * @param password for interactive login; empty removes it
+     * @param secret the signing key of applications, also accepted as a password; empty removes it
+     * @param grants rights in addition to the role; replaces all existing grants
      */
     public record UserBody(
             @Nullable Role role,
@@ -92,7 +88,7 @@ public final class UserResource {
                             : grants.stream().map(GrantBody::grant).toList());
         }
 
-        /** Without what is secret. */
+        /** Omits secrets. */
         @Override
         public String toString() {
             return "role " + role + ", grants " + grants;
@@ -100,11 +96,9 @@ public final class UserResource {
     }
 
     /**
-     * A token that is to be made.
+     * A request to create an API token.
      *
-     * @param user whom it stands for
-     * @param label what it is for
-     * @param expiresIn after how long it ends, such as 90d; never when it is not given
+     * @param expiresIn the lifetime, such as 90d; unlimited by default
      */
     public record TokenBody(
             @Nullable String user,
@@ -112,55 +106,51 @@ public final class UserResource {
             @Nullable String expiresIn) {}
 
     /**
-     * A token that was made.
+     * A newly created API token.
      *
-     * @param token what programs send; it is told this once
-     * @param id by which it can be deleted
-     * @param user whom it stands for
-     * @param expiresAt when it ends; null for never
+     * @param token the secret value, returned only once
+     * @param expiresAt null if the token never expires
      */
     public record NewToken(
             String token, String id, String user, @Nullable Instant expiresAt) {
-        /** Without what is secret. */
+        /** Omits secrets. */
         @Override
         public String toString() {
             return "token " + id + " of " + user;
         }
     }
 
-    /** @return what callers can do */
     public static List<Operation> operations() {
         return List.of(
-                Operation.get(USERS, "Lists users with their rights, without what is secret.")
+                Operation.get(USERS, "Lists users with their rights, without secrets.")
                         .needs(Needed.ADMIN)
                         .answers(
                                 Shape.list(AccountView.class),
                                 call -> call.answerList(desk -> desk.accounts().list())),
-                Operation.get(USER, "Shows a user; everybody may look at himself.")
+                Operation.get(USER, "Shows a user; every user may view their own account.")
                         .needs(Needed.LOGIN)
                         .answers(
                                 Shape.of(AccountView.class),
                                 call -> call.answer(desk -> desk.accounts().get(call.path("user")))),
                 Operation.put(
                                 USER,
-                                "Makes or changes a user. With the first one, who has to be an administrator, all ways"
-                                        + " in are closed to those who do not say who they are.")
+                                "Creates or updates a user. The first user must be an administrator; creating it makes " + "authentication required on all protocols.")
                         .takes(UserBody.class)
                         .needs(Needed.ADMIN)
                         .answers(Shape.of(AccountView.class), UserResource::put),
-                Operation.delete(USER, "Deletes a user and the tokens of that user; one administrator always stays.")
+                Operation.delete(USER, "Deletes a user and the user's tokens. The last administrator cannot be deleted.")
                         .needs(Needed.ADMIN)
                         .answers(
                                 Shape.of(AccountView.class),
                                 call -> call.answer(desk -> desk.accounts().delete(call.path("user")))),
-                Operation.put(GRANTS, "Gives a user rights, instead of earlier ones on the same name.")
+                Operation.put(GRANTS, "Grants rights to a user, replacing any earlier grant on the same name.")
                         .takes(GrantBody.class)
                         .needs(Needed.ADMIN)
                         .answers(Shape.of(AccountView.class), call -> {
                             Grant grant = call.body(GrantBody.class).grant();
                             call.answer(desk -> desk.accounts().grant(call.path("user"), grant));
                         }),
-                Operation.delete(GRANTS, "Takes the rights away that a user was given on a name.")
+                Operation.delete(GRANTS, "Revokes a user's grant on a name.")
                         .with(KIND, PATTERN)
                         .needs(Needed.ADMIN)
                         .answers(Shape.of(AccountView.class), call -> {
@@ -168,7 +158,7 @@ public final class UserResource {
                             String pattern = call.require(PATTERN);
                             call.answer(desk -> desk.accounts().revoke(call.path("user"), kind, pattern));
                         }),
-                Operation.get(TOKENS, "Lists the tokens of programs, the oldest first, without what they send.")
+                Operation.get(TOKENS, "Lists API tokens, oldest first, without their secret values.")
                         .with(OF_USER)
                         .needs(Needed.ADMIN)
                         .answers(Shape.list(TokenView.class), call -> {
@@ -177,12 +167,11 @@ public final class UserResource {
                         }),
                 Operation.post(
                                 TOKENS,
-                                "Makes a token that stands for a user: programs send it as 'Authorization: Bearer"
-                                        + " TOKEN'. It is shown this once.")
+                                "Creates an API token for a user, to be sent as 'Authorization: Bearer TOKEN'. It is " + "shown only once.")
                         .takes(TokenBody.class)
                         .needs(Needed.ADMIN)
                         .answers(Shape.of(NewToken.class), UserResource::makeToken),
-                Operation.delete(TOKENS + "/{token}", "Deletes a token by its id; what sends it is refused at once.")
+                Operation.delete(TOKENS + "/{token}", "Deletes a token by its id; requests that use it are rejected immediately.")
                         .needs(Needed.ADMIN)
                         .answers(
                                 Shape.NOTHING,

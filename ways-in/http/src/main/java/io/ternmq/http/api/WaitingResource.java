@@ -11,7 +11,7 @@ import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Messages that nobody gets yet: those that wait for their time, and those whose transaction is not decided. */
+/** REST resource for messages that are not visible yet: scheduled messages and pending transactions. */
 public final class WaitingResource {
     private static final String TIMED = Call.BASE + "/timed-messages";
     private static final String TRANSACTIONS = Call.BASE + "/transactions";
@@ -22,12 +22,9 @@ public final class WaitingResource {
     private WaitingResource() {}
 
     /**
-     * A message that waits for its time.
+     * A scheduled message.
      *
-     * @param handle names it; empty for one with a delay level, which cannot be changed
-     * @param topic where it will be delivered
-     * @param deliverAt when
-     * @param message as it is kept
+     * @param handle identifies the message; empty for a delay-level message, which cannot be changed
      */
     public record TimedJson(String handle, String topic, Instant deliverAt, MessageJson message) {
         static TimedJson of(TimedMessages.TimedMessage timed) {
@@ -36,32 +33,24 @@ public final class WaitingResource {
         }
     }
 
-    /**
-     * How many messages wait for their time.
-     *
-     * @param topic where they will be delivered
-     * @param count how many
-     */
+    /** The number of scheduled messages for a topic. */
     public record TimedCount(String topic, long count) {}
 
     /**
-     * Another time.
+     * A request to reschedule a message.
      *
-     * @param deliverAt when the message is delivered; now when it is not given
+     * @param deliverAt the new delivery time; now by default
      */
     public record MoveBody(@Nullable Instant deliverAt) {
         static final MoveBody NOW = new MoveBody(null);
     }
 
     /**
-     * A transaction that is not decided.
+     * A pending transaction.
      *
-     * @param id names it
-     * @param producerGroup whose members are asked what became of it
-     * @param checks how often they were asked
-     * @param nextCheck when they are asked next
-     * @param topic where the message goes if it is committed
-     * @param message as it is kept
+     * @param producerGroup the group that receives the transaction checks
+     * @param checks the number of checks so far
+     * @param topic the destination on commit
      */
     public record TransactionJson(
             long id,
@@ -81,19 +70,18 @@ public final class WaitingResource {
         }
     }
 
-    /** @return what callers can do */
     public static List<Operation> operations() {
         return List.of(
-                Operation.get(TIMED, "Lists the messages that are delivered next.")
+                Operation.get(TIMED, "Lists the scheduled messages that are due next.")
                         .with(TOPIC, Call.LIMIT)
                         .answers(Shape.list(TimedJson.class), WaitingResource::timed),
-                Operation.get(TIMED + "/counts", "Counts the messages that wait for their time, by topic.")
+                Operation.get(TIMED + "/counts", "Counts scheduled messages by topic.")
                         .answers(
                                 Shape.list(TimedCount.class),
                                 call -> call.answerList(desk -> desk.timedMessages().counts().entrySet().stream()
                                         .map(topic -> new TimedCount(topic.getKey(), topic.getValue()))
                                         .toList())),
-                Operation.delete(TIMED + "/{handle}", "Cancels a message that waits for its time.")
+                Operation.delete(TIMED + "/{handle}", "Cancels a scheduled message.")
                         .noted("timer cancel", "handle")
                         .answers(
                                 Shape.NOTHING,
@@ -103,22 +91,21 @@ public final class WaitingResource {
                                             return true;
                                         },
                                         done -> call.done())),
-                Operation.post(TIMED + "/{handle}/move", "Has a message delivered at another time, or now.")
+                Operation.post(TIMED + "/{handle}/move", "Reschedules a message, or delivers it now.")
                         .takes(MoveBody.class)
                         .noted("timer move", "handle")
                         .answers(Shape.NOTHING, WaitingResource::move),
                 Operation.get(
                                 TRANSACTIONS,
-                                "Lists transactions that nobody has decided on, in the order in which producers are"
-                                        + " asked.")
+                                "Lists pending transactions in the order of their next check.")
                         .with(Call.LIMIT)
                         .answers(Shape.list(TransactionJson.class), WaitingResource::transactions),
                 Operation.post(
                                 TRANSACTIONS + "/{transaction}/commit",
-                                "Lets consumers see the message of a transaction.")
+                                "Commits a transaction, making its message visible to consumers.")
                         .noted("transaction commit", "transaction")
                         .answers(Shape.NOTHING, call -> decide(call, true)),
-                Operation.post(TRANSACTIONS + "/{transaction}/rollback", "Drops the message of a transaction.")
+                Operation.post(TRANSACTIONS + "/{transaction}/rollback", "Rolls back a transaction, discarding its message.")
                         .noted("transaction rollback", "transaction")
                         .answers(Shape.NOTHING, call -> decide(call, false)));
     }

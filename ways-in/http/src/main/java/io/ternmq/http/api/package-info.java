@@ -1,4 +1,8 @@
-/** The resources of {@code /api/v1}, one class a subject. Each translates; what is true of topics or messages is decided in the broker. */
+/**
+ * The REST resources of {@code /api/v1}, one class per subject. They only translate requests; the rules for topics and
+ * messages are in the broker. The JSON properties of their records are documented in
+ * {@code openapi/descriptions.properties}.
+ */
 @NullMarked
 package io.ternmq.http.api;
 

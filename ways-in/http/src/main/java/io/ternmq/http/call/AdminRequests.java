@@ -13,8 +13,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 
 /**
- * Runs requests on the management threads, no faster than the event loop consumes their results. Reading a page of
- * messages is quicker than encoding it, so unconsumed pages would otherwise fill the heap. Thread-safe.
+ * Runs requests on the admin threads, no faster than the event loop consumes their results. Reading a page of messages
+ * is quicker than encoding it, so unconsumed pages would otherwise fill the heap. Thread-safe.
  */
 public final class AdminRequests {
     private static final int RESULTS_MAX = 2;
@@ -23,7 +23,6 @@ public final class AdminRequests {
     private final Management management;
     private final Semaphore results = new Semaphore(RESULTS_MAX);
 
-    /** @param management runs the requests */
     public AdminRequests(Management management) {
         this.management = management;
     }

@@ -9,16 +9,14 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * Who did what by HTTP, as it is noted.
+ * An audit log entry for an HTTP request.
  *
- * @param action what was done
- * @param subject what it was done to
- * @param members all that is noted, by name
+ * @param members all fields of the entry, by name
  */
 record AuditLine(String action, String subject, Map<String, Object> members) {
     private static final int VALUE_CHARS_MAX = 200;
     private static final int BODY_BYTES_MAX = 64 * 1024;
-    /** Messages are not repeated here. */
+    /** Message bodies are never written to the audit log. */
     private static final String MESSAGE = "body";
 
     static AuditLine of(Operation.Deed deed, Call call, String outcome) {
@@ -39,7 +37,7 @@ record AuditLine(String action, String subject, Map<String, Object> members) {
         return new AuditLine(deed.action(), subject, members);
     }
 
-    /** @return what the request said in short words */
+    /** Returns the short top-level fields of the request body. */
     private static Map<String, Object> wanted(Call call) {
         Map<String, Object> wanted = new LinkedHashMap<>();
         if (call.body().length() > 0 && call.body().length() <= BODY_BYTES_MAX) {
@@ -57,7 +55,7 @@ record AuditLine(String action, String subject, Map<String, Object> members) {
                     }
                 });
             } catch (IOException noJson) {
-                return wanted; // it was refused, and the outcome says so
+                return wanted; // the request was rejected, which the outcome records
             }
         }
         return wanted;

@@ -7,24 +7,25 @@ import java.util.Base64;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A message's body in JSON, which knows no bytes.
+ * A message body represented in JSON, which has no binary type.
  *
- * @param encoding what the value is
- * @param value a text, or for {@link Encoding#JSON} any JSON
+ * @param value a string, or any JSON value for {@link Encoding#JSON}
  */
 public record BodyText(Encoding encoding, Object value) {
 
-    /** How bytes become JSON. */
     public enum Encoding {
-        /** A text, in UTF-8. */
+        /** UTF-8 text. */
         TEXT,
-        /** JSON as it is. */
+        /** Embedded JSON, unchanged. */
         JSON,
-        /** Bytes in Base64. */
         BASE64
     }
 
-    /** @param wanted the preferred encoding, or null for text; @return Base64 for a body that is neither */
+    /**
+     * Encodes a body, falling back to Base64 if it is not text.
+     *
+     * @param wanted the preferred encoding, or null for text
+     */
     public static BodyText of(byte[] body, @Nullable Encoding wanted) {
         if (wanted == Encoding.BASE64 || !isText(body)) {
             return new BodyText(Encoding.BASE64, Base64.getEncoder().encodeToString(body));
@@ -34,7 +35,7 @@ public record BodyText(Encoding encoding, Object value) {
                 : new BodyText(Encoding.TEXT, new String(body, StandardCharsets.UTF_8));
     }
 
-    /** @return the bytes of a body that a request brought; rejects one that does not fit its encoding */
+    /** Decodes a body from a request; rejects one that does not match its encoding. */
     public static byte[] bytes(@Nullable RawJson body, @Nullable Encoding encoding) {
         if (body == null || (body.isNull() && encoding != Encoding.JSON)) {
             return new byte[0];
@@ -43,17 +44,17 @@ public record BodyText(Encoding encoding, Object value) {
             return body.bytes();
         }
         if (!body.isString()) {
-            throw new ProblemException(Problem.wrongValue("body", "no text", "a text, or \"encoding\": \"json\""));
+            throw new ProblemException(Problem.wrongValue("body", "not a string", "a string, or \"encoding\": \"json\""));
         }
         byte[] text = body.unescaped();
         try {
             return encoding == Encoding.BASE64 ? Base64.getDecoder().decode(text) : text;
         } catch (IllegalArgumentException e) {
-            throw new ProblemException(Problem.wrongValue("body", "no Base64", "bytes in Base64, as encoding says"));
+            throw new ProblemException(Problem.wrongValue("body", "invalid Base64", "Base64, as the encoding specifies"));
         }
     }
 
-    /** @return whether the bytes are UTF-8 without control characters other than line breaks and tabs */
+    /** Returns whether the bytes are UTF-8 without control characters other than line breaks and tabs. */
     private static boolean isText(byte[] body) {
         for (byte b : body) {
             if (b >= 0 && b < ' ' && b != '\n' && b != '\r' && b != '\t') {

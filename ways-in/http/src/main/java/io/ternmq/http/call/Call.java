@@ -28,20 +28,17 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A request that is to be answered. In the event loop of its connection only, unless a method says otherwise. */
+/** One HTTP request and its response. Confined to the connection's event loop, unless a method says otherwise. */
 public final class Call {
-    /** Where the API begins. */
+    /** The path prefix of the API. */
     public static final String BASE = "/api/v1";
 
-    /** Where the next page begins. */
     public static final Parameter<String> CURSOR =
-            Parameter.text("cursor", "Goes on where a page ended: what it gave as next.");
+            Parameter.text("cursor", "Continues after a page: the value of its next property.");
 
-    /** Items on a page. */
     public static final Parameter<Integer> LIMIT =
-            Parameter.number("limit", 1, Page.LIMIT_MAX, "So many items at most; 50 when it is not given.");
+            Parameter.number("limit", 1, Page.LIMIT_MAX, "Maximum number of items; 50 by default.");
 
-    /** The {@link #LIMIT} when it is not given. */
     public static final int LIMIT_DEFAULT = 50;
 
     private static final int EMPTY_BODY_BYTES_MAX = 64;
@@ -61,19 +58,15 @@ public final class Call {
     private @Nullable ClusterReader cluster;
 
     /**
-     * What was read of a request.
+     * A fully read request.
      *
-     * @param origin of the request
-     * @param body all of it; not to be changed
-     * @param memory is charged for the body, and for what is parsed from it
+     * @param body must not be modified
+     * @param memory charged for the body and the objects parsed from it
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     public record Incoming(RequestOrigin origin, byte[] body, HttpMemory.Reservation memory) {}
 
-    /**
-     * @param client makes the request; its memory is closed when the response has been flushed
-     * @param who is behind it
-     */
+    /** @param client its memory share is closed once the response is flushed */
     public Call(
             RoutingContext context,
             Operation operation,
@@ -92,7 +85,7 @@ public final class Call {
         this.writer = new ResponseWriter(context, client.memory());
     }
 
-    /** Has the operation answer. What it throws is answered, too. */
+    /** Runs the operation's handler. Exceptions become problem responses. */
     public void run() {
         try {
             operation.needed().check(client.principal());
@@ -104,7 +97,10 @@ public final class Call {
         }
     }
 
-    /** Options in the body of an operation that takes none would be ignored. Some clients always send an empty object. */
+    /**
+     * Rejects a body if the operation takes none, since its options would be silently ignored. An empty object is
+     * allowed, because some clients always send one.
+     */
     private void rejectUnexpectedBody() {
         byte[] body = incoming.body();
         if (operation.body() == null
@@ -126,47 +122,49 @@ public final class Call {
         query.requireAllRead();
     }
 
-    /** @return whether the parameter is given; that does not count as reading it */
+    /** Returns whether the parameter is present, without marking it as read. */
     public boolean has(Parameter<?> parameter) {
         return query.has(parameter.name());
     }
 
-    /** @return the value of a {@link Parameter#required required} parameter */
+    /** Returns the value of a {@link Parameter#required required} parameter. */
     public <T> T require(Parameter<T> parameter) {
         return Problem.needed(parameter.name(), get(parameter), parameter.expected());
     }
 
-    /** @return where the request comes from */
     public RequestOrigin origin() {
         return incoming.origin();
     }
 
-    /** @return the method of the operation: GET also for a HEAD request */
+    /** Returns the operation's method, which is GET for a HEAD request too. */
     public HttpMethod method() {
         return operation.method();
     }
 
-    /** @return whether the response has headers only */
     public boolean isHead() {
         return request().method().equals(HttpMethod.HEAD);
     }
 
-    /** @return completes when a part of a streamed response is flushed; null if there is no memory for it now */
+    /**
+     * Writes a part of a streamed response.
+     *
+     * @return a future that completes when the part is flushed; null if no memory is available now
+     */
     public @Nullable Future<Void> tryWrite(Buffer part) {
         return writer.write(part);
     }
 
-    /** What the answer looks at is the whole cluster from now on. */
+    /** Makes the handler read from the whole cluster instead of the local shard. */
     public void readsFrom(ClusterReader all) {
         cluster = all;
     }
 
-    /** @return reads from all shards; null where this server has everything */
+    /** Returns the reader for all shards; null if the local shard has all the data. */
     public @Nullable ClusterReader cluster() {
         return cluster;
     }
 
-    /** @return a part of the path */
+    /** Returns a path parameter. */
     public String path(String name) {
         String value = context.pathParam(name);
         if (value == null) {
@@ -175,19 +173,18 @@ public final class Call {
         return value;
     }
 
-    /** @return the parameter's value, or null when it is not given; refuses one that is wrong */
+    /** Returns the parameter's value, or null if it is absent; rejects an invalid value. */
     public <T> @Nullable T get(Parameter<T> parameter) {
         String text = query.read(parameter.name());
         return text == null ? null : parameter.parse(text);
     }
 
-    /** @return the parameter's value, or that when it is not given */
     public <T> T get(Parameter<T> parameter, T otherwise) {
         T value = get(parameter);
         return value == null ? otherwise : value;
     }
 
-    /** @return by name, as the caller wrote them, those of the parameters that are given */
+    /** Returns the raw values of those parameters that are present, by name. */
     public Map<String, String> written(List<Parameter<?>> parameters) {
         Map<String, String> given = new LinkedHashMap<>();
         for (Parameter<?> parameter : parameters) {
@@ -199,88 +196,85 @@ public final class Call {
         return given;
     }
 
-    /** @return which page is asked for, by {@link #CURSOR} and {@link #LIMIT} */
+    /** Returns the page selected by {@link #CURSOR} and {@link #LIMIT}. */
     public Page.Request page() {
         return new Page.Request(get(CURSOR, ""), get(LIMIT, LIMIT_DEFAULT));
     }
 
-    /** @return who makes the request */
     public Client client() {
         return client;
     }
 
-    /** @return the event loop of the connection */
     public Context loop() {
         return loop;
     }
 
-    /** Has something done once the answer has left, or nobody waits for it any more. */
+    /** Runs an action once the response has been sent or the client has disconnected. */
     public void whenEnded(Runnable step) {
         context.addEndHandler(ended -> step.run());
     }
 
-    /** @return under which name is noted what the request does; empty when nobody says who he is */
+    /** Returns the caller's name for the audit log; empty if the caller is anonymous. */
     public String who() {
         return who.name();
     }
 
-    /** @return the time, in milliseconds since 1970 */
+    /** Returns the current time in epoch milliseconds. */
     public long timeMs() {
         return admin.timeMs();
     }
 
-    /** @return the part of the path that has the name; null when it has none */
+    /** Returns a path parameter, or null if the path has none of that name. */
     @Nullable
     String part(String name) {
         return context.pathParam(name);
     }
 
-    /** @return the request, for what is special about it */
     public HttpServerRequest request() {
         return context.request();
     }
 
-    /** @return the response, for who writes it part by part */
+    /** Returns the raw response, for streaming. */
     public HttpServerResponse response() {
         return context.response();
     }
 
-    /** @return what the request brought; not to be changed */
+    /** Returns the request body, which must not be modified. */
     public Buffer body() {
         return BufferInternal.buffer(Unpooled.wrappedBuffer(incoming.body()));
     }
 
-    /** @return the same bytes, not copied and not to be changed */
+    /** Returns the request body without copying; it must not be modified. */
     public byte[] bodyBytes() {
         return incoming.body();
     }
 
-    /** @return what the request brought as JSON; refuses what is no such object */
+    /** Parses the request body as JSON; rejects a body that does not match the type. */
     public <T> T body(Class<T> type) {
         return Json.read(incoming.body(), type, incoming.memory()::add);
     }
 
-    /** @return the same, or that when the request brought nothing */
+    /** Parses the request body as JSON, or returns the default if the body is empty. */
     public <T> T body(Class<T> type, T otherwise) {
         return incoming.body().length == 0 ? otherwise : body(type);
     }
 
-    /** Asks the broker, and answers with what it says. */
+    /** Runs an admin request and responds with its result as JSON. */
     public void answer(Function<Desk, ?> request) {
         ask(request, this::json);
     }
 
-    /** Asks the broker, and answers with the list that it gives. */
+    /** Runs an admin request and responds with the resulting list. */
     public void answerList(Function<Desk, List<?>> request) {
         ask(request, items -> json(Map.of("items", items)));
     }
 
-    /** Asks the broker, and answers with the page that it gives. */
+    /** Runs an admin request and responds with the resulting page. */
     public <T> void answerPage(Function<Desk, Page<T>> request) {
         ask(request, this::page);
     }
 
-    /** Answers with a page. */
+    /** Responds with a page. */
     public void page(Page<?> page) {
         Map<String, Object> answer = new LinkedHashMap<>();
         answer.put("items", page.items());
@@ -290,23 +284,26 @@ public final class Call {
         json(answer);
     }
 
-    /** Asks the broker and goes on with the answer in this event loop; a refusal is answered. */
+    /**
+     * Runs an admin request and passes its result to {@code next} on this event loop; a rejection becomes a problem
+     * response.
+     */
     public <T> void ask(Function<Desk, T> request, Consumer<T> next) {
         ask(request, next, this::problem);
     }
 
-    /** Asks the broker and goes on with the answer, or with what went wrong, in this event loop. */
+    /** Runs an admin request and passes its result or problem to a callback on this event loop. */
     public <T> void ask(Function<Desk, T> request, Consumer<T> next, Consumer<Problem> otherwise) {
         requireParametersRead();
         then(admin.submit(client, loop, request), next, otherwise);
     }
 
-    /** Goes on with a result in this event loop; a failure is answered. */
+    /** Passes a future's result to {@code next} on this event loop; a failure becomes a problem response. */
     public <T> void then(CompletableFuture<T> result, Consumer<T> next) {
         then(result, next, this::problem);
     }
 
-    /** Goes on with a result, or with what went wrong, in this event loop. */
+    /** Passes a future's result or problem to a callback on this event loop. */
     public <T> void then(CompletableFuture<T> result, Consumer<T> next, Consumer<Problem> otherwise) {
         requireParametersRead();
         CompletableFuture<T> unused = result.whenComplete((value, failure) -> loop.runOnContext(nothing -> {
@@ -323,7 +320,10 @@ public final class Call {
         }));
     }
 
-    /** @return goes on with what was done; what was refused, or fails, is answered */
+    /**
+     * Returns a callback that passes a result to {@code next}, and turns a rejection or failure into a problem
+     * response.
+     */
     public <T> Answer<T> then(Consumer<T> next) {
         requireParametersRead();
         return new Answer<>() {
@@ -343,47 +343,45 @@ public final class Call {
 
             @Override
             public void unknown(String detail) {
-                problem(Problem.of(500, "failed", "The server failed", detail));
+                problem(Problem.of(500, "failed", "Internal server error", detail));
             }
         };
     }
 
-    /** Answers with an object as JSON. */
+    /** Responds with 200 and a JSON body. */
     public void json(Object value) {
         json(200, value);
     }
 
-    /** Answers with an object as JSON. */
     public void json(int status, Object value) {
         end(status, "application/json", Json.line(value));
     }
 
-    /** Answers with text. */
     public void text(int status, String type, String text) {
         end(status, type, Buffer.buffer(text));
     }
 
-    /** Answers with bytes of that media type. */
+    /** Responds with 200 and a body of the given media type. */
     public void bytes(String type, Buffer bytes) {
         end(200, type, bytes);
     }
 
-    /** Answers as somebody else has, who was asked for it. */
+    /** Relays the response of another shard. */
     public void answer(int status, String type, Buffer answer) {
         end(status, type.isEmpty() ? null : type, answer, "done");
     }
 
-    /** Answers that it is done, and nothing more. */
+    /** Responds with 204 No Content. */
     public void done() {
         end(204, null, Buffer.buffer(), "done");
     }
 
-    /** What is asked changes nothing after all. */
+    /** Skips the audit entry, for a request that changes nothing. */
     public void doNotNote() {
         isNoted = true;
     }
 
-    /** Answers with what went wrong. */
+    /** Responds with a problem. */
     public void problem(Problem problem) {
         if (!response().headWritten()) {
             problem.putHeaders(response());
@@ -400,7 +398,7 @@ public final class Call {
         end(status, type, answer, "done");
     }
 
-    /** What is to be noted is noted before it is answered. */
+    /** Writes the audit entry, if there is one, before the response. */
     private void end(int status, @Nullable String type, Buffer answer, String outcome) {
         if (operation.deed() == null || isNoted) {
             write(status, type, answer);
@@ -414,7 +412,7 @@ public final class Call {
                 })
                 .whenComplete((noted, failure) -> loop.runOnContext(nothing -> {
                     if (failure != null) {
-                        LOG.warn("Not noted in {}: {}: {}", Audit.TOPIC, line, failure.toString());
+                        LOG.warn("Failed to write the audit entry to {}: {}: {}", Audit.TOPIC, line, failure.toString());
                     }
                     write(status, type, answer);
                 }));
@@ -439,6 +437,6 @@ public final class Call {
             return Problem.of(refused);
         }
         LOG.error("{} {} failed", operation.method(), operation.path(), failure);
-        return Problem.of(500, "failed", "The server failed", "the server's log says why");
+        return Problem.of(500, "failed", "Internal server error", "see the server log for details");
     }
 }

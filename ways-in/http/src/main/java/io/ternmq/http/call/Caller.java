@@ -14,14 +14,14 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
- * Who made a request by HTTP. It is a member of nothing: each request stands for itself.
+ * The broker client for an HTTP request. It is stateless and never joins a group.
  *
- * @param loop of its connection
- * @param shard the way of that loop to the shard and back
- * @param open whether it is still there; any thread
- * @param address its side of the connection
- * @param memory what is kept for it
- * @param who is behind it
+ * @param loop the connection's event loop
+ * @param shard passes commands from that loop to the shard, and replies back
+ * @param open whether the client is still connected; callable from any thread
+ * @param address the client's address
+ * @param memory the client's memory share
+ * @param who supplies the current principal
  */
 record Caller(
         EventLoop loop,
@@ -47,7 +47,7 @@ record Caller(
     }
 
     @Override
-    @SuppressWarnings("FutureReturnValueIgnored") // it is never cancelled
+    @SuppressWarnings("FutureReturnValueIgnored") // never cancelled
     public void later(long delayMs, Completion step) {
         loop.schedule(step::finish, delayMs, TimeUnit.MILLISECONDS);
     }

@@ -19,7 +19,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Knows who makes requests. Thread-safe. */
+/** Creates the broker clients for HTTP requests. Thread-safe. */
 public final class Callers {
     private static final long MEMORY_BYTES_MAX = 32L * 1024 * 1024;
     private static final long SHARE_BYTES_MAX = 16L * 1024 * 1024;
@@ -30,13 +30,14 @@ public final class Callers {
     private final Map<EventLoop, ClientLoop> loops = new ConcurrentHashMap<>();
     private final MemoryLimit memory;
 
-    /** @param broker that works for them */
     public Callers(Broker broker) {
         this.broker = broker;
         this.memory = new MemoryLimit(MEMORY_BYTES_MAX, SHARE_BYTES_MAX, broker.memory());
     }
 
-    /** @return who makes requests of a connection, if each is answered before the next begins; in its event loop */
+    /**
+     * Returns a client for all requests of a connection, which must not overlap. Call on the connection's event loop.
+     */
     public Client of(Channel connection, Supplier<Principal> who) {
         HostAddress address =
                 connection.remoteAddress() instanceof InetSocketAddress remote ? HostAddress.of(remote) : UNKNOWN;
@@ -50,21 +51,27 @@ public final class Callers {
         return loops.computeIfAbsent(loop, missing -> broker.clientLoop(missing, () -> {}));
     }
 
-    /** @param remote null when the connection is gone; @return the same as the broker has it */
+    /**
+     * Converts a Vert.x address to the broker's type.
+     *
+     * @param remote null if the connection is closed
+     */
     public static HostAddress address(@Nullable SocketAddress remote) {
         return remote == null || remote.hostAddress() == null
                 ? UNKNOWN
                 : HostAddress.of(new InetSocketAddress(remote.hostAddress(), remote.port()));
     }
 
-    /** @return the same, for what another shard hands on: its side of the connection is where the request came from first */
+    /** Returns a copy of the client with the original sender's address, for a request forwarded by another shard. */
     public static Client of(Client client, HostAddress sender) {
         return client instanceof Caller caller
                 ? new Caller(caller.loop(), caller.shard(), caller.open(), sender, caller.memory(), caller.who())
                 : client;
     }
 
-    /** @return the client of one request, whose memory the caller must close; in its event loop */
+    /**
+     * Returns the client for one request; the caller must close its memory share. Call on the request's event loop.
+     */
     public Client of(RoutingContext context, Visitor who, HostAddress address) {
         EventLoop loop = ((ContextInternal) context.vertx().getOrCreateContext()).nettyEventLoop();
 

@@ -4,15 +4,15 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-/** Reads from all shards of a cluster: for answers that are made of many reads, as exports and events are. */
+/** Reads from all shards of a cluster, for responses that need many reads, such as exports and event streams. */
 public interface ClusterReader {
     /**
-     * Asks the API, in the name of who made the call that it belongs to.
+     * Sends a GET request to the API on behalf of the original caller.
      *
-     * @param path of an operation, behind {@link Call#BASE}, such as {@code /topics/{topic}}
-     * @param name what stands in the place of the braces; empty where there are none
-     * @param query parameters by name
-     * @return completes with the answer, or fails with a {@link ProblemException}
+     * @param path an operation's path relative to {@link Call#BASE}, such as {@code /topics/{topic}}
+     * @param name the value of the path's placeholder; empty if there is none
+     * @param query the query parameters
+     * @return a future that completes with the response or fails with a {@link ProblemException}
      */
     CompletableFuture<ObjectNode> get(String path, String name, Map<String, String> query);
 }

@@ -12,7 +12,7 @@ import io.ternmq.protocol.message.MessageRecordLayout;
  * operators, and so is one large request at a time. Thread-safe.
  */
 public final class HttpMemory {
-    /** The copies of a body: the request, the messages cut out of it, and their records. */
+    /** The number of copies of a body: the request, the messages extracted from it, and their records. */
     public static final int BODY_COPIES = 3;
 
     /** A request that holds more than this is large. */
@@ -40,17 +40,18 @@ public final class HttpMemory {
         this.parsingMarginBytes = budgetBytes / 10;
     }
 
-    /** @return the memory for clients' requests */
     public static HttpMemory forClients(MemoryAccount account) {
         return new HttpMemory(account, false);
     }
 
-    /** @return the memory for forwarded requests, which must progress while the client's request holds the budget */
+    /**
+     * Returns the memory for forwarded requests, which must make progress while the client's request holds the budget.
+     */
     public static HttpMemory forShards(MemoryAccount account) {
         return new HttpMemory(account, true);
     }
 
-    /** @return an empty reservation, which the caller must close */
+    /** Returns an empty reservation, which the caller must close. */
     public Reservation newReservation() {
         return new Reservation();
     }
@@ -74,7 +75,7 @@ public final class HttpMemory {
         return true;
     }
 
-    /** The memory of one request. For one thread. */
+    /** The memory of one request. Not thread-safe. */
     public final class Reservation implements AutoCloseable {
         private long heldBytes;
         private boolean isClosed;
@@ -82,8 +83,10 @@ public final class HttpMemory {
         private Reservation() {}
 
         /**
-         * @return whether the bytes were added; false while the budget is spent, and once this is closed
-         * @throws ProblemException with 413 if they could never be added
+         * Tries to reserve more bytes.
+         *
+         * @return false if the budget is exhausted or this reservation is closed
+         * @throws ProblemException with 413 if the bytes could never fit
          */
         public boolean tryAdd(long bytes) {
             if (heldBytes + bytes > requestBytesMax) {
@@ -108,7 +111,7 @@ public final class HttpMemory {
             }
         }
 
-        /** Logs that the request found no memory. @return its response */
+        /** Logs the rejection for lack of memory and returns the problem to respond with. */
         public Problem reject() {
             return Problem.of(RefusedException.overBudget(account, MemoryUse.REQUESTS));
         }

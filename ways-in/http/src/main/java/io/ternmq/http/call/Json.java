@@ -52,11 +52,14 @@ import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Records as JSON and back: times as ISO 8601, constants as words, members that are null left out. Made when it is first needed. */
+/**
+ * Maps records to and from JSON: times as ISO 8601, enum constants in lower case with hyphens, null properties
+ * omitted. Initialized on first use.
+ */
 public final class Json {
     private static final int TEXT_CHARS_MAX = 16 * 1024 * 1024;
 
-    /** For every string of a request but a message body, which is not decoded by the parser. */
+    /** Applies to every string in a request except message bodies, which the parser does not decode. */
     private static final int REQUEST_TEXT_CHARS_MAX = 1024 * 1024;
 
     private static final int DEPTH_MAX = 500;
@@ -66,7 +69,7 @@ public final class Json {
 
     private static final byte[] UTF_8_MARK = {(byte) 0xef, (byte) 0xbb, (byte) 0xbf};
 
-    /** The member that holds a user's JSON. */
+    /** The property that holds a user's JSON. */
     private static final String BODY = "body";
 
     private static final ObjectMapper MAPPER = JsonMapper.builder()
@@ -80,27 +83,26 @@ public final class Json {
 
     private Json() {}
 
-    /** @return the value as UTF-8 */
     public static byte[] bytes(Object value) {
         try {
             return MAPPER.writeValueAsBytes(value);
         } catch (JsonProcessingException e) {
-            throw new UncheckedIOException("an answer could not be written as JSON", e);
+            throw new UncheckedIOException("Failed to serialize a value as JSON", e);
         }
     }
 
-    /** @return the value as UTF-8 with a line break, in a buffer that grows without copying */
+    /** Serializes a value as UTF-8 plus a line break, into a buffer that grows without copying. */
     public static Buffer line(Object value) {
         ByteBuf json = Unpooled.compositeBuffer(Integer.MAX_VALUE);
         try (OutputStream out = new ByteBufOutputStream(json)) {
             MAPPER.writeValue(out, value);
         } catch (IOException e) {
-            throw new UncheckedIOException("a response could not be written as JSON", e);
+            throw new UncheckedIOException("Failed to serialize the response as JSON", e);
         }
         return BufferInternal.buffer(json.writeByte('\n'));
     }
 
-    /** @return the mapper, for building trees; it must not parse what a client wrote */
+    /** Returns the mapper for building trees. It must not be used to parse client input. */
     public static ObjectMapper mapper() {
         return MAPPER;
     }
@@ -118,7 +120,7 @@ public final class Json {
                 .createParser(utf8);
     }
 
-    /** @return whether the bytes are exactly one JSON value */
+    /** Returns whether the bytes are exactly one JSON value. */
     static boolean isValid(byte[] utf8) {
         try (JsonParser in = parser(utf8, TEXT_CHARS_MAX, DEPTH_MAX)) {
             return in.nextToken() != null && in.skipChildren().nextToken() == null;
@@ -128,10 +130,10 @@ public final class Json {
     }
 
     /**
-     * Parses a document whose size is bounded by other means. A member named {@code body} that is no string stays
-     * unparsed, so the tree is written with that member byte for byte.
+     * Parses a document whose size is already bounded. A non-string property named {@code body} stays unparsed, so
+     * that it is written back byte for byte.
      *
-     * @throws IOException if it is no JSON
+     * @throws IOException if the document is not valid JSON
      */
     public static JsonNode tree(byte[] utf8) throws IOException {
         try (JsonParser in = parser(utf8, TEXT_CHARS_MAX, TREE_DEPTH_MAX)) {
@@ -185,8 +187,9 @@ public final class Json {
     }
 
     /**
+     * Parses an object; rejects invalid JSON, and JSON that does not match the type, naming the offending property.
+     *
      * @param charge receives estimates of the allocated bytes, and may throw a {@link ProblemException}
-     * @return the object; rejects invalid JSON and JSON that does not fit the type, naming the wrong member
      */
     static <T> T read(byte[] bytes, Class<T> type, LongConsumer charge) {
         byte[] utf8 = withoutByteOrderMark(bytes);
@@ -203,12 +206,12 @@ public final class Json {
                     .map(String::valueOf)
                     .sorted()
                     .collect(Collectors.joining(", "));
-            throw new ProblemException(Problem.wrongValue(path(e), "not known", "one of " + known));
+            throw new ProblemException(Problem.wrongValue(path(e), "unknown", "one of " + known));
         } catch (InvalidFormatException e) {
             throw new ProblemException(
                     Problem.wrongValue(path(e), String.valueOf(e.getValue()), words(e.getTargetType())));
         } catch (MismatchedInputException e) {
-            throw new ProblemException(Problem.wrongValue(path(e), "another kind of value", words(e.getTargetType())));
+            throw new ProblemException(Problem.wrongValue(path(e), "wrong type", words(e.getTargetType())));
         } catch (ValueInstantiationException e) {
             throw new ProblemException(Problem.wrongValue(path(e), "wrong", String.valueOf(e.getOriginalMessage())));
         } catch (IOException e) {
@@ -217,7 +220,7 @@ public final class Json {
             }
             throw new ProblemException(Problem.wrongValue(
                     "body",
-                    "no JSON" + (e instanceof JsonProcessingException json ? ": " + json.getOriginalMessage() : ""),
+                    "invalid JSON" + (e instanceof JsonProcessingException json ? ": " + json.getOriginalMessage() : ""),
                     "a JSON document in UTF-8"));
         }
     }
@@ -231,7 +234,7 @@ public final class Json {
 
     private static String words(Class<?> type) {
         if (type == null) {
-            return "something else";
+            return "another type";
         }
         if (type.isEnum()) {
             return "one of "
@@ -245,7 +248,7 @@ public final class Json {
         return switch (type.getSimpleName()) {
             case "int", "Integer", "long", "Long" -> "a whole number";
             case "boolean", "Boolean" -> "true or false";
-            case "String" -> "a text";
+            case "String" -> "a string";
             case "List", "ArrayList" -> "a list";
             default -> "an object";
         };
@@ -267,7 +270,7 @@ public final class Json {
         return module;
     }
 
-    @SuppressWarnings("rawtypes") // of any enum
+    @SuppressWarnings("rawtypes") // handles any enum
     private static final class EnumWords extends StdSerializer<Enum> {
         EnumWords() {
             super(Enum.class);
@@ -279,7 +282,6 @@ public final class Json {
         }
     }
 
-    /** Reads what {@link EnumWords} writes. */
     private static final class EnumConstants extends StdDeserializer<Object> {
         EnumConstants(Class<?> type) {
             super(type);
@@ -328,7 +330,7 @@ public final class Json {
         public Instant deserialize(JsonParser in, DeserializationContext context) throws IOException {
             String text = in.getValueAsString("");
             Instant time = TimeText.instant(text);
-            return time == null ? (Instant) context.handleWeirdStringValue(Instant.class, text, "no time") : time;
+            return time == null ? (Instant) context.handleWeirdStringValue(Instant.class, text, "not a time") : time;
         }
     }
 }

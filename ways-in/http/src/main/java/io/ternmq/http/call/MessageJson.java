@@ -7,25 +7,16 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A message as callers see it.
+ * A message in API responses.
  *
- * @param id that its sender gave it, or its offset id
- * @param offsetId the id that says where it lies
- * @param topic its topic
- * @param broker whose shard has it; null where there is only one
- * @param partition its partition
- * @param offset its number there
- * @param key its keys with blanks between
- * @param tag its tag
- * @param sent when it was made, by its sender's clock
- * @param stored when it was stored
- * @param sender host and port that it was sent from
- * @param attempts how often it failed to be consumed
- * @param properties everything that its sender and the server noted on it
- * @param bodyBytes the length of its body
- * @param truncated whether only the beginning of the body is here
- * @param encoding what the body is here: a text, JSON or Base64
- * @param body its body
+ * @param id the producer's message id, or the offset id if there is none
+ * @param offsetId the id that encodes the storage position
+ * @param broker the shard that stores the message; null with a single shard
+ * @param key the keys, separated by spaces
+ * @param sent the creation time by the producer's clock
+ * @param sender the producer's host and port
+ * @param attempts the number of failed deliveries
+ * @param bodyBytes the full length of the body, even if truncated
  */
 public record MessageJson(
         String id,
@@ -46,10 +37,10 @@ public record MessageJson(
         BodyText.Encoding encoding,
         Object body) {
 
-    /** @return the message, its body as wanted where that is possible */
+    /** Converts a message, using the preferred body encoding if possible. */
     public static MessageJson of(MessageView message, BodyText.@Nullable Encoding wanted) {
         boolean isTruncated = message.body().length < message.bodyBytes();
-        // The beginning of a number is valid JSON too, but another number.
+        // A truncated number is still valid JSON, but a different number.
         BodyText body = BodyText.of(message.body(), isTruncated && wanted == BodyText.Encoding.JSON ? null : wanted);
         return new MessageJson(
                 message.id(),
@@ -71,7 +62,7 @@ public record MessageJson(
                 body.value());
     }
 
-    /** @return the same message with a text body that is JSON on a single line written as JSON */
+    /** Returns this message with its body embedded as JSON, if the body is single-line JSON text. */
     public MessageJson withSingleLineJson() {
         if (truncated
                 || encoding != BodyText.Encoding.TEXT

@@ -20,7 +20,7 @@ final class MeteredParser extends JsonParserDelegate {
     private int unreportedBytes;
 
     /**
-     * @param source what the parser reads
+     * @param source the parser's input
      * @param charge receives byte counts, and throws to abort
      */
     MeteredParser(JsonParser parser, byte[] source, LongConsumer charge) {

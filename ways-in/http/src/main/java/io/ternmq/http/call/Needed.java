@@ -2,20 +2,20 @@ package io.ternmq.http.call;
 
 import io.ternmq.broker.account.Principal;
 
-/** What somebody must be to begin with an operation. The broker asks for more where it depends on a topic or group. */
+/** The minimum role for calling an operation. The broker additionally checks permissions on topics and groups. */
 public enum Needed {
-    /** Nothing: everybody may, without a login too. */
+    /** No authentication. */
     NOTHING,
-    /** A user, or anybody where there are none; the broker knows the rest. */
+    /** Any authenticated user, or anyone if no users exist. */
     LOGIN,
-    /** Somebody who may look at everything. */
+    /** May read everything. */
     READER,
-    /** Somebody who may change everything but users. */
+    /** May change everything except users. */
     OPERATOR,
-    /** Somebody who may change users. */
+    /** May also change users. */
     ADMIN;
 
-    /** Refuses who is less. */
+    /** Rejects a principal that lacks this role. */
     public void check(Principal who) {
         switch (this) {
             case NOTHING -> {}

@@ -7,19 +7,18 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One thing that callers can do.
+ * One operation of the REST API.
  *
- * @param method HTTP's
- * @param path with its parameters in braces, such as {@code /api/v1/topics/{topic}}
- * @param group under which it is listed
- * @param summary what it does, one sentence
- * @param parameters of the query
- * @param body what the request brings; null for nothing, {@link Object} for anything
- * @param takesRawBody whether a body of another media type than JSON is taken as it is
- * @param needed what somebody must be to begin with it
- * @param deed what it is called in the audit trail; null for what is not noted
- * @param answer what is answered
- * @param handler does it, in the event loop of the connection
+ * @param path with placeholders in braces, such as {@code /api/v1/topics/{topic}}
+ * @param group the OpenAPI tag
+ * @param summary the OpenAPI summary
+ * @param parameters the query parameters
+ * @param body the type of the request body; null for none, {@link Object} for any
+ * @param takesRawBody whether a non-JSON body is accepted as is
+ * @param needed the minimum role
+ * @param deed how the operation is audited; null if it is not
+ * @param answer the response schema
+ * @param handler runs on the connection's event loop
  */
 public record Operation(
         HttpMethod method,
@@ -34,46 +33,41 @@ public record Operation(
         Shape answer,
         Consumer<Call> handler) {
     /**
-     * How it is noted who did it.
+     * How an operation is recorded in the audit log.
      *
-     * @param action what is done, such as {@code group reset}
-     * @param subject the part of the path that names what it is done to; empty for the whole server
-     * @param isDetailed whether it is noted what was asked for, too; not where that has secrets
+     * @param action such as {@code group reset}
+     * @param subject the path parameter or body property that names the affected object; empty for the whole server
+     * @param isDetailed whether the request's fields are recorded too; false if they contain secrets
      */
     public record Deed(String action, String subject, boolean isDetailed) {}
 
-    /** Keeps a copy of the parameters. */
     public Operation {
         parameters = List.copyOf(parameters);
     }
 
-    /** @return the same with other parameters, done by somebody else */
+    /** Returns a copy with different parameters and a different handler. */
     public Operation with(List<Parameter<?>> otherParameters, Consumer<Call> otherHandler) {
         return new Operation(
                 method, path, group, summary, otherParameters, body, takesRawBody, needed, deed, answer, otherHandler);
     }
 
-    /** @return to be completed by {@link Draft#answers} */
     public static Draft get(String path, String summary) {
         return new Draft(HttpMethod.GET, path, summary);
     }
 
-    /** @return to be completed by {@link Draft#answers} */
     public static Draft post(String path, String summary) {
         return new Draft(HttpMethod.POST, path, summary);
     }
 
-    /** @return to be completed by {@link Draft#answers} */
     public static Draft put(String path, String summary) {
         return new Draft(HttpMethod.PUT, path, summary);
     }
 
-    /** @return to be completed by {@link Draft#answers} */
     public static Draft delete(String path, String summary) {
         return new Draft(HttpMethod.DELETE, path, summary);
     }
 
-    /** An operation that is being described. One thread. */
+    /** Builds an operation; finish with {@link #answers}. Not thread-safe. */
     public static final class Draft {
         private final HttpMethod method;
         private final String path;
@@ -91,43 +85,42 @@ public record Operation(
             this.summary = summary;
         }
 
-        /** It understands these in its query. @return this */
+        /** Adds query parameters. */
         public Draft with(Parameter<?>... more) {
             parameters.addAll(List.of(more));
             return this;
         }
 
-        /** It takes that as JSON. @return this */
+        /** Sets the type of the JSON request body. */
         public Draft takes(Class<?> type) {
             body = type;
             return this;
         }
 
-        /** It also takes a body of any other media type. @return this */
+        /** Also accepts a body of any other media type. */
         public Draft orRawBody() {
             takesRawBody = true;
             return this;
         }
 
-        /** It asks for that; else for a reader who looks, and an operator who changes. @return this */
+        /** Sets the minimum role. The default is reader for GET and operator for other methods. */
         public Draft needs(Needed who) {
             needed = who;
             return this;
         }
 
-        /** Who does it is noted in the audit trail; parameters as in {@link Deed}. @return this */
+        /** Records calls in the audit log; see {@link Deed} for the parameters. */
         public Draft noted(String action, String subject) {
             deed = new Deed(action, subject, true);
             return this;
         }
 
-        /** The same for what brings secrets. @return this */
+        /** Records calls in the audit log without the request's fields, which contain secrets. */
         public Draft notedWithoutDetails(String action, String subject) {
             deed = new Deed(action, subject, false);
             return this;
         }
 
-        /** @return the operation */
         public Operation answers(Shape shape, Consumer<Call> handler) {
             String resource = path.startsWith(Call.BASE) ? path.substring(Call.BASE.length()) : path;
             String[] parts = resource.split("/", 3);

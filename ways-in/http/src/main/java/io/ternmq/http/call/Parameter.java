@@ -12,16 +12,14 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A parameter of a path or a query: how it is written, and what it becomes.
+ * A path or query parameter with its parser and schema.
  *
- * @param name as callers write it
- * @param type JSON Schema's type
- * @param expected kind, unit and range in a few words, for errors
- * @param doc what it does, for people
- * @param parser makes the value; null when the text is not what is expected
- * @param schema the other keywords of its JSON Schema
- * @param isRequired whether a request without it is rejected
- * @param <T> what the program works with
+ * @param type the JSON Schema type
+ * @param expected the type, unit and range in a few words, for error messages
+ * @param doc the OpenAPI description
+ * @param parser returns null for invalid text
+ * @param schema further JSON Schema keywords
+ * @param <T> the type of the parsed value
  */
 public record Parameter<T>(
         String name,
@@ -31,12 +29,11 @@ public record Parameter<T>(
         Function<String, @Nullable T> parser,
         Map<String, Object> schema,
         boolean isRequired) {
-    /** An optional parameter whose type says everything about its schema. */
+    /** Creates an optional parameter without further schema keywords. */
     public Parameter(String name, String type, String expected, String doc, Function<String, @Nullable T> parser) {
         this(name, type, expected, doc, parser, Map.of(), false);
     }
 
-    /** @return the same parameter, which every request must have */
     public Parameter<T> required() {
         return new Parameter<>(name, type, expected, doc, parser, schema, true);
     }
@@ -45,12 +42,10 @@ public record Parameter<T>(
         return new Parameter<>(name, type, expected, doc, parser, keywords, isRequired);
     }
 
-    /** @return any text */
     public static Parameter<String> text(String name, String doc) {
         return new Parameter<>(name, "string", "text", doc, text -> text);
     }
 
-    /** @return a whole number in that range */
     public static Parameter<Integer> number(String name, int min, int max, String doc) {
         return new Parameter<Integer>(name, "integer", "a number, " + min + ".." + max, doc, text -> {
                     try {
@@ -63,7 +58,7 @@ public record Parameter<T>(
                 .withSchema(Map.of("format", "int32", "minimum", min, "maximum", max));
     }
 
-    /** @return a whole number from 0 on */
+    /** Creates a non-negative integer parameter. */
     public static Parameter<Long> count(String name, String doc) {
         return new Parameter<Long>(name, "integer", "a number, 0 or more", doc, text -> {
                     try {
@@ -76,7 +71,7 @@ public record Parameter<T>(
                 .withSchema(Map.of("format", "int64", "minimum", 0));
     }
 
-    /** @return true, also for the mere name, or false */
+    /** Creates a boolean parameter; the name without a value means true. */
     public static Parameter<Boolean> flag(String name, String doc) {
         return new Parameter<>(name, "boolean", "true or false", doc, text -> switch (text) {
             case "true", "" -> true;
@@ -85,12 +80,12 @@ public record Parameter<T>(
         });
     }
 
-    /** @return a moment as ISO 8601, or milliseconds since 1970 */
+    /** Creates a time parameter: ISO 8601 or epoch milliseconds. */
     public static Parameter<Instant> time(String name, String doc) {
         return new Parameter<>(name, "string", "a time such as 2026-01-31T08:30:00Z", doc, TimeText::instant);
     }
 
-    /** @return a duration such as 90s or PT1M30S */
+    /** Creates a duration parameter, such as 90s or PT1M30S. */
     public static Parameter<Duration> duration(String name, Duration max, String doc) {
         return new Parameter<>(
                 name, "string", "a duration such as 90s or PT1M30S, at most " + TimeText.of(max), doc, text -> {
@@ -99,7 +94,7 @@ public record Parameter<T>(
                 });
     }
 
-    /** @return one of an enum's words, in lower case with hyphens */
+    /** Creates an enum parameter whose values are in lower case with hyphens. */
     public static <E extends Enum<E>> Parameter<E> oneOf(String name, Class<E> type, String doc) {
         List<E> values = Arrays.asList(type.getEnumConstants());
         String words = values.stream().map(Parameter::word).collect(Collectors.joining(", "));
@@ -116,12 +111,12 @@ public record Parameter<T>(
                 false);
     }
 
-    /** @return the constant as callers read and write it */
+    /** Returns the constant's name in the API: lower case with hyphens. */
     public static String word(Enum<?> value) {
         return value.name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
-    /** @return the value; refuses a text that is not what is expected */
+    /** Parses a value; rejects invalid text. */
     public T parse(String text) {
         T value;
         try {

@@ -8,17 +8,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/**
- * What went wrong, as RFC 9457 has it, with the field, its value and what was expected where that is known.
- *
- * @param type names the kind of problem; the same for all of a kind
- * @param title the kind in a few words
- * @param status the HTTP status
- * @param detail what happened, for people
- * @param field the parameter or member that is wrong
- * @param value what it was
- * @param expected what it should have been
- */
+/** An RFC 9457 problem, extended with the invalid field, its value and the expected value where these are known. */
 public record Problem(
         String type,
         String title,
@@ -27,25 +17,23 @@ public record Problem(
         @Nullable String field,
         @Nullable String value,
         @Nullable String expected) {
-    /** Of answers that are problems. */
     public static final String MEDIA_TYPE = "application/problem+json";
 
-    /** How every part of the product says what is wrong. */
+    /** Matches the project-wide format of validation errors. */
     private static final Pattern COMPLAINT =
             Pattern.compile("([\\w. -]{1,60}): (.*) \\(expected: (.*)\\)", Pattern.DOTALL);
 
     private static final String TYPE_PREFIX = "urn:ternmq:problem:";
 
-    /** @return a problem without a field */
     public static Problem of(int status, String kind, String title, String detail) {
         return new Problem(TYPE_PREFIX + kind, title, status, detail, null, null, null);
     }
 
-    /** @return a parameter or member has a value that is not allowed */
+    /** Returns a 400 problem for an invalid parameter or property. */
     public static Problem wrongValue(String field, String value, String expected) {
         return new Problem(
                 TYPE_PREFIX + "invalid",
-                "The request is wrong",
+                "Invalid request",
                 400,
                 field + ": " + value + " (expected: " + expected + ")",
                 field,
@@ -53,7 +41,7 @@ public record Problem(
                 expected);
     }
 
-    /** @return the value of a parameter or member; refuses a request without it */
+    /** Returns the value; rejects the request if it is null or empty. */
     public static <T> T needed(String field, @Nullable T value, String expected) {
         if (value == null || value.equals("")) {
             throw new ProblemException(wrongValue(field, "missing", expected));
@@ -61,11 +49,11 @@ public record Problem(
         return value;
     }
 
-    /** @return what a refusal is in HTTP */
+    /** Maps a broker rejection to an HTTP problem. */
     public static Problem of(RefusedException refused) {
         Refusal refusal = refused.refusal();
         String kind = refusal.name().toLowerCase(Locale.ROOT).replace('_', '-');
-        String detail = refused.detail().replaceFirst("^queueId: ", "partition: "); // as this API calls it
+        String detail = refused.detail().replaceFirst("^queueId: ", "partition: "); // this API calls queues partitions
         Matcher complaint = COMPLAINT.matcher(detail);
         boolean isComplaint = complaint.matches();
         return new Problem(
@@ -78,12 +66,12 @@ public record Problem(
                 isComplaint ? complaint.group(3) : null);
     }
 
-    /** @return whether it is worth to ask again in a moment */
+    /** Returns whether the request may succeed if retried shortly. */
     public boolean passesSoon() {
         return status == 429 || status == 503;
     }
 
-    /** Adds the headers that RFC 9110 asks for with this status. */
+    /** Adds the headers that RFC 9110 specifies for this status. */
     public void putHeaders(HttpServerResponse response) {
         if (passesSoon()) {
             response.putHeader("Retry-After", "1");
@@ -111,12 +99,12 @@ public record Problem(
 
     private static String title(Refusal.Kind kind) {
         return switch (kind) {
-            case INVALID -> "The request is wrong";
-            case FORBIDDEN -> "That is not allowed";
-            case NOT_FOUND -> "There is no such thing";
-            case BUSY -> "Too much is to be done; try again in a moment";
-            case READ_ONLY -> "Nothing can be written at the moment";
-            case UNAVAILABLE -> "The server does not work at the moment";
+            case INVALID -> "Invalid request";
+            case FORBIDDEN -> "Permission denied";
+            case NOT_FOUND -> "Not found";
+            case BUSY -> "The server is busy; try again shortly";
+            case READ_ONLY -> "The server is temporarily read-only";
+            case UNAVAILABLE -> "The server is temporarily unavailable";
         };
     }
 }

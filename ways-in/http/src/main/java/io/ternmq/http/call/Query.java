@@ -47,10 +47,10 @@ final class Query {
         }
         String names = declared.stream().map(Parameter::name).collect(Collectors.joining(", "));
         throw new ProblemException(
-                Problem.wrongValue(name, "not known", names.isEmpty() ? "no parameter" : "one of " + names));
+                Problem.wrongValue(name, "unknown", names.isEmpty() ? "no parameter" : "one of " + names));
     }
 
-    /** @return the value as it was written, or null; the parameter counts as read */
+    /** Returns the raw value, or null, and marks the parameter as read. */
     @Nullable
     String read(String name) {
         String text = given.get(name);
@@ -60,7 +60,7 @@ final class Query {
         return text;
     }
 
-    /** @return whether the parameter is given; it does not count as read */
+    /** Returns whether the parameter is present, without marking it as read. */
     boolean has(String name) {
         return given.contains(name);
     }

@@ -28,13 +28,17 @@ public final class RawJson implements JsonSerializable {
         this.end = end;
     }
 
-    /** @return the JSON string for that text */
+    /** Returns the text as a JSON string. */
     public static RawJson ofText(String text) {
         byte[] json = Json.bytes(text);
         return new RawJson(json, 0, json.length);
     }
 
-    /** @param document one valid JSON value; @return that value, without the whitespace around it */
+    /**
+     * Wraps a document, excluding surrounding whitespace.
+     *
+     * @param document exactly one valid JSON value
+     */
     static RawJson ofDocument(byte[] document) {
         int start = 0;
         int end = document.length;
@@ -52,9 +56,9 @@ public final class RawJson implements JsonSerializable {
     }
 
     /**
-     * Skips the member value that the parser is at.
+     * Skips the parser's current value.
      *
-     * @param source what the parser reads, from index 0
+     * @param source the parser's input, from index 0
      * @return a view of the value; a string is validated only when the parser advances
      */
     static RawJson capture(JsonParser in, byte[] source) throws IOException {
@@ -66,7 +70,7 @@ public final class RawJson implements JsonSerializable {
         return new RawJson(source, start, (int) in.currentLocation().getByteOffset());
     }
 
-    /** The parser would decode the whole string into UTF-16 to find its end. */
+    /** Finds the end of a string without the parser, which would decode all of it to UTF-16. */
     private static int stringEnd(byte[] source, int start) {
         int at = start + 1;
         while (at < source.length && source[at] != '"') {
@@ -75,22 +79,20 @@ public final class RawJson implements JsonSerializable {
         return Math.min(at + 1, source.length);
     }
 
-    /** @return whether the value is a string */
     public boolean isString() {
         return source[start] == '"';
     }
 
-    /** @return whether the value is {@code null} */
     public boolean isNull() {
         return source[start] == 'n';
     }
 
-    /** @return a copy of the value as it was written */
+    /** Returns a copy of the original bytes. */
     public byte[] bytes() {
         return Arrays.copyOfRange(source, start, end);
     }
 
-    /** @return the content of a string in UTF-8; rejects half a surrogate pair, which has no UTF-8 form */
+    /** Returns the content of a string in UTF-8; rejects an unpaired surrogate, which has no UTF-8 form. */
     byte[] unescaped() {
         byte[] text = new byte[end - start - 2];
         int length = 0;
@@ -153,7 +155,6 @@ public final class RawJson implements JsonSerializable {
         serialize(out, provider);
     }
 
-    /** @return the value as it was written */
     @Override
     public String toString() {
         return new String(source, start, end - start, StandardCharsets.UTF_8);

@@ -25,7 +25,7 @@ final class ResponseWriter {
     private int flushing;
     private boolean hasEnded;
 
-    /** @param memory is closed once the response has been flushed or the connection is lost */
+    /** @param memory closed once the response is flushed or the connection is lost */
     ResponseWriter(RoutingContext context, MemoryLimit.Share memory) {
         this.context = context;
         this.memory = memory;
@@ -35,13 +35,18 @@ final class ResponseWriter {
         });
     }
 
-    /** @return false if nothing was written for lack of memory; that happens only to reads, which can be repeated */
+    /**
+     * Writes the whole response.
+     *
+     * @return false if nothing was written for lack of memory; this only happens for GET requests, which can be
+     *     retried
+     */
     boolean end(int status, @Nullable String type, Buffer body) {
         HttpServerResponse response = context.response();
         if (response.ended() || response.closed()) {
             return true;
         }
-        if (response.headWritten()) { // a stream has failed, and must not look complete
+        if (response.headWritten()) { // a failed stream must not look complete
             var unused = response.reset();
             return true;
         }
@@ -59,7 +64,11 @@ final class ResponseWriter {
         return true;
     }
 
-    /** @return completes when the part of a streamed body is flushed; null if there is no memory for it now */
+    /**
+     * Writes a part of a streamed body.
+     *
+     * @return a future that completes when the part is flushed; null if no memory is available now
+     */
     @Nullable
     Future<Void> write(Buffer part) {
         int charged = chargeOf(part);

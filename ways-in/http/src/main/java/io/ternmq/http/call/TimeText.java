@@ -11,7 +11,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Times and durations as people write them. */
+/** Parses and formats times and durations. */
 public final class TimeText {
     private static final Pattern SHORT = Pattern.compile("(\\d{1,12})(ms|s|m|h|d)?");
     private static final Pattern DIGITS = Pattern.compile("\\d{1,15}");
@@ -23,13 +23,13 @@ public final class TimeText {
 
     private TimeText() {}
 
-    /** @return the moment of an ISO 8601 text or of milliseconds since 1970; null for anything else */
+    /** Parses ISO 8601 or epoch milliseconds; returns null for anything else. */
     public static @Nullable Instant instant(String text) {
         if (DIGITS.matcher(text).matches()) {
             return Instant.ofEpochMilli(Long.parseLong(text));
         }
         try {
-            // a plus of a time zone that was not escaped in a query arrives as a blank
+            // an unescaped plus in a time zone offset arrives as a space
             OffsetDateTime time = OffsetDateTime.parse(text.replace(' ', '+'));
             return Math.abs(time.getYear()) <= YEARS_MAX ? time.toInstant() : null;
         } catch (DateTimeException e) {
@@ -37,7 +37,7 @@ public final class TimeText {
         }
     }
 
-    /** @return the duration of a text such as 1500, 90s or PT1M30S; null for anything else, also for a negative one */
+    /** Parses a duration such as 1500, 90s or PT1M30S; returns null for invalid or negative input. */
     public static @Nullable Duration duration(String text) {
         Duration duration = parseDuration(text);
         return duration == null || duration.compareTo(DURATION_MAX) > 0 ? null : duration;
@@ -64,7 +64,7 @@ public final class TimeText {
         }
     }
 
-    /** @return the duration in the largest unit that has it in whole numbers, as {@link #duration} reads it */
+    /** Formats a duration in the largest unit that divides it evenly; the inverse of {@link #duration}. */
     public static String written(Duration duration) {
         long ms = duration.toMillis();
         for (ChronoUnit unit : List.of(ChronoUnit.DAYS, ChronoUnit.HOURS, ChronoUnit.MINUTES, ChronoUnit.SECONDS)) {
@@ -76,7 +76,7 @@ public final class TimeText {
         return ms == 0 ? "0s" : ms + "ms";
     }
 
-    /** @return the shortest form of whole units */
+    /** Formats a duration in whole hours, seconds or milliseconds. */
     static String of(Duration duration) {
         if (duration.toHours() > 0 && duration.equals(Duration.ofHours(duration.toHours()))) {
             return duration.toHours() + "h";

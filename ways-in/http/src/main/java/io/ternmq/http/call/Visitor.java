@@ -4,9 +4,9 @@ import io.ternmq.broker.account.Principal;
 import java.util.function.Supplier;
 
 /**
- * Who makes a request by HTTP.
+ * The caller of an HTTP request.
  *
- * @param now says what he may do at the moment: a stream of events can outlive his rights
- * @param name under which is noted what he does; empty when he does not say
+ * @param now supplies the current principal, because permissions can change during an event stream
+ * @param name the name for the audit log; empty if anonymous
  */
 public record Visitor(Supplier<Principal> now, String name) {}

@@ -1,6 +1,7 @@
 /**
- * What a REST resource is made of: an {@link io.ternmq.http.call.Operation} names method, path, parameters and shapes, and has a function
- * of a {@link io.ternmq.http.call.Call}. Routes and the OpenAPI document are both made from it.
+ * The building blocks of REST resources. An {@link io.ternmq.http.call.Operation} declares a method, path, parameters
+ * and schemas, and has a handler that receives a {@link io.ternmq.http.call.Call}. Both the routes and the OpenAPI
+ * document are generated from operations.
  */
 @NullMarked
 package io.ternmq.http.call;

@@ -12,9 +12,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps web pages of other sites from steering the server through the browser of somebody who may. A page cannot hide where it comes
- * from: browsers say it in {@code Origin} and {@code Sec-Fetch-Site}. A page whose name was made to lead here (DNS rebinding) shows in
- * {@code Host}. Programs such as curl send none of the former, and the address as the latter. Thread-safe.
+ * Protects against cross-site request forgery and DNS rebinding. Browsers reveal a cross-site request in
+ * {@code Origin} and {@code Sec-Fetch-Site}, and DNS rebinding shows in {@code Host}. Tools such as curl send neither
+ * of the first two headers, and the server's address as the host. Thread-safe.
  */
 public final class Guard {
     private static final Set<HttpMethod> READING = Set.of(HttpMethod.GET, HttpMethod.HEAD, HttpMethod.OPTIONS);
@@ -23,22 +23,22 @@ public final class Guard {
     private static final Pattern PORT = Pattern.compile(":\\d{1,5}$");
 
     private final Set<String> names;
-    /** Most requests name the same host as the one before. */
+    /** Caches the last allowed host, which most requests repeat. */
     private volatile String lastKnown = "localhost";
 
-    /** @param names host names by which the server may be called, in lower case, besides localhost and addresses */
+    /** @param names the allowed host names in lower case, in addition to localhost and IP addresses */
     public Guard(Set<String> names) {
         this.names = Set.copyOf(names);
     }
 
-    /** @return why the request is refused; null when it may pass */
+    /** Returns the reason to reject the request, or null if it is allowed. */
     public @Nullable Problem check(HttpServerRequest request, RequestOrigin from) {
         String host = host(request);
         if (host != null && !host.equals(lastKnown)) {
             if (isKnown(hostOf(host))) {
                 lastKnown = host;
             } else {
-                return refused("Host", host, "an IP address, localhost, or a name that http.host-names has");
+                return refused("Host", host, "an IP address, localhost, or a name listed in http.host-names");
             }
         }
         boolean upgrades = request.getHeader("Upgrade") != null;
@@ -47,12 +47,15 @@ public final class Guard {
                 : null;
     }
 
-    /** @param host of a program, which comes from no page; @return whether it may pass; {@link #check} says why not */
+    /**
+     * Returns whether the host is allowed, for requests without browser headers. {@link #check} gives the reason if it
+     * is not.
+     */
     public boolean admits(String host) {
         return host.equals(lastKnown) || isKnown(hostOf(host));
     }
 
-    /** @return by what the caller reached the server, whatever version of HTTP it speaks */
+    /** Returns the host that the client called, for any HTTP version. */
     private static @Nullable String host(HttpServerRequest request) {
         HostAndPort authority = request.authority();
         if (authority == null) {
@@ -64,7 +67,7 @@ public final class Guard {
     private static @Nullable Problem checkSite(HttpServerRequest request, String host) {
         String site = request.getHeader("Sec-Fetch-Site");
         if (site != null && !OWN_PAGES.contains(site)) {
-            return refused("Sec-Fetch-Site", site, "same-origin: pages of other sites may change nothing here");
+            return refused("Sec-Fetch-Site", site, "same-origin: cross-site requests may not change anything");
         }
         if ("same-origin".equals(site)) {
             return null; // the browser has compared the origins itself, and a proxy may have rewritten Host since
@@ -75,7 +78,7 @@ public final class Guard {
             return refused(
                     "Origin",
                     origin,
-                    "that of this server, " + host + "; a reverse proxy must pass on Host, or X-Forwarded-Host");
+                    "this server's origin, " + host + "; a reverse proxy must forward Host, or X-Forwarded-Host");
         }
         return null;
     }
@@ -94,7 +97,7 @@ public final class Guard {
     private static Problem refused(String header, String value, String expected) {
         return new Problem(
                 "urn:ternmq:problem:foreign-page",
-                "Refused to protect the server from web pages",
+                "Cross-site request rejected",
                 403,
                 header + ": " + value + " (expected: " + expected + ")",
                 header,

@@ -17,14 +17,14 @@ import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Remembers in a cookie who has logged in. It is not kept anywhere, and has no secret in it: it is signed with a key that the server's
- * token makes, and with what proves the user, so that another token or password ends its sessions. Thread-safe.
+ * Stateless login sessions in signed cookies, which contain no secret. The key is derived from the server token, and
+ * the signature also covers the user's credentials, so changing the token or a password invalidates the sessions.
+ * Thread-safe.
  * <pre>
- *   end, seconds since 1970 . "u" for a user or "t" for who has shown the token, and his name, in Base64 . HMAC-SHA256 of both in Base64
+ *   expiry in epoch seconds . Base64("u" for a user or "t" for a token login, then the name) . Base64(HMAC-SHA256 of both)
  * </pre>
  */
 public final class Sessions {
-    /** The name of the cookie. */
     public static final String COOKIE = "tern-session";
 
     private static final Duration LIFE = Duration.ofDays(30);
@@ -38,17 +38,17 @@ public final class Sessions {
     private final UnaryOperator<String> proofs;
 
     /**
-     * Who has logged in.
+     * A login.
      *
-     * @param isUser whether he is a user; else he has shown the server's token, or has said his name only
-     * @param name as users have it, or as he calls himself, which may be empty
+     * @param isUser true for a user; false for a login with the server token or with a name only
+     * @param name the user name, or a self-declared name that may be empty
      */
     public record Session(boolean isUser, String name) {}
 
     /**
-     * @param secret makes the key
-     * @param clockMs the time, in milliseconds since 1970
-     * @param proofs yields for the name of a user what changes with his password
+     * @param secret the signing key
+     * @param clockMs epoch milliseconds
+     * @param proofs maps a user name to a value that changes with the user's password
      */
     public Sessions(byte[] secret, LongSupplier clockMs, UnaryOperator<String> proofs) {
         this.key = new SecretKeySpec(secret, ALGORITHM);
@@ -56,7 +56,7 @@ public final class Sessions {
         this.proofs = proofs;
     }
 
-    /** Sets the cookie of a session that begins. */
+    /** Starts a session by setting its cookie. */
     public void begin(Session session, Call call) {
         long endS = (clockMs.getAsLong() + LIFE.toMillis()) / 1_000;
         String who = (session.isUser ? USER : TOKEN) + session.name;
@@ -64,12 +64,12 @@ public final class Sessions {
         set(text + "." + encode(sign(text, session)), LIFE.toSeconds(), call);
     }
 
-    /** Makes the browser forget its session. */
+    /** Ends the session by expiring its cookie. */
     public void end(Call call) {
         set("", 0, call);
     }
 
-    /** Over TLS the browser is told never to send it without. */
+    /** Sets the cookie, marked Secure if the client uses TLS. */
     private static void set(String value, long ageS, Call call) {
         // The page's own origin shows TLS even behind a proxy that is not trusted.
         boolean isSecure = call.origin().isSecure()
@@ -84,7 +84,7 @@ public final class Sessions {
                         .setMaxAge(ageS));
     }
 
-    /** @return whose session the request belongs to; null when there is none, or it has ended */
+    /** Returns the request's session; null if it is missing, invalid or expired. */
     public @Nullable Session find(HttpServerRequest request) {
         Cookie cookie = request.headers().contains("Cookie") ? request.getCookie(COOKIE) : null;
         String[] parts = cookie == null ? new String[0] : cookie.getValue().split("\\.", -1);
@@ -112,7 +112,7 @@ public final class Sessions {
             mac.init(key);
             return mac.doFinal(signed.getBytes(StandardCharsets.UTF_8));
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException(ALGORITHM + " is part of every Java", e);
+            throw new IllegalStateException(ALGORITHM + " must be available in every JVM", e);
         }
     }
 

@@ -11,7 +11,9 @@ import java.security.SecureRandom;
 import java.util.Base64;
 import java.util.Set;
 
-/** The secret that callers from other machines must show. Kept in a file that only the server's user can read. Thread-safe. */
+/**
+ * The secret that remote callers must present. Stored in a file that only the server's OS user can read. Thread-safe.
+ */
 public final class Token {
     private static final int RANDOM_BYTES = 24;
     private static final int CHARS_MIN = 16;
@@ -22,11 +24,11 @@ public final class Token {
         this.secret = secret.getBytes(StandardCharsets.UTF_8);
     }
 
-    /** @return the token of the file, which is made with a random one when it is not there */
+    /** Loads the token from the file, creating the file with a random token if it does not exist. */
     public static Token keptIn(Path file) throws IOException {
         if (Files.exists(file)) {
             byte[] bytes = Files.readAllBytes(file);
-            boolean isUtf16 = bytes.length > 0 && Byte.toUnsignedInt(bytes[0]) >= 0xFE; // its byte order mark
+            boolean isUtf16 = bytes.length > 0 && Byte.toUnsignedInt(bytes[0]) >= 0xFE; // byte order mark
             String kept = new String(bytes, isUtf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8)
                     .replace("\uFEFF", "")
                     .strip();
@@ -43,19 +45,19 @@ public final class Token {
         return new Token(made);
     }
 
-    /** @return bytes that nobody can guess */
+    /** Returns cryptographically secure random bytes. */
     public static byte[] random() {
         byte[] random = new byte[RANDOM_BYTES];
         new SecureRandom().nextBytes(random);
         return random;
     }
 
-    /** @return whether that is the token; takes as long for any text of a length */
+    /** Compares the text with the token in constant time. */
     public boolean is(String text) {
         return MessageDigest.isEqual(secret, text.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** @return a copy of it */
+    /** Returns a copy of the secret. */
     public byte[] secret() {
         return secret.clone();
     }

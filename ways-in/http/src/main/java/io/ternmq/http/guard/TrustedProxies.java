@@ -15,7 +15,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** The reverse proxies whose {@code X-Forwarded-*} headers are believed. Any other client could forge them. Immutable. */
+/**
+ * The reverse proxies whose {@code X-Forwarded-*} headers are trusted. Any other client could forge them. Immutable.
+ */
 public final class TrustedProxies {
     /** The header that lists the client's address, followed by those of the proxies. */
     public static final String FORWARDED_FOR = "X-Forwarded-For";
@@ -51,7 +53,7 @@ public final class TrustedProxies {
         return new TrustedProxies(subnets);
     }
 
-    /** @return whether {@link #parse} accepts the text */
+    /** Returns whether {@link #parse} accepts the text. */
     public static boolean isValid(String text) {
         try {
             TrustedProxies unused = parse(text);
@@ -61,7 +63,7 @@ public final class TrustedProxies {
         }
     }
 
-    /** @param isFromShard whether another shard of the cluster has signed the request, and so is trusted too */
+    /** @param isFromShard whether another shard of the cluster signed the request, which makes the peer trusted too */
     public RequestOrigin originOf(HttpServerRequest request, boolean isFromShard) {
         HostAddress peer = Callers.address(request.remoteAddress());
         if (!isFromShard && !trusts(peer)) {

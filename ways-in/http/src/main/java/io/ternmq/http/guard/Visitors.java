@@ -10,8 +10,9 @@ import io.vertx.core.http.HttpServerRequest;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Says who makes a request: by the server's token, which stands for its owner, by the token of a user, or by the cookie of a session.
- * Who says nothing is a stranger where there are users, and on a server that other machines can reach. Thread-safe.
+ * Authenticates a request by the server token (which identifies the owner), a user's API token, or a session cookie. A
+ * request without credentials is unauthenticated if users exist or the server is reachable from other machines.
+ * Thread-safe.
  */
 public final class Visitors {
     private static final String BEARER = "Bearer ";
@@ -20,17 +21,18 @@ public final class Visitors {
     private final Sessions sessions;
     private final Authentication authentication;
 
-    /**
-     * @param token the server's; null when only this machine can connect
-     * @param authentication knows the users
-     */
+    /** @param token the server token; null if only local clients can connect */
     public Visitors(@Nullable Token token, Sessions sessions, Authentication authentication) {
         this.token = token;
         this.sessions = sessions;
         this.authentication = authentication;
     }
 
-    /** @param from where the request comes from; @return who makes it; refuses the token of nobody */
+    /**
+     * Authenticates a request; rejects an unknown token.
+     *
+     * @param from the client's address
+     */
     public Visitor of(HttpServerRequest request, HostAddress from) {
         String authorization = request.getHeader("Authorization");
         if (authorization != null && authorization.startsWith(BEARER)) {
@@ -52,10 +54,10 @@ public final class Visitors {
     }
 
     /**
-     * The same for a program that has no cookie.
+     * Authenticates by the Authorization header alone, ignoring cookies.
      *
-     * @param authorization the header of that name; null for none
-     * @throws RefusedException when its token is nobody's
+     * @param authorization the header's value; null if absent
+     * @throws RefusedException if the token is unknown
      */
     public Principal program(HostAddress from, @Nullable String authorization) {
         if (authorization == null || !authorization.startsWith(BEARER)) {
@@ -72,14 +74,14 @@ public final class Visitors {
         return token == null ? authentication.anonymous() : Principal.STRANGER;
     }
 
-    /** @return what a stranger is answered who asks for more than a stranger may */
+    /** Returns the 401 problem for a request that lacks valid credentials. */
     public Problem unknown() {
-        String ofServer = "that of the file http-token in the server's data folder";
+        String ofServer = "the content of the file http-token in the server's data directory";
         return Problem.of(
                 401,
                 "token-missing",
-                "Say who you are",
-                "Authorization: none that is right (expected: 'Bearer TOKEN', with "
+                "Authentication required",
+                "Authorization: missing or invalid (expected: 'Bearer TOKEN', with "
                         + (authentication.isRequired()
                                 ? "the token of a user" + (token == null ? "" : ", or " + ofServer)
                                 : ofServer)

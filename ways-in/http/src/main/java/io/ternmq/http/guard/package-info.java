@@ -1,4 +1,4 @@
-/** Who asks, and whether he may: no web page of another site, and beyond this machine nobody without a login. */
+/** HTTP access control: rejects cross-site requests, and requires authentication from remote clients. */
 @NullMarked
 package io.ternmq.http.guard;
 

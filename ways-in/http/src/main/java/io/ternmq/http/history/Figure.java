@@ -1,17 +1,17 @@
 package io.ternmq.http.history;
 
-/** What is measured. */
+/** A metric whose history is recorded. */
 public enum Figure {
-    /** Messages that were sent, a second. */
+    /** Messages sent per second. */
     SENT,
-    /** Messages that groups were given, a second. */
+    /** Messages delivered to groups per second. */
     GIVEN,
-    /** Messages that groups have not done. */
+    /** Messages that groups have not acknowledged. */
     LAG,
-    /** How long the oldest of them has waited, in seconds. */
+    /** The age of the oldest unacknowledged message, in seconds. */
     WAITING;
 
-    /** @return whether it is counted over a time, and not looked at in a moment */
+    /** Returns whether this is a rate rather than a gauge. */
     boolean isRate() {
         return this == SENT || this == GIVEN;
     }

@@ -18,14 +18,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Looks at the main figures again and again and keeps them: for an hour as they are, for a month the mean rate and the highest backlog of five
- * minutes. Keeps nothing of what does nothing. Management threads only.
+ * Samples the key metrics periodically. Raw samples are retained for an hour; five-minute mean rates and peak backlogs
+ * for a month. Idle series are not stored. Admin threads only.
  */
 public final class History {
-    /** So often it wants to {@link #look}. */
+    /** The interval at which {@link #look} should be called. */
     public static final long EVERY_MS = 10_000;
 
-    /** Of so many figures that are not 0 on a day; the others count in the sums only. */
+    /** Maximum number of non-zero series per day; further series only count in the totals. */
     static final int SERIES_MAX = 8_192;
 
     private static final long COARSE_MS = 300_000;
@@ -34,7 +34,7 @@ public final class History {
     private static final HistoryFolder.Span HOUR = new HistoryFolder.Span(EVERY_MS, 60, HOUR_MS, SERIES_MAX);
     private static final HistoryFolder.Span MONTH = new HistoryFolder.Span(COARSE_MS, 288, MONTH_MS, SERIES_MAX);
 
-    /** So many backlogs are looked at each time; more of them once a minute. */
+    /** With more backlogs than this, they are sampled once a minute instead of every round. */
     private static final int LAGS_EACH_TIME_MAX = 2_000;
 
     private static final int ROUNDS_BETWEEN_LAGS = 6;
@@ -53,27 +53,20 @@ public final class History {
     private long round;
     private boolean isBroken;
 
-    /**
-     * A value.
-     *
-     * @param time when
-     * @param value as its figure says
-     */
     public record Point(Instant time, double value) {}
 
     /**
-     * Of what figures are asked for.
+     * Selects the series to read.
      *
-     * @param topic of this topic only; empty for all
-     * @param group of this group only; empty for all
+     * @param topic empty for all topics
+     * @param group empty for all groups
      */
     public record Subject(String topic, String group) {}
 
     /**
-     * Opens no file before it is first used.
+     * Opens no files until first use.
      *
-     * @param broker whose figures are kept
-     * @param folder where; made when there is none
+     * @param folder created if it does not exist
      */
     public History(Broker broker, Path folder) {
         this.broker = broker;
@@ -82,7 +75,7 @@ public final class History {
         this.coarseFromMs = lastMs;
     }
 
-    /** Looks at the figures and keeps them. */
+    /** Takes a sample and stores it. */
     public synchronized void look(Desk desk) {
         if (lags.size() <= LAGS_EACH_TIME_MAX || round % ROUNDS_BETWEEN_LAGS == 0) {
             lags = desk.backlog().recent().lags();
@@ -96,7 +89,7 @@ public final class History {
         lastMs = nowMs;
     }
 
-    /** @return how many messages went since the last look, where any did */
+    /** Returns the non-zero message counts since the last sample. */
     private Map<SeriesKey, Double> messagesSinceLast() {
         Map<SeriesKey, Double> messages = new HashMap<>();
         Map<SeriesKey, Long> before = totals;
@@ -120,7 +113,7 @@ public final class History {
         }
     }
 
-    /** @return what waits now, where anything does */
+    /** Returns the current non-zero backlog gauges. */
     private Map<SeriesKey, Double> levels() {
         Map<SeriesKey, Double> levels = new HashMap<>();
         for (Backlog.Lag lag : lags) {
@@ -148,7 +141,7 @@ public final class History {
             isBroken = false;
         } catch (IOException e) {
             if (!isBroken) {
-                LOG.warn("Figures are not kept in {} for the time being: {}", folder, e.toString());
+                LOG.warn("Failed to write the metrics history to {}, retrying with the next sample: {}", folder, e.toString());
             }
             isBroken = true;
         }
@@ -185,7 +178,7 @@ public final class History {
         return month;
     }
 
-    /** @return the values of that time, the oldest first; none for times when the server did not run */
+    /** Returns the points of the time range, oldest first. There are none for periods when the server was down. */
     public synchronized List<Point> points(Figure figure, Subject of, Duration time) {
         List<Point> points = new ArrayList<>();
         long fromMs = broker.timeMs() - time.toMillis();
@@ -198,7 +191,7 @@ public final class History {
                 points.add(new Point(Instant.ofEpochMilli(timeMs), value));
             });
         } catch (IOException e) {
-            throw new UncheckedIOException("figures could not be read from " + folder, e);
+            throw new UncheckedIOException("Failed to read the metrics history from " + folder, e);
         }
         return points;
     }

@@ -16,15 +16,15 @@ import java.util.Set;
 import java.util.zip.CRC32C;
 
 /**
- * Some hours or minutes of figures. Rows are appended, one for each moment; a series has a column from its first figure on that is not 0, and
- * is 0 where a row is too short for its column. Big-endian:
+ * A file with minutes or hours of metric history. One row is appended per timestamp. A series gets a column with its
+ * first non-zero value, and is 0 in rows that end before its column. Big-endian, sizes in bytes:
  * <pre>
  *   file:    "TERNHIS1", records
- *   record:  length of the content 4 | CRC-32C of the content 4 | content
- *   content: 'N' | name in UTF-8                       the next column has this name
- *            'R' | moment, ms since 1970 8 | 2 for each column, as {@link ShortFloat}
+ *   record:  content length 4 | CRC-32C of the content 4 | content
+ *   content: 'N' | name in UTF-8                       names the next column
+ *            'R' | epoch ms 8 | 2 per column, as {@link ShortFloat}
  * </pre>
- * What follows a record that is torn or damaged is not there. One thread at a time.
+ * Everything from the first torn or corrupt record on is ignored. Not thread-safe.
  */
 final class HistoryFile {
     private static final byte[] MAGIC = "TERNHIS1".getBytes(StandardCharsets.US_ASCII);
@@ -42,7 +42,7 @@ final class HistoryFile {
         this.path = path;
     }
 
-    /** @return an empty file, whatever was there */
+    /** Creates an empty file, replacing any existing one. */
     static HistoryFile create(Path path) throws IOException {
         OwnerOnly.open(path, Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE))
                 .close();
@@ -52,7 +52,7 @@ final class HistoryFile {
         return file;
     }
 
-    /** Goes on with a file, behind its last whole record. */
+    /** Opens a file for appending after its last complete record. */
     static HistoryFile open(Path path) throws IOException {
         HistoryFile file = new HistoryFile(path);
         file.wholeBytes = read(path, new Sink() {
@@ -84,8 +84,8 @@ final class HistoryFile {
     /**
      * Appends a row.
      *
-     * @param values by name; 0 for all others
-     * @param columnsMax new series beyond it are left out
+     * @param values by series name; all other series are 0
+     * @param columnsMax new series beyond this limit are dropped
      */
     void append(long timeMs, Map<String, Double> values, int columnsMax) throws IOException {
         List<byte[]> names = new ArrayList<>();
@@ -140,7 +140,7 @@ final class HistoryFile {
         return (int) crc.getValue();
     }
 
-    /** What could be written only in part is written over the next time. */
+    /** A partial write is overwritten by the next one. */
     private void write(ByteBuffer records) throws IOException {
         int length = records.remaining();
         try (FileChannel channel = FileChannel.open(path, StandardOpenOption.WRITE)) {
@@ -152,16 +152,20 @@ final class HistoryFile {
         wholeBytes += length;
     }
 
-    /** Takes what a file has. */
+    /** Receives the records of a file. */
     interface Sink {
-        /** The next column has this name. */
+        /** Names the next column. */
         void column(String name);
 
-        /** @param values two bytes for each column; valid during the call */
+        /** @param values two bytes per column; valid only during the call */
         void row(long timeMs, ByteBuffer values);
     }
 
-    /** Reads a file from its beginning. @return the end of its last whole record; 0 when it is none of ours */
+    /**
+     * Reads a file from the start.
+     *
+     * @return the end of the last complete record; 0 if this is not a history file
+     */
     static long read(Path path, Sink sink) throws IOException {
         ByteBuffer in = ByteBuffer.wrap(Files.readAllBytes(path));
         if (in.remaining() < MAGIC.length || !in.slice(0, MAGIC.length).equals(ByteBuffer.wrap(MAGIC))) {

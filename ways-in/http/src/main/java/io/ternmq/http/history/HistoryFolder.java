@@ -14,7 +14,10 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Figures at one distance, in files by the time of their first row; the oldest are deleted. One thread at a time. */
+/**
+ * The history at one resolution, in files named after the time of their first row. The oldest files are deleted. Not
+ * thread-safe.
+ */
 final class HistoryFolder {
     private static final String SUFFIX = ".history";
 
@@ -24,15 +27,15 @@ final class HistoryFolder {
     private @Nullable HistoryFile last;
 
     /**
-     * What is kept.
+     * Resolution and retention.
      *
-     * @param stepMs between two rows
-     * @param rowsPerFile so many rows a file has at most
-     * @param keptMs older files are deleted
-     * @param seriesMax so many series a file has at most
+     * @param stepMs the interval between rows
+     * @param rowsPerFile the maximum number of rows per file
+     * @param keptMs the retention time
+     * @param seriesMax the maximum number of series per file
      */
     record Span(long stepMs, int rowsPerFile, long keptMs, int seriesMax) {
-        /** @return so many files there are at most, however often the server was started */
+        /** Returns the maximum number of files, regardless of restarts. */
         int filesMax() {
             return (int) (keptMs / stepMs / rowsPerFile) + 2;
         }
@@ -43,7 +46,7 @@ final class HistoryFolder {
         this.span = span;
     }
 
-    /** Finds what is there, and makes the folder where there is none. */
+    /** Opens the directory, creating it if necessary. */
     static HistoryFolder open(Path folder, Span span) throws IOException {
         HistoryFolder opened = new HistoryFolder(OwnerOnly.createDirectories(folder), span);
         try (Stream<Path> files = Files.list(folder)) {
@@ -64,7 +67,7 @@ final class HistoryFolder {
         return span.stepMs;
     }
 
-    /** Keeps a row; one of a time before that of the last file is left out, since the clock was set back. */
+    /** Appends a row. A row older than the newest file is dropped, because the clock was set back. */
     void append(long timeMs, Map<String, Double> values) throws IOException {
         if (!files.isEmpty() && timeMs < files.lastKey()) {
             return;
@@ -86,19 +89,20 @@ final class HistoryFolder {
         }
     }
 
-    /** @return whether the second file, too, began before what is kept: then the first has nothing of it */
+    /**
+     * Returns whether the oldest file has expired, which is when the second file starts before the retention period.
+     */
     private boolean isOver(long nowMs) {
         Long second = files.higherKey(files.firstKey());
         return second != null && second < nowMs - span.keptMs;
     }
 
-    /** Takes the values of one moment. */
     interface RowSink {
-        /** @param values of the series that were asked for, those that are not 0 */
+        /** @param values the stored values of the selected series */
         void row(long timeMs, List<Float> values);
     }
 
-    /** Hands over the rows from a time on, in their order. */
+    /** Reads the rows from a given time on, in order. */
     void read(long fromMs, Predicate<String> series, RowSink sink) throws IOException {
         Long first = files.floorKey(fromMs);
         for (Path file :

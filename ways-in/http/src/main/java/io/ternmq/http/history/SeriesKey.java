@@ -1,31 +1,29 @@
 package io.ternmq.http.history;
 
 /**
- * Of what a figure is.
+ * Identifies a time series.
  *
- * @param figure what is measured
- * @param topic of this topic; empty for all together
- * @param group of this group; empty for all together, and for what was sent
+ * @param topic empty for the total
+ * @param group empty for the total, and for the send rate
  */
 record SeriesKey(Figure figure, String topic, String group) {
     private static final char SEPARATOR = ' ';
 
-    /** @return of everything */
+    /** Returns the key of the total over all topics and groups. */
     static SeriesKey all(Figure figure) {
         return new SeriesKey(figure, "", "");
     }
 
-    /** @return whether it is all of that figure together */
     boolean isAll() {
         return topic.isEmpty() && group.isEmpty();
     }
 
-    /** @return as files have it; names have no blanks */
+    /** Returns the stored form, which relies on names having no spaces. */
     String text() {
         return figure.name() + SEPARATOR + topic + SEPARATOR + group;
     }
 
-    /** @throws IllegalArgumentException when it is something else */
+    /** @throws IllegalArgumentException if the text is malformed */
     static SeriesKey parse(String text) {
         String[] parts = text.split(" ", -1);
         if (parts.length != 3) {

@@ -1,9 +1,10 @@
 /**
- * The main figures over time, for charts without Grafana. Start at {@link io.ternmq.http.history.History}. Figures are no state of the
- * queue, so they are not in its log: files of their own have them, which may be deleted while the server is stopped.
+ * The history of the key metrics, for charts without Grafana. Start at {@link io.ternmq.http.history.History}. Metrics
+ * are not broker state, so they are stored in separate files instead of the log. The files may be deleted while the
+ * server is stopped.
  * <pre>
  *   history/hour/    a row every 10 s,  a file every 10 min
- *   history/month/   a row every 5 min, a file a day
+ *   history/month/   a row every 5 min, a file per day
  * </pre>
  */
 @NullMarked

@@ -6,7 +6,7 @@ import io.ternmq.protocol.message.MessageFields;
 import io.ternmq.protocol.message.MessageProperties;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** Messages that came by HTTP, as the broker wants them. For one thread. */
+/** Adapts messages sent over HTTP to the broker's produce request. Not thread-safe. */
 final class HttpDraft implements Draft {
     static final int QUEUES_OF_NEW_TOPIC = 8;
 
@@ -15,7 +15,7 @@ final class HttpDraft implements Draft {
     private final UnsafeBuffer body = new UnsafeBuffer(0, 0);
     private int next;
 
-    /** @param nowMs when they were made */
+    /** @param nowMs the creation time of the messages */
     HttpDraft(SendOrder order, long nowMs) {
         this.order = order;
         this.nowMs = nowMs;

@@ -6,21 +6,24 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A message on its way into the broker.
+ * A message to be sent.
  *
- * @param body its bytes; not to be changed
- * @param properties as the protocol names them
+ * @param body must not be modified
+ * @param properties keyed by their protocol names
  */
-@SuppressWarnings("ArrayRecordComponent") // sent, never compared
+@SuppressWarnings("ArrayRecordComponent") // never compared
 public record HttpMessage(byte[] body, Map<String, String> properties) {
-    /** @return messages with the same one have to be in one shard: those in order, and one that is sent again; null when any will do */
+    /**
+     * Returns the key that selects the shard: the ordering key, or else the message id, so that a retry reaches the
+     * same shard. Null if any shard will do.
+     */
     @Nullable
     String placingKey() {
         String orderingKey = properties.get(PropertyNames.SHARDING_KEY);
         return orderingKey == null ? properties.get(PropertyNames.UNIQUE_KEY) : orderingKey;
     }
 
-    /** @return the same, with that id unless it has one */
+    /** Returns this message with the given id, unless it already has one. */
     HttpMessage orWithId(String id) {
         Map<String, String> named = new LinkedHashMap<>(properties);
         return named.putIfAbsent(PropertyNames.UNIQUE_KEY, id) == null ? new HttpMessage(body, named) : this;

@@ -7,7 +7,7 @@ import io.ternmq.http.call.ProblemException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 
-/** A lease as callers keep it: in URL-safe Base64, the words {@code v1 group topic partition offset time}. */
+/** Encodes a lease for clients: the fields {@code v1 group topic partition offset time} in URL-safe Base64. */
 final class LeaseText {
     private static final String VERSION = "v1";
     private static final int WORDS = 6;
@@ -26,7 +26,7 @@ final class LeaseText {
         return Base64.getUrlEncoder().withoutPadding().encodeToString(words.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** @return what the text names; refuses one that is no lease */
+    /** Decodes a lease; rejects malformed text. */
     static LeaseHandle read(String text) {
         try {
             String[] words = new String(Base64.getUrlDecoder().decode(text), StandardCharsets.UTF_8).split(" ", -1);
@@ -41,6 +41,6 @@ final class LeaseText {
     }
 
     private static ProblemException refused(String text) {
-        return new ProblemException(Problem.wrongValue("lease", text, "one that a taken message came with"));
+        return new ProblemException(Problem.wrongValue("lease", text, "the lease of a received message"));
     }
 }

@@ -13,18 +13,14 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A message that is to be sent.
+ * A message in a send request.
  *
- * @param body a text; any JSON; or bytes in Base64, with encoding "base64"
- * @param encoding what the body is; when it is not given, a text is a text and anything else JSON
- * @param id its own; made when it is not given
- * @param key by which it is found; several with blanks between
- * @param tag by which consumers choose
- * @param properties more, by name
- * @param delay how long it waits, such as 90s
- * @param deliverAt when it is delivered
- * @param orderingKey in order with the others of this key
- * @param lane the version of a consumer that it is for
+ * @param body text, any JSON, or Base64 bytes with encoding "base64"
+ * @param encoding by default text for a string and JSON for anything else
+ * @param id generated if absent
+ * @param key one or more keys, separated by spaces
+ * @param delay such as 90s
+ * @param lane the consumer lane that the message is for
  */
 record MessageBody(
         @Nullable RawJson body,
@@ -39,7 +35,7 @@ record MessageBody(
         @Nullable String lane) {
     static final MessageBody EMPTY = new MessageBody(null, null, null, null, null, null, null, null, null, null);
 
-    /** @return the message's bytes and properties; refuses what does not fit together */
+    /** Converts this to a message; rejects conflicting properties. */
     HttpMessage message() {
         return new HttpMessage(BodyText.bytes(body, encoding), propertiesMap());
     }

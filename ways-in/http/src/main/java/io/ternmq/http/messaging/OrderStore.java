@@ -19,7 +19,7 @@ import java.util.function.Consumer;
 import org.agrona.concurrent.EpochClock;
 import org.jspecify.annotations.Nullable;
 
-/** Stores what was sent by HTTP in this server. Thread-safe. */
+/** Stores HTTP sends in the local shard. Thread-safe. */
 public final class OrderStore {
     private final Sending sending;
     private final EpochClock clock;
@@ -27,9 +27,9 @@ public final class OrderStore {
     private final @Nullable String shard;
 
     /**
-     * @param clock says when messages were made
-     * @param brokerName that handles of timed messages name
-     * @param shard its name, for receipts; null where there is only one
+     * @param clock supplies the creation time of messages
+     * @param brokerName goes into the handles of scheduled messages
+     * @param shard the shard name for receipts; null with a single shard
      */
     public OrderStore(Sending sending, EpochClock clock, String brokerName, @Nullable String shard) {
         this.sending = sending;
@@ -38,7 +38,10 @@ public final class OrderStore {
         this.shard = shard;
     }
 
-    /** Stores all messages of an order or none, for who has the rights to; tells the outcome in the client's event loop. */
+    /**
+     * Stores all messages of a request atomically, if the client is authorized. Reports the outcome on the client's
+     * event loop.
+     */
     void store(Client client, SendOrder order, Consumer<SendOutcome> next) {
         HttpDraft draft = new HttpDraft(order, clock.time());
         sending.send(client, draft, new SendAnswer() {
@@ -60,9 +63,9 @@ public final class OrderStore {
         });
     }
 
-    /** @return that nobody can say whether messages are stored */
+    /** Returns the problem for a send whose outcome is unknown. */
     public static Problem unknownOutcome(int status, String detail) {
-        return Problem.of(status, "unknown-outcome", "The message may be stored or not", detail);
+        return Problem.of(status, "unknown-outcome", "The message may or may not have been stored", detail);
     }
 
     private List<Receipt> receipts(String topic, StoredMessages stored) {

@@ -9,14 +9,14 @@ import io.ternmq.protocol.message.MessageFields;
 import io.ternmq.protocol.remoting.FrameBody;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** A message whose body lies in the buffer that it was read into. To be used for one send. */
+/** A message whose body is still in the read buffer. Valid for one send. */
 final class PlainDraft implements Draft {
     private final PlainTarget target;
     private final ByteBuf content;
     private final long nowMs;
     private final UnsafeBuffer body = new UnsafeBuffer(0, 0);
 
-    /** @param content the body; is neither changed nor released */
+    /** @param content the body; neither modified nor released */
     PlainDraft(PlainTarget target, ByteBuf content, long nowMs) {
         this.target = target;
         this.content = content;

@@ -9,17 +9,15 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The headers of a send that says nothing special.
+ * The headers of a send that qualifies for the fast path.
  *
- * @param host by which name the server was called
- * @param authorization null when there is none
- * @param contentBytes of the body
+ * @param authorization null if absent
  */
 record PlainHeaders(String host, @Nullable String authorization, int contentBytes) {
-    /** Larger bodies come in many parts, and the framework costs little beside them. */
+    /** Larger bodies arrive in many parts, and the Vert.x overhead is small by comparison. */
     static final int CONTENT_BYTES_MAX = 64 * 1024;
 
-    /** They change nothing about a send. */
+    /** Headers that do not affect a send. */
     private static final AsciiString[] WITHOUT_MEANING = {
         HttpHeaderNames.USER_AGENT,
         HttpHeaderNames.ACCEPT,
@@ -27,7 +25,7 @@ record PlainHeaders(String host, @Nullable String authorization, int contentByte
         HttpHeaderNames.ACCEPT_LANGUAGE
     };
 
-    /** @return null when a header is there that is not known here: what it means is left to others */
+    /** Returns null if there is any unknown header, leaving the request to Vert.x. */
     static @Nullable PlainHeaders of(HttpHeaders headers) {
         String host = null;
         String authorization = null;
@@ -65,7 +63,7 @@ record PlainHeaders(String host, @Nullable String authorization, int contentByte
         return false;
     }
 
-    /** @return negative for what is no length, or too large */
+    /** Returns a negative value for a malformed or too large length. */
     private static int length(CharSequence digits) {
         int length = 0;
         for (int i = 0; i < digits.length(); i++) {

@@ -18,7 +18,7 @@ import java.nio.charset.StandardCharsets;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** One plain send: its body as it comes, and its answer, which is the same that {@link SendResource} gives. */
+/** One fast-path send: collects the body and writes the same response as {@link SendResource}. */
 final class PlainSend implements SendAnswer {
     private static final String HEADERS =
             "\r\nx-content-type-options: nosniff\r\ncache-control: no-store\r\ncontent-type: ";
@@ -32,12 +32,11 @@ final class PlainSend implements SendAnswer {
     private final Client client;
     private final PlainTarget target;
     private final int contentBytes;
-    /** Null until some of it is there. */
+    /** Null until the first part arrives. */
     private @Nullable ByteBuf content;
 
     private @Nullable ByteBuf record;
 
-    /** @param contentBytes of the body */
     PlainSend(
             PlainSendHandler handler,
             ChannelHandlerContext ctx,
@@ -53,7 +52,7 @@ final class PlainSend implements SendAnswer {
         this.contentBytes = contentBytes;
     }
 
-    /** Takes a part of the body, and releases it in time. */
+    /** Consumes a part of the body and takes over releasing it. */
     void read(HttpContent part) {
         if (content == null && part instanceof LastHttpContent) {
             content = part.content();
@@ -66,7 +65,6 @@ final class PlainSend implements SendAnswer {
         part.release();
     }
 
-    /** Sends what was read. */
     void send() {
         ByteBuf whole = content == null ? Unpooled.EMPTY_BUFFER : content;
         try {
@@ -76,7 +74,6 @@ final class PlainSend implements SendAnswer {
         }
     }
 
-    /** Nobody needs the body any more. */
     void release() {
         if (content != null) {
             content.release();

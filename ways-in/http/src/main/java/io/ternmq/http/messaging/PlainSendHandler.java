@@ -22,31 +22,33 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers the sends of a connection that say nothing special. Everything else goes on to the web framework: other requests, and sends
- * with headers, parameters or a size that are rare. One request is worked on at a time, as there, so that answers keep their order.
- * In the event loop of the connection only.
+ * Handles simple sends directly in the Netty pipeline. Everything else is passed on to Vert.x: other requests, and
+ * sends with unusual headers, parameters or sizes. Like Vert.x, it processes one request at a time, so that responses
+ * stay in order. Confined to the connection's event loop.
  */
 public final class PlainSendHandler extends ChannelDuplexHandler {
     private static final String ENCODER = "httpEncoder";
     private static final String IDLE = "idle";
 
-    /** The limit on connections covers a body of this size for each. */
+    /** The per-connection memory charge already covers a body of this size. */
     private static final int UNCHARGED_BYTES_MAX = 8 * 1024;
 
     private final Supplier<@Nullable PlainSends> sends;
-    /** What was read while a send waits for its answer: the rest of one buffer at most, since nothing more is read. */
+    /** Input decoded while a send is in flight; at most the rest of one buffer, because reading is paused. */
     private final ArrayDeque<Object> held = new ArrayDeque<>();
 
     private @Nullable IdleStateHandler idle;
     private @Nullable Client client;
-    /** Of the request that was read last. */
+    /** The principal of the most recent request. */
     private Principal sender = Principal.STRANGER;
 
     private @Nullable PlainTarget lastTarget;
     private @Nullable PlainSend reading;
     private HttpMemory.@Nullable Reservation memory;
     private boolean isSending;
-    /** Requests that the framework has not answered yet: by the first one it found out that the client speaks HTTP/1. */
+    /**
+     * Requests that Vert.x has not responded to yet. Starts at 1 for the request from which Vert.x detected HTTP/1.
+     */
     private int passedOn = 1;
 
     private PlainSendHandler(Supplier<@Nullable PlainSends> sends) {
@@ -54,10 +56,10 @@ public final class PlainSendHandler extends ChannelDuplexHandler {
     }
 
     /**
-     * Puts one where requests are decoded, and answers not yet encoded; nothing where a client speaks HTTP/2.
+     * Adds the handler after the HTTP codec; does nothing for HTTP/2.
      *
-     * @param pipeline of a connection whose first request is on its way through it
-     * @param sends yields null until the framework was asked for the first time
+     * @param pipeline the pipeline of a connection whose first request is passing through it
+     * @param sends returns null until Vert.x has handled its first request
      */
     public static void addTo(ChannelPipeline pipeline, Supplier<@Nullable PlainSends> sends) {
         if (pipeline.get(ENCODER) != null) {
@@ -139,7 +141,7 @@ public final class PlainSendHandler extends ChannelDuplexHandler {
 
     private void read(PlainSend send, HttpContent content) {
         if (idle != null) {
-            idle.resetReadTimeout(); // it stands behind this handler
+            idle.resetReadTimeout(); // the idle handler comes after this one and misses this read
         }
         send.read(content);
         if (content instanceof LastHttpContent) {
@@ -170,7 +172,7 @@ public final class PlainSendHandler extends ChannelDuplexHandler {
         }
     }
 
-    /** Writes a whole answer that is encoded already. */
+    /** Writes a complete, already encoded response. */
     void answer(ChannelHandlerContext ctx, ByteBuf answer) {
         ChannelHandlerContext encoder = ctx.pipeline().context(ENCODER);
         if (encoder == null) {
@@ -181,7 +183,7 @@ public final class PlainSendHandler extends ChannelDuplexHandler {
         isSending = false;
         releaseMemory();
         if (!held.isEmpty()) {
-            ctx.executor().execute(() -> takeHeld(ctx)); // not deeper and deeper in one call
+            ctx.executor().execute(() -> takeHeld(ctx)); // avoids unbounded recursion
         }
     }
 

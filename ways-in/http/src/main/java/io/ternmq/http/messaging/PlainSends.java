@@ -14,8 +14,8 @@ import org.agrona.concurrent.EpochClock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What sends need that say nothing special: they are most of what a busy server is asked by HTTP, and cost a third without the web framework.
- * Thread-safe.
+ * The dependencies of the send fast path. Simple sends are most of a busy server's HTTP traffic, and cost a third as
+ * much without Vert.x. Thread-safe.
  */
 public final class PlainSends {
     private final Sending sending;
@@ -27,12 +27,9 @@ public final class PlainSends {
     private final HttpMemory memory;
 
     /**
-     * @param guard keeps pages of other sites out
-     * @param visitors says who sends
-     * @param callers knows who sends
-     * @param clock says when messages were made
+     * @param clock supplies the creation time of messages
      * @param router chooses the shard
-     * @param memory is charged for bodies that arrive in parts
+     * @param memory charged for bodies that arrive in parts
      */
     public PlainSends(
             Sending sending,
@@ -59,7 +56,7 @@ public final class PlainSends {
         return sending;
     }
 
-    /** @return who sends; null when that is to be refused, or looked at by others */
+    /** Returns the sender; null if the request must take the regular path, which reports any rejection. */
     @Nullable
     Principal who(Client client, PlainHeaders headers) {
         if (!guard.admits(headers.host())) {

@@ -10,18 +10,17 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the address of a send says that has nothing in it to be decoded.
+ * The parsed URI of a send that needs no URL decoding.
  *
- * @param uri as it stands in the request
- * @param topic what is sent to
- * @param properties of the message, as records keep them; not to be changed
+ * @param uri the raw request URI
+ * @param properties the message properties in record format; must not be modified
  */
 record PlainTarget(String uri, String topic, DirectBuffer properties) {
     private static final String BEFORE_TOPIC = Call.BASE + "/topics/";
     private static final String AFTER_TOPIC = "/messages";
     private static final Map<String, String> PROPERTIES = Map.of("key", PropertyNames.KEYS, "tag", PropertyNames.TAGS);
 
-    /** @return null for an address of something else, and for a send that says more than key and tag */
+    /** Returns null if the URI is not a send, or has parameters other than key and tag. */
     static @Nullable PlainTarget of(String uri) {
         int query = uri.indexOf('?');
         int end = query < 0 ? uri.length() : query;
@@ -55,7 +54,7 @@ record PlainTarget(String uri, String topic, DirectBuffer properties) {
         return properties;
     }
 
-    /** @return whether that part has at least one character, and only such as stand for themselves in addresses and topics */
+    /** Returns whether the range is non-empty and has only characters that need no escaping in URLs or topic names. */
     private static boolean isPlain(String text, int begin, int end) {
         for (int i = begin; i < end; i++) {
             char c = text.charAt(i);

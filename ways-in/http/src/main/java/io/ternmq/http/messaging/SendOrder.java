@@ -7,21 +7,20 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one request sends: stored in one partition, all or none.
+ * The messages of one send request, stored atomically in one partition.
  *
- * @param topic that it is sent to
- * @param partition of the topic, or {@link io.ternmq.broker.send.Draft#ANY_QUEUE}
- * @param sender who made the request
- * @param isList whether the answer is a list
- * @param messages one at least
+ * @param partition the partition, or {@link io.ternmq.broker.send.Draft#ANY_QUEUE}
+ * @param sender the client's address
+ * @param isList whether the response is a list
+ * @param messages at least one
  */
 public record SendOrder(String topic, int partition, HostAddress sender, boolean isList, List<HttpMessage> messages) {
-    /** @return orders with the same one belong into one shard; null when any will do */
+    /** Returns the key that selects the shard; null if any shard will do. */
     public @Nullable String placingKey() {
         return messages.get(0).placingKey();
     }
 
-    /** @return the same with ids for messages that have none, so that they are known when they are sent again */
+    /** Returns a copy in which every message has an id, so that retries can be deduplicated. */
     public SendOrder withIds(long nowMs) {
         String prefix = UniqueKeys.newPrefix(nowMs);
         return new SendOrder(

@@ -14,16 +14,17 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * How one shard hands orders to another. Big-endian; texts and bytes have their length before them, 4 bytes:
+ * The format in which one shard forwards send requests to another. Big-endian, sizes in bytes; strings and byte arrays
+ * have a 4-byte length prefix:
  * <pre>
- *   topic | partition 4 | address of the sender, his port 4 | is a list 1 | messages 4
- *   of each message:  properties 4, their names and values | body
+ *   topic | partition 4 | sender address | sender port 4 | is a list 1 | message count 4
+ *   per message:  property count 4, names and values | body
  * </pre>
  */
 public final class SendOrderCodec {
     private SendOrderCodec() {}
 
-    /** @return the order's bytes; orders can stand one behind the other */
+    /** Encodes a request. Encoded requests can be concatenated. */
     public static byte[] encode(SendOrder order) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (DataOutputStream out = new DataOutputStream(bytes)) {
@@ -42,12 +43,11 @@ public final class SendOrderCodec {
                 write(out, message.body());
             }
         } catch (IOException e) {
-            throw new UncheckedIOException("memory refused bytes", e);
+            throw new UncheckedIOException("Failed to write to an in-memory stream", e);
         }
         return bytes.toByteArray();
     }
 
-    /** @return all orders */
     static List<SendOrder> decode(byte[] bytes) {
         List<SendOrder> orders = new ArrayList<>();
         try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes))) {
@@ -60,7 +60,7 @@ public final class SendOrderCodec {
                         messages(in, in.readInt())));
             }
         } catch (IOException e) {
-            throw new IllegalArgumentException("orders: " + bytes.length + " bytes (expected: whole orders)", e);
+            throw new IllegalArgumentException("send requests: " + bytes.length + " bytes (expected: complete requests)", e);
         }
         return orders;
     }

@@ -4,10 +4,10 @@ import io.ternmq.http.call.Call;
 import io.ternmq.http.call.Problem;
 
 /**
- * What became of an order.
+ * The outcome of a send request.
  *
- * @param status HTTP's
- * @param answer receipts of what is stored, or a {@link Problem}
+ * @param status the HTTP status
+ * @param answer the receipts, or a {@link Problem}
  */
 record SendOutcome(int status, Object answer) {
     private static final int CREATED = 201;
@@ -20,7 +20,7 @@ record SendOutcome(int status, Object answer) {
         return new SendOutcome(why.status(), why);
     }
 
-    /** Answers the request that brought the order. */
+    /** Responds to the call with this outcome. */
     void answer(Call call) {
         if (answer instanceof Problem why) {
             call.problem(why);

@@ -4,9 +4,9 @@ import io.ternmq.http.call.Call;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Decides which shard of a cluster stores what a request sends. Thread-safe. */
+/** Chooses the shard that stores a send request. Thread-safe. */
 public interface SendRouter {
-    /** There is only this server. */
+    /** The router for a single shard. */
     SendRouter ALL_HERE = new SendRouter() {
         @Override
         public @Nullable String broker() {
@@ -24,17 +24,20 @@ public interface SendRouter {
         }
     };
 
-    /** @return the name of this server's shard, for answers; null where there is only one */
+    /** Returns the local shard's name for responses; null with a single shard. */
     @Nullable
     String broker();
 
-    /** @return whether this server is to store the next message to the topic that may lie in any shard; its turn is over then */
+    /**
+     * Returns whether it is the local shard's turn for the topic's next message without a routing key, and if so
+     * consumes that turn.
+     */
     boolean storesNext(String topic);
 
     /**
-     * Has an order stored: here, or by another shard, whose answer is passed on.
+     * Stores a request locally, or forwards it to another shard and relays the response.
      *
-     * @param storeHere stores an order in this server, and answers; to be called in the event loop of the request
+     * @param storeHere stores the request locally and responds; must be called on the request's event loop
      */
     void route(Call call, SendOrder order, Consumer<SendOrder> storeHere);
 }

@@ -13,33 +13,25 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes what other shards have for this one: the orders of many requests in one. Answers with what each of them is to be answered:
+ * Receives batches of send requests forwarded by other shards. The response has one entry per request, sizes in bytes:
  * <pre>
- *   of each order:  HTTP's status 4 | length 4 | JSON
+ *   HTTP status 4 | length 4 | JSON
  * </pre>
  */
 public final class ShardSendResource {
-    /** Where it is asked. */
     public static final String PATH = Call.BASE + "/shard-sends";
 
     private final OrderStore store;
 
-    /** @param store of this server */
     public ShardSendResource(OrderStore store) {
         this.store = store;
     }
 
-    /**
-     * The answer to one order.
-     *
-     * @param status HTTP's
-     * @param json the body
-     */
+    /** The HTTP status and body for one forwarded request. */
     public record OrderAnswer(int status, Buffer json) {}
 
-    /** @return what shards can do */
     public List<Operation> operations() {
-        return List.of(Operation.post(PATH, "Stores what another shard of the cluster was sent; for shards only.")
+        return List.of(Operation.post(PATH, "Stores sends forwarded by another shard of the cluster; for shards only.")
                 .takes(byte[].class)
                 .needs(Needed.LOGIN)
                 .answers(Shape.text("application/octet-stream"), this::store));
@@ -50,7 +42,7 @@ public final class ShardSendResource {
         new Answers(call, orders.size()).store(orders);
     }
 
-    /** @return the answers that a shard gave, in the order of the orders */
+    /** Decodes a shard's response into one entry per request, in request order. */
     public static List<OrderAnswer> answers(Buffer body) {
         List<OrderAnswer> answers = new ArrayList<>();
         for (int at = 0; at < body.length(); ) {
@@ -62,7 +54,7 @@ public final class ShardSendResource {
         return answers;
     }
 
-    /** Gathers outcomes, which come in any order. In the event loop of the request. */
+    /** Collects the outcomes, which arrive in any order. Confined to the request's event loop. */
     private final class Answers {
         private final Call call;
         private final List<@Nullable SendOutcome> outcomes;

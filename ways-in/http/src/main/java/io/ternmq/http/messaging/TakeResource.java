@@ -24,7 +24,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
 
-/** Receives by HTTP: messages are taken by lease, and acknowledged, given back or kept one by one. */
+/** REST resource for receiving: messages are leased, then individually acknowledged, nacked or extended. */
 public final class TakeResource {
     private static final String LEASE = Call.BASE + "/leases/{lease}";
     private static final String PROTOCOL = "http";
@@ -34,33 +34,29 @@ public final class TakeResource {
     private static final Duration LEASE_MAX = Duration.ofHours(12);
     private static final Duration LEASE_DEFAULT = Duration.ofSeconds(60);
     private static final Parameter<String> TOPIC =
-            Parameter.text("topic", "From which topic.").required();
+            Parameter.text("topic", "The topic to receive from.").required();
     private static final Parameter<Integer> COUNT =
-            Parameter.number("count", 1, COUNT_MAX, "So many messages at most; 1 when it is not given.");
+            Parameter.number("count", 1, COUNT_MAX, "Maximum number of messages; 1 by default.");
     private static final Parameter<Duration> WAIT =
-            Parameter.duration("wait", WAIT_MAX, "How long to wait for a message; not at all when it is not given.");
+            Parameter.duration("wait", WAIT_MAX, "How long to wait for a message; no waiting by default.");
     private static final Parameter<Duration> FOR = Parameter.duration(
             "lease",
             LEASE_MAX,
-            "How long others do not get the messages, unless they are given back; 60s when it is not given.");
+            "How long the messages stay invisible to other consumers, unless they are given back; 60s" + " by default.");
     private static final Parameter<String> TAGS = Parameter.text(
-            "tag", "Only messages with one of these tags, with || between; not with sql. The group skips the others.");
+            "tag", "Only messages with one of these tags, separated by ||; cannot be combined with sql. The " + "group skips the others.");
     private static final Parameter<String> SQL = Parameter.text(
-            "sql", "Only messages whose properties meet this SQL92 expression. The others are done for the group.");
+            "sql", "Only messages whose properties match this SQL92 expression. The group skips the others.");
     private static final Parameter<BodyText.Encoding> ENCODING = Parameter.oneOf(
-            "encoding", BodyText.Encoding.class, "How bodies are written: text when they are, else base64.");
+            "encoding", BodyText.Encoding.class, "The body encoding. By default text for text bodies, otherwise base64.");
     private static final Parameter<Duration> DELAY = Parameter.duration(
-            "delay", LEASE_MAX, "After which time the message is given again; at once when it is not given.");
+            "delay", LEASE_MAX, "The delay before redelivery; none by default.");
 
     private final Receiving receiving;
     private final ConsumerRules rules;
     private final Pollers pollers;
 
-    /**
-     * @param receiving delivers the messages
-     * @param rules know whether a group is ordered
-     * @param pollers lists the consumers as members of their groups
-     */
+    /** @param pollers lists HTTP consumers as members of their groups */
     public TakeResource(Receiving receiving, ConsumerRules rules, Pollers pollers) {
         this.rules = rules;
         this.pollers = pollers;
@@ -68,34 +64,31 @@ public final class TakeResource {
     }
 
     /**
-     * A lease that goes on.
+     * An extended lease.
      *
-     * @param lease names it from now on; the old name is worth nothing any more
-     * @param until when others may get the message
+     * @param lease the new lease, which invalidates the old one
+     * @param until when the message becomes visible again
      */
     public record ExtendedLease(String lease, Instant until) {}
 
-    /** @return what callers can do */
     public List<Operation> operations() {
         return List.of(
                 Operation.post(
                                 Call.BASE + "/groups/{group}/take",
-                                "Takes messages for a group. Nobody else of the group gets them while the lease lasts;"
-                                        + " what is not acknowledged by then is given again.")
+                                "Receives messages for a group. They are invisible to the rest of the group during the " + "lease, and are redelivered unless acknowledged in time.")
                         .with(TOPIC, COUNT, WAIT, FOR, TAGS, SQL, ENCODING)
                         .needs(Needed.LOGIN)
                         .answers(Shape.list(TakenAnswer.TakenMessage.class), this::take),
-                Operation.post(LEASE + "/acknowledge", "The message is done.")
+                Operation.post(LEASE + "/acknowledge", "Acknowledges a message.")
                         .needs(Needed.LOGIN)
                         .answers(Shape.NOTHING, call -> settle(call, Settlement.DONE, done -> call.done())),
                 Operation.post(
                                 LEASE + "/give-back",
-                                "The message could not be handled: it is given to the group again, and becomes a dead"
-                                        + " letter once that happened too often.")
+                                "Gives a message back (nack). It is redelivered to the group, and dead-lettered once its " + "retries are exhausted.")
                         .with(DELAY)
                         .needs(Needed.LOGIN)
                         .answers(Shape.NOTHING, this::giveBack),
-                Operation.post(LEASE + "/extend", "Keeps the message for longer, from now on.")
+                Operation.post(LEASE + "/extend", "Extends a message's lease, counted from now.")
                         .with(FOR)
                         .needs(Needed.LOGIN)
                         .answers(Shape.of(ExtendedLease.class), this::extend));
@@ -111,7 +104,7 @@ public final class TakeResource {
                 0);
         if (subscription.problem() != null) {
             throw new ProblemException(
-                    Problem.of(400, "invalid", "The request is wrong", Objects.requireNonNull(subscription.problem())));
+                    Problem.of(400, "invalid", "Invalid request", Objects.requireNonNull(subscription.problem())));
         }
         long leaseMs = Math.max(1, call.get(FOR, LEASE_DEFAULT).toMillis());
         String group = call.path("group");
@@ -120,7 +113,7 @@ public final class TakeResource {
         TakenAnswer answer = new TakenAnswer(call, group, leaseMs, call.get(ENCODING));
         call.requireParametersRead();
         var unused =
-                receiving.check(call.client(), group, topic, Take.ANY_QUEUE); // before a group is created or joined
+                receiving.check(call.client(), group, topic, Take.ANY_QUEUE); // validate before a group is created or joined
         Take take = new Take(
                 group,
                 topic,
@@ -141,7 +134,7 @@ public final class TakeResource {
         receiving.take(call.client(), take, answer);
     }
 
-    /** Requests of one consumer come over changing connections, so it is known by its user and host. */
+    /** Identifies a consumer by user and host, because its requests arrive over changing connections. */
     private static Pollers.Poller poller(Call call, String group) {
         String ip = call.origin().ip();
         return new Pollers.Poller(group, (call.who().isEmpty() ? PROTOCOL : call.who()) + "@" + ip, ip, PROTOCOL);
@@ -178,9 +171,9 @@ public final class TakeResource {
             call.problem(Problem.of(
                     answer == LeaseAnswer.TOO_LATE ? 409 : 404,
                     "lease-over",
-                    "The lease is over",
+                    "The lease has ended",
                     answer == LeaseAnswer.TOO_LATE
-                            ? "the message was acknowledged, given to somebody else, or its lease was extended since"
+                            ? "the message has since been acknowledged or redelivered, or its lease was extended"
                             : "the group has no such message"));
         }
         return answer == LeaseAnswer.DONE;

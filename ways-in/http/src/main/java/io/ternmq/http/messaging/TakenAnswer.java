@@ -18,11 +18,11 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Gathers messages that were taken, and answers with them. */
+/** Collects leased messages and responds with them. */
 final class TakenAnswer implements TakeGathering {
     private static final long BYTES_MAX = 4L * 1024 * 1024;
 
-    /** The body as bytes, as text, and encoded. */
+    /** The copies of a body: as bytes, as text, and encoded. */
     private static final int COPIES = 3;
 
     private final Call call;
@@ -35,12 +35,11 @@ final class TakenAnswer implements TakeGathering {
     private long bytes;
 
     /**
-     * A message that somebody has to acknowledge.
+     * A leased message.
      *
-     * @param lease names it to acknowledge, give back or keep it
-     * @param until when others may get it, unless the lease is extended
-     * @param attempt how often the group was given it, with this time
-     * @param message as it is kept
+     * @param lease used to acknowledge, nack or extend it
+     * @param until when it becomes visible again, unless the lease is extended
+     * @param attempt the delivery count, including this delivery
      */
     public record TakenMessage(String lease, Instant until, int attempt, MessageJson message) {}
 
@@ -112,6 +111,6 @@ final class TakenAnswer implements TakeGathering {
 
     @Override
     public void unknown(String detail) {
-        call.problem(Problem.of(500, "failed", "The server failed", detail));
+        call.problem(Problem.of(500, "failed", "Internal server error", detail));
     }
 }

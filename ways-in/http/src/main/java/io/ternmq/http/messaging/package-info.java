@@ -1,4 +1,7 @@
-/** Sending and receiving by HTTP, for scripts and languages without a client. Rules of messaging are decided by the broker. */
+/**
+ * Sending and receiving over HTTP, for scripts and languages without a client library. The messaging logic is in the
+ * broker.
+ */
 @NullMarked
 package io.ternmq.http.messaging;
 

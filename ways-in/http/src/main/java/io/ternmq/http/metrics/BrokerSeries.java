@@ -21,9 +21,9 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.function.ToLongFunction;
 
-/** Turns what the broker knows into series with RocketMQ's names and labels. Management threads only. */
+/** Converts broker state to series with RocketMQ's names and labels. Admin threads only. */
 final class BrokerSeries {
-    /** More groups and topics are not told apart; the rest is summed up under the name {@value #REST}. */
+    /** Maximum number of group and topic pairs reported individually; the rest are summed under {@value #REST}. */
     static final int PAIRS_MAX = 10_000;
 
     static final String REST = "_rest";
@@ -40,11 +40,11 @@ final class BrokerSeries {
         traffic(text);
         text.histogram(
                 "ternmq_send_latency_seconds",
-                "How long requests that send took, until their messages were stored",
+                "Latency of send requests until their messages were stored",
                 broker.traffic().sendLatencies());
         text.histogram(
                 "ternmq_delivery_latency_seconds",
-                "How long the oldest message of an answer had been stored when a consumer was given it",
+                "Age of the oldest message in a response when it was delivered to a consumer",
                 broker.traffic().deliveryLatencies());
         lags(text, desk.backlog().recent().lags());
         clients(text);
@@ -57,24 +57,24 @@ final class BrokerSeries {
         if (replicas.leader().isEmpty()) {
             return;
         }
-        text.gauge("ternmq_cluster_leader", "1 for the node that leads the cluster")
+        text.gauge("ternmq_cluster_leader", "1 for the cluster's leader")
                 .value(1, "leader", replicas.leader());
-        text.gauge("ternmq_cluster_term", "Grows with each change of leader").value(replicas.term());
+        text.gauge("ternmq_cluster_term", "The Raft term, which increases with each leader change").value(replicas.term());
         List<Follower> followers = replicas.followers();
-        text.gauge("ternmq_follower_behind_batches", "Batches that another node of the cluster lacks");
+        text.gauge("ternmq_follower_behind_batches", "Follower lag in Raft log entries");
         followers.forEach(follower -> text.value(follower.behind(), "follower", follower.address()));
         text.gauge(
                 "ternmq_follower_behind_milliseconds",
-                "How long another node of the cluster has lacked the oldest of its missing batches");
+                "Age of the oldest Raft log entry that a follower is missing");
         followers.forEach(follower -> text.value(follower.behindMs(), "follower", follower.address()));
-        text.gauge("ternmq_follower_silent_milliseconds", "How long ago another node of the cluster was heard of");
+        text.gauge("ternmq_follower_silent_milliseconds", "Time since the last contact with a follower");
         followers.forEach(follower -> text.value(follower.silentMs(), "follower", follower.address()));
     }
 
     /**
-     * What went through the broker in one direction.
+     * Traffic in one direction.
      *
-     * @param labels as {@link MetricText#labels} makes them
+     * @param labels formatted by {@link MetricText#labels}
      */
     private record Flow(String labels, long messages, long bytes) {}
 
@@ -116,15 +116,15 @@ final class BrokerSeries {
         if (rest[2] > 0) {
             out.add(out(REST, REST, rest[2], Math.max(0, rest[3])));
         }
-        text.counter("rocketmq_messages_in", "Messages that were sent");
+        text.counter("rocketmq_messages_in", "Messages sent by producers");
         in.forEach(flow -> text.value(flow.messages, flow.labels));
-        text.counter("rocketmq_throughput_in", "Bytes of the messages that were sent");
+        text.counter("rocketmq_throughput_in", "Bytes sent by producers");
         in.forEach(flow -> text.value(flow.bytes, flow.labels));
-        text.counter("rocketmq_messages_out", "Messages that consumers were given");
+        text.counter("rocketmq_messages_out", "Messages delivered to consumers");
         out.forEach(flow -> text.value(flow.messages, flow.labels));
-        text.counter("rocketmq_throughput_out", "Bytes of the messages that consumers were given");
+        text.counter("rocketmq_throughput_out", "Bytes delivered to consumers");
         out.forEach(flow -> text.value(flow.bytes, flow.labels));
-        text.counter("ternmq_messages_handed_back", "Messages that consumers could not handle and gave back");
+        text.counter("ternmq_messages_handed_back", "Messages that consumers sent back (nacked)");
         back.forEach(flow -> text.value(flow.messages, flow.labels));
     }
 
@@ -157,25 +157,25 @@ final class BrokerSeries {
             shown = new ArrayList<>(sorted.subList(0, PAIRS_MAX));
             shown.add(sum(sorted.subList(PAIRS_MAX, sorted.size())));
         }
-        List<String> labels = shown.stream().map(BrokerSeries::labels).toList(); // each is in five metrics
-        text.gauge("rocketmq_consumer_lag_messages", "Messages that a group has not done");
+        List<String> labels = shown.stream().map(BrokerSeries::labels).toList(); // formatted once, used by five metrics
+        text.gauge("rocketmq_consumer_lag_messages", "Messages that a group has not acknowledged");
         each(text, shown, labels, Backlog.Lag::messages);
-        text.gauge("rocketmq_consumer_ready_messages", "Messages that wait to be given to a group");
+        text.gauge("rocketmq_consumer_ready_messages", "Messages waiting for delivery to a group");
         each(text, shown, labels, Backlog.Lag::ready);
         text.gauge(
-                "rocketmq_consumer_inflight_messages", "Messages that members of a group have and did not acknowledge");
+                "rocketmq_consumer_inflight_messages", "Messages delivered to a group but not acknowledged");
         each(text, shown, labels, Backlog.Lag::inFlight);
         text.gauge(
                 "rocketmq_consumer_lag_latency_milliseconds",
-                "How long the oldest message has been there that a group has not done");
+                "Age of a group's oldest unacknowledged message");
         each(text, shown, labels, Backlog.Lag::waitingMs);
         text.gauge(
                 "rocketmq_consumer_queueing_latency_milliseconds",
-                "How long the oldest message has been there that waits to be given to a group");
+                "Age of a group's oldest undelivered message");
         each(text, shown, labels, lag -> lag.ready() == 0 ? 0 : lag.waitingMs());
         text.gauge(
                 "ternmq_consumer_lag_summed_up",
-                "Groups and topics whose lag is not told apart but summed up as " + REST);
+                "Group and topic pairs whose lag is summed under " + REST);
         text.value(Math.max(0, lags.size() - PAIRS_MAX));
     }
 
@@ -213,10 +213,10 @@ final class BrokerSeries {
                 .producerGroups()
                 .values()
                 .forEach(members -> members.forEach(member -> producers.merge(client(member), 1, Integer::sum)));
-        text.gauge("rocketmq_producer_connections", "Producers that are connected");
+        text.gauge("rocketmq_producer_connections", "Connected producers");
         producers.forEach((client, count) ->
                 text.value(count, "language", client.get(0), "version", client.get(1), "protocol_type", client.get(2)));
-        text.gauge("rocketmq_consumer_connections", "Consumers that are connected");
+        text.gauge("rocketmq_consumer_connections", "Connected consumers");
         for (ConsumerGroupView group : broker.membership().consumerGroups()) {
             Map<List<String>, Integer> consumers = new HashMap<>();
             group.members().forEach(member -> consumers.merge(client(member), 1, Integer::sum));
@@ -266,16 +266,16 @@ final class BrokerSeries {
     }
 
     private void waiting(MetricText text, Condition.Waiting waiting) {
-        text.gauge("rocketmq_timing_messages", "Timed messages that are not due yet");
+        text.gauge("rocketmq_timing_messages", "Scheduled messages that are not due yet");
         waiting.timed().forEach((topic, count) -> text.value(count, "topic", topic));
-        text.gauge("rocketmq_half_messages", "Transactional messages that nobody has decided on")
+        text.gauge("rocketmq_half_messages", "Pending transactional messages")
                 .value(waiting.undecided());
-        text.gauge("ternmq_dead_letters", "Dead letters that are kept");
+        text.gauge("ternmq_dead_letters", "Stored dead letters");
         waiting.deadLetters().forEach((group, count) -> text.value(count, "consumer_group", group));
         text.counter("rocketmq_send_to_dlq_messages", "Messages that became dead letters");
         waiting.buried().forEach((group, count) -> text.value(count, "consumer_group", group));
         Catalog catalog = broker.catalog();
-        text.gauge("rocketmq_topic_number", "Topics of applications")
+        text.gauge("rocketmq_topic_number", "Application topics")
                 .value(catalog.topics().stream()
                         .filter(topic -> !Names.isSystemTopic(topic.name())
                                 && !topic.name().startsWith(SettingKey.MQTT))
@@ -292,11 +292,11 @@ final class BrokerSeries {
                         "local",
                         "storage_medium",
                         "disk");
-        text.counter("ternmq_log_damages", "Places of the log that were found damaged or unreadable")
+        text.counter("ternmq_log_damages", "Corrupt or unreadable ranges found in the log")
                 .value(figures.damageCount());
-        text.gauge("ternmq_waiting_consumers", "Requests of consumers that wait for a message")
+        text.gauge("ternmq_waiting_consumers", "Consumer long polls waiting for a message")
                 .value(figures.waitingConsumers());
-        text.gauge("ternmq_waiting_commands", "Commands that wait for the shard")
+        text.gauge("ternmq_waiting_commands", "Commands queued for the shard")
                 .value(figures.mailboxCount());
         text.gauge("ternmq_writable", "1 while messages can be written").value(figures.stoppedReason() == null ? 1 : 0);
     }

@@ -7,8 +7,8 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Writes metrics as Prometheus reads them, one after the other: a scrape of ten thousand topics leaves nothing in memory but its text.
- * One thread.
+ * Streams metrics in the Prometheus text format, so that a scrape of ten thousand topics holds nothing in memory but
+ * its text. Not thread-safe.
  */
 final class MetricText {
     private static final double SECOND_MS = 1_000;
@@ -19,17 +19,15 @@ final class MetricText {
     private final boolean isOpenMetrics;
     private final String common;
     private final StringBuilder text = new StringBuilder(PART_CHARS + 1_024);
-    /** Of the current metric, until it has its first value. */
+    /** The current metric's HELP and TYPE lines, until its first value is written. */
     private String head = "";
 
     private String name = "";
 
     /**
-     * A text that begins.
-     *
-     * @param out takes it in parts; {@link #flush} the last one
-     * @param isOpenMetrics whether it is in that format; else in Prometheus' own
-     * @param common labels of every series: name, value, name, value
+     * @param out receives the text in chunks; call {@link #flush} for the last one
+     * @param isOpenMetrics true for the OpenMetrics format, false for the Prometheus text format
+     * @param common labels for every series, as alternating names and values
      */
     MetricText(OutputStream out, boolean isOpenMetrics, String... common) {
         this.out = out;
@@ -38,16 +36,14 @@ final class MetricText {
     }
 
     /**
-     * Begins a metric that only grows.
+     * Starts a counter.
      *
-     * @param counter its name without _total, which is added
-     * @return this
+     * @param counter the name without the _total suffix, which is added
      */
     MetricText counter(String counter, String help) {
         return begin(counter + OF_COUNTERS, isOpenMetrics ? counter : counter + OF_COUNTERS, "counter", help);
     }
 
-    /** Begins a metric that goes up and down. @return this */
     MetricText gauge(String gauge, String help) {
         return begin(gauge, gauge, "gauge", help);
     }
@@ -58,12 +54,12 @@ final class MetricText {
         return this;
     }
 
-    /** Adds a series to the metric that was begun. A metric without any is left out. */
+    /** Adds a series to the current metric. A metric without series is omitted. */
     void value(long value, String... labels) {
         value(value, labels(labels));
     }
 
-    /** The same with labels that {@link #labels} has made. */
+    /** Adds a series with labels formatted by {@link #labels}. */
     void value(long value, String labels) {
         text.append(head)
                 .append(name)
@@ -77,9 +73,9 @@ final class MetricText {
     }
 
     /**
-     * Adds a metric of its own.
+     * Writes a complete histogram.
      *
-     * @param histogram its name, which ends in _seconds
+     * @param histogram the name, ending in _seconds
      */
     void histogram(String histogram, String help, Latencies latencies) {
         begin(histogram + "_bucket", histogram, "histogram", help);
@@ -96,7 +92,11 @@ final class MetricText {
         endLine();
     }
 
-    /** @param namesAndValues name, value, name, value; @return them as they stand between braces, each with a comma before */
+    /**
+     * Formats labels, each preceded by a comma.
+     *
+     * @param namesAndValues alternating names and values
+     */
     static String labels(String... namesAndValues) {
         StringBuilder labels = new StringBuilder();
         for (int i = 0; i < namesAndValues.length; i += 2) {
@@ -126,12 +126,11 @@ final class MetricText {
         }
     }
 
-    /** Hands over what is left. */
     void flush() {
         try {
             out.write(text.toString().getBytes(StandardCharsets.UTF_8));
         } catch (IOException e) {
-            throw new UncheckedIOException("metrics could not be written", e);
+            throw new UncheckedIOException("Failed to write metrics", e);
         }
         text.setLength(0);
     }

@@ -25,7 +25,7 @@ import java.util.zip.Deflater;
 import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
 
-/** Answers scrapes. The first one makes what it needs, so that a server without Prometheus does not pay for it. */
+/** Serves Prometheus scrapes. The registry is created on the first scrape, so it costs nothing without Prometheus. */
 public final class Metrics {
     private static final String OPEN_METRICS = "application/openmetrics-text";
 
@@ -35,18 +35,17 @@ public final class Metrics {
     private @Nullable PrometheusMeterRegistry registry;
 
     /**
-     * What a scrape is answered with.
+     * The response to a scrape.
      *
-     * @param type its media type
-     * @param isPacked whether it is packed by gzip
-     * @param text the metrics
+     * @param type the media type
+     * @param isPacked whether the text is gzip-compressed
      */
     public record Exposition(String type, boolean isPacked, ByteBuf text) {}
 
     /**
-     * @param cluster the name of the cluster, on every series
-     * @param node the name of the broker, on every series
-     * @param folder whose disk is watched
+     * @param cluster the cluster name, a label of every series
+     * @param node the broker name, a label of every series
+     * @param folder the directory whose disk is monitored
      */
     public Metrics(Broker broker, String cluster, String node, Path folder) {
         this.series = new BrokerSeries(broker);
@@ -55,16 +54,18 @@ public final class Metrics {
     }
 
     /**
-     * Writes all metrics; on a management thread. What is packed is packed here, since megabytes of it would hold up an event loop.
+     * Writes all metrics on an admin thread. Compression happens here too, because compressing megabytes would block
+     * an event loop.
      *
-     * @param accept which formats the scraper takes; null for Prometheus' text
-     * @param packs whether it takes gzip
+     * @param accept the Accept header; null for the Prometheus text format
+     * @param packs whether the scraper accepts gzip
      */
     public synchronized Exposition scrape(Desk desk, @Nullable String accept, boolean packs) {
         if (registry == null) {
             registry = open();
         }
-        // Not findWriter: it prefers protobuf, whose writer is not shipped. Scrapers that ask for it accept text too.
+        // Not findWriter: it prefers protobuf, whose writer is not shipped. Scrapers that request protobuf accept text
+        // too.
         ExpositionFormats formats = ExpositionFormats.init();
         ExpositionFormatWriter writer = formats.getOpenMetricsTextFormatWriter().accepts(accept)
                 ? formats.getOpenMetricsTextFormatWriter()
@@ -75,14 +76,14 @@ public final class Metrics {
             MetricText own = new MetricText(out, type.startsWith(OPEN_METRICS), common);
             series.writeTo(own, desk);
             own.flush();
-            writer.write(out, registry.getPrometheusRegistry().scrape()); // the last one: it ends the text
+            writer.write(out, registry.getPrometheusRegistry().scrape()); // must come last, because it writes the EOF marker
         } catch (IOException e) {
-            throw new UncheckedIOException("metrics could not be written", e);
+            throw new UncheckedIOException("Failed to write metrics", e);
         }
         return new Exposition(type, packs, text);
     }
 
-    /** A third of the usual time, for a few bytes more. */
+    /** Takes a third of the default level's time, for slightly larger output. */
     private static final class FastGzip extends GZIPOutputStream {
         FastGzip(OutputStream out) throws IOException {
             super(out);
@@ -93,7 +94,7 @@ public final class Metrics {
     private PrometheusMeterRegistry open() {
         PrometheusMeterRegistry opened = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
         opened.config().commonTags(common);
-        // names that promtool objects to, for figures that others have as well
+        // promtool rejects these names, and other metrics carry the same data
         opened.config().meterFilter(MeterFilter.denyNameStartsWith("process.cpu.time"));
         opened.config().meterFilter(MeterFilter.denyNameStartsWith("system.cpu.count"));
         new JvmMemoryMetrics().bindTo(opened);

@@ -1,4 +1,4 @@
-/** Figures for Prometheus, under the names that RocketMQ 5's broker has for them. Nothing is kept for them between two scrapes. */
+/** Prometheus metrics, under the names that the RocketMQ 5 broker uses. No state is kept between scrapes. */
 @NullMarked
 package io.ternmq.http.metrics;
 

@@ -27,7 +27,10 @@ final class Descriptions {
         return descriptions;
     }
 
-    /** @return the text for the property in that schema, else the one shared by all schemas; null if there is none */
+    /**
+     * Returns the property's description for this schema, or else the one shared by all schemas; null if there is
+     * none.
+     */
     @Nullable
     String ofProperty(String schema, String property) {
         return texts.getProperty(schema + "." + property, texts.getProperty(property));

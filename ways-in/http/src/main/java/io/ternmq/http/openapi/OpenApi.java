@@ -23,7 +23,7 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Describes operations in the words of OpenAPI 3.1. One thread. */
+/** Builds the OpenAPI 3.1 document. Not thread-safe. */
 public final class OpenApi {
     private static final Pattern PATH_PARAMETER = Pattern.compile("\\{(\\w+)}");
     private static final String JSON = "application/json";
@@ -35,7 +35,7 @@ public final class OpenApi {
 
     private OpenApi() {}
 
-    /** @return the document, to be written as JSON */
+    /** Returns the document, ready to be serialized as JSON. */
     public static Map<String, Object> document(String version, List<Operation> operations) {
         OpenApi api = new OpenApi();
         Map<String, Map<String, Object>> paths = new TreeMap<>();
@@ -56,8 +56,7 @@ public final class OpenApi {
                         "version",
                         version,
                         "description",
-                        "Times are ISO 8601. Errors are problems (RFC 9457) that name field, value and what was"
-                                + " expected."));
+                        "Times are ISO 8601. Errors are RFC 9457 problems that name the field, its value and the " + "expected value."));
         // Relative to this document, so that it is right under any path prefix.
         document.put("servers", List.of(Map.of("url", "../..")));
         document.put("paths", paths);
@@ -99,7 +98,7 @@ public final class OpenApi {
         }
         Map<String, Object> problem = Map.of(
                 "description",
-                "What went wrong",
+                "Error",
                 "content",
                 Map.of("application/problem+json", Map.of("schema", reference("Problem"))));
         described.put("responses", Map.of("2XX", answer(operation.answer()), "default", problem));
@@ -117,7 +116,7 @@ public final class OpenApi {
         return content;
     }
 
-    /** A path outside the API's base gives way where one inside would have the same id. */
+    /** Returns a unique operation id. On a conflict, the path outside the API prefix gets a suffix. */
     private static String id(Operation operation, List<Operation> all) {
         String id = id(operation);
         boolean isTaken = !operation.path().startsWith(Call.BASE)
@@ -151,7 +150,7 @@ public final class OpenApi {
 
     private Map<String, Object> answer(Shape shape) {
         if (shape.type() == Void.class) {
-            return Map.of("description", "It is done");
+            return Map.of("description", "Success, with no content");
         }
         if (shape.form() == Shape.Form.TEXT) {
             Map<String, Object> content = new LinkedHashMap<>();
@@ -188,7 +187,7 @@ public final class OpenApi {
         }
         Class<?> plain = (Class<?>) type;
         if (plain.isRecord()) {
-            Class<?> known = schemaTypes.putIfAbsent(plain.getSimpleName(), plain); // first, as it may name itself
+            Class<?> known = schemaTypes.putIfAbsent(plain.getSimpleName(), plain); // register first, since the type may be recursive
             if (known == null) {
                 schemas.put(plain.getSimpleName(), object(plain));
             } else if (known != plain) {

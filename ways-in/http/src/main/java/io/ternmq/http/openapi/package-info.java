@@ -1,4 +1,4 @@
-/** The API's description, made from its operations. */
+/** Generates the OpenAPI document from the API's operations. */
 @NullMarked
 package io.ternmq.http.openapi;
 

@@ -10,7 +10,9 @@ import java.util.ServiceLoader;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Answers with files of {@link Pages}, so that browsers ask again only for what has changed. Thread-safe. */
+/**
+ * Serves the files of {@link Pages} with caching headers, so that browsers reload only what has changed. Thread-safe.
+ */
 public final class PageRoute {
     private static final String FOR_A_YEAR = "public, max-age=31536000, immutable";
 
@@ -18,24 +20,23 @@ public final class PageRoute {
 
     private final @Nullable Pages pages;
 
-    /** @param pages null when there are none */
+    /** @param pages null if there are none */
     public PageRoute(@Nullable Pages pages) {
         this.pages = pages;
     }
 
-    /** @return with the pages of the class path */
+    /** Creates a route for the pages found on the class path. */
     public static PageRoute ofClassPath() {
         return new PageRoute(ServiceLoader.load(Pages.class, PageRoute.class.getClassLoader())
                 .findFirst()
                 .orElse(null));
     }
 
-    /** @return whether there is a file at that path */
     public boolean has(String path) {
         return pages != null && pages.find(path) != null;
     }
 
-    /** Answers with the file at the request's path; leaves the request to others when there is none. */
+    /** Responds with the file at the request's path, or passes the request on if there is none. */
     public void answer(RoutingContext context) {
         HttpServerRequest request = context.request();
         Pages.File file = pages == null ? null : pages.find(request.path());

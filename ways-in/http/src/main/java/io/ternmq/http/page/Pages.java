@@ -2,20 +2,27 @@ package io.ternmq.http.page;
 
 import org.jspecify.annotations.Nullable;
 
-/** Files for browsers, found by {@link java.util.ServiceLoader}. They are public: what they show comes from the API. Thread-safe. */
+/**
+ * Static files for browsers, found by {@link java.util.ServiceLoader}. They are served without authentication, since
+ * all data comes from the API. Thread-safe.
+ */
 public interface Pages {
     /**
-     * A file.
+     * A static file.
      *
-     * @param type its media type
-     * @param bytes what is in it; not to be changed
-     * @param tag changes with the bytes
-     * @param permanent whether there will never be another file at its path
+     * @param type the media type
+     * @param bytes the content; must not be modified
+     * @param tag the ETag, which changes with the content
+     * @param permanent whether the content at this path never changes
      */
-    @SuppressWarnings("ArrayRecordComponent") // sent, never compared
+    @SuppressWarnings("ArrayRecordComponent") // never compared
     record File(String type, byte[] bytes, String tag, boolean permanent) {}
 
-    /** @param path of a URL, beginning with a slash; @return null when there is no such file */
+    /**
+     * Returns the file, or null if it does not exist.
+     *
+     * @param path a URL path with a leading slash
+     */
     @Nullable
     File find(String path);
 }

@@ -1,4 +1,4 @@
-/** Files for browsers beside the REST API, brought by whoever has some. */
+/** Serves static files next to the REST API; other modules provide them. */
 @NullMarked
 package io.ternmq.http.page;
 

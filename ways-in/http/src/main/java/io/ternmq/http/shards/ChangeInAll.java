@@ -10,10 +10,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 
 /**
- * A change that each shard makes for itself: the first one last, since the others copy topics and groups from it. Done, or a problem that says
- * where it was done.
+ * A change that every shard applies itself. The metadata shard goes last, because the others replicate topics and
+ * groups from it. A partial failure yields a problem that names the shards that succeeded.
  *
- * @param merge makes one of the answers
+ * @param merge merges the responses
  */
 record ChangeInAll(Merge merge) implements ClusterOperation {
     private static final int NO_CONTENT = 204;
@@ -28,7 +28,7 @@ record ChangeInAll(Merge merge) implements ClusterOperation {
                 .thenApplyAsync(this::answer, cluster.aside());
     }
 
-    /** What a shard does not have need not be changed there. */
+    /** A 404 counts as success, since the shard has nothing to change. */
     private static boolean isDone(ShardResponse response) {
         return response.isDone() || response.isUnknown();
     }
@@ -66,8 +66,8 @@ record ChangeInAll(Merge merge) implements ClusterOperation {
         return new ProblemException(Problem.of(
                 refused.isSilent() ? 503 : refused.status(),
                 "partly-done",
-                "Only a part of the cluster has done it; ask again",
-                refused.from().broker() + ": " + why + " (done by "
+                "Only part of the cluster applied the change; retry the request",
+                refused.from().broker() + ": " + why + " (applied by "
                         + done.stream()
                                 .map(response -> response.from().broker())
                                 .collect(Collectors.joining(", ")) + ")"));

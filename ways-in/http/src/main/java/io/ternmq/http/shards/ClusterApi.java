@@ -19,18 +19,18 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Has each shard of a cluster answer for all of them, and hand on what only the first one can do. What a shard asks another one is answered by that
- * one alone. Thread-safe.
+ * Lets every shard respond for the whole cluster, and forward what only the metadata shard can do. A request from
+ * another shard is always handled locally. Thread-safe.
  */
 public final class ClusterApi {
     static final Parameter<String> BROKER = Parameter.text(
             ShardRequest.BROKER,
-            "Only this shard of the cluster, by the name of its broker; all when it is not given.");
+            "Only the shard with this broker name; all shards by default.");
 
     private static final int HEAP_PART = 8;
 
     private final ClusterShards shards;
-    /** Of all answers that are being made one; objects of them take several times as much as their text. */
+    /** Limits the shard responses being merged; parsed, they take several times their text size. */
     private final MemoryLimit memory = new MemoryLimit(
             Runtime.getRuntime().maxMemory() / HEAP_PART, Runtime.getRuntime().maxMemory() / HEAP_PART);
 
@@ -40,10 +40,9 @@ public final class ClusterApi {
     private final ShardReadings readings = new ShardReadings();
 
     /**
-     * @param name of the cluster
-     * @param shards where this server stands
-     * @param tls of this server
-     * @param pass by which shards know each other
+     * @param name the cluster name
+     * @param tls this server's TLS configuration
+     * @param pass authenticates requests between shards
      */
     public ClusterApi(String name, ClusterShards shards, Vertx vertx, ServerTls tls, ShardPass pass, Broker broker) {
         this.shards = shards;
@@ -57,19 +56,19 @@ public final class ClusterApi {
         this.sends = new ShardSendRouter(cluster, memory);
     }
 
-    /** @return spreads what is sent over all shards */
+    /** Returns the router that spreads sends over all shards. */
     public SendRouter sends() {
         return sends;
     }
 
-    /** @return what the other shards measure; waits for them */
+    /** Returns the other shards' alert samples; blocks until they respond. */
     public List<Reading> otherReadings() {
         try (MemoryLimit.Share held = memory.newShare()) {
             return readings.read(cluster, held);
         }
     }
 
-    /** @return the operations, those that are about the whole cluster answered for it */
+    /** Returns the operations, with the cluster-wide ones wrapped to cover all shards. */
     public List<Operation> over(List<Operation> operations) {
         return operations.stream().map(this::over).toList();
     }
@@ -106,12 +105,12 @@ public final class ClusterApi {
             throw new ProblemException(Problem.wrongValue(
                     ShardPass.HEADER,
                     "missing",
-                    "that of a shard; others send to " + Call.BASE + "/topics/TOPIC/messages"));
+                    "a shard's token; clients send to " + Call.BASE + "/topics/TOPIC/messages"));
         }
         own.handler().accept(call);
     }
 
-    /** Its own answer, but what it looks at is the whole cluster. */
+    /** Wraps an operation that runs locally but reads from the whole cluster. */
     private Operation looking(Operation own) {
         return own.with(own.parameters(), call -> {
             if (!call.request().headers().contains(ShardPass.HEADER)) {
@@ -125,7 +124,7 @@ public final class ClusterApi {
         MemoryLimit.Share held = memory.newShare();
         return CompletableFuture.completedFuture(path.replaceAll("\\{\\w+}", ShardRequest.escaped(name)))
                 .thenCompose(
-                        at -> { // so that a refusal, of a user who is gone for example, is the result, too
+                        at -> { // inside the future, so that a rejection (of a deleted user, for example) fails it too
                             ShardRequest request = ShardRequest.look(
                                     at, ShardPass.who(call.client().principal()), held);
                             return rules.ofLook(path).answer(cluster, request.with(query));
@@ -136,7 +135,7 @@ public final class ClusterApi {
 
     private void answer(Call call, Operation own, ClusterOperation rule) {
         if (call.request().headers().contains(ShardPass.HEADER)) {
-            call.doNotNote(); // the shard that the caller has asked does
+            call.doNotNote(); // the shard that received the client's request audits it
             own.handler().accept(call);
             return;
         }
@@ -145,7 +144,7 @@ public final class ClusterApi {
         String unusedBroker = call.get(BROKER);
         Class<?> bodyType = own.body();
         if (bodyType != null && call.bodyBytes().length > 0) {
-            Object unusedBody = call.body(bodyType); // validates and meters what the rules parse again
+            Object unusedBody = call.body(bodyType); // validates and meters the body, which the strategies parse again
         }
         MemoryLimit.Share held = memory.newShare();
         call.whenEnded(held::close);

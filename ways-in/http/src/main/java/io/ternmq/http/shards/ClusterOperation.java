@@ -2,14 +2,12 @@ package io.ternmq.http.shards;
 
 import java.util.concurrent.CompletableFuture;
 
-/** How an operation is answered for all shards. */
+/** The strategy for executing an operation across all shards. */
 interface ClusterOperation {
     /**
-     * Answers.
+     * Executes the client's request.
      *
-     * @param cluster who is asked
-     * @param request as the caller made it
-     * @return completes with the answer, or fails with a {@link io.ternmq.http.call.ProblemException}
+     * @return a future that completes with the response or fails with a {@link io.ternmq.http.call.ProblemException}
      */
     CompletableFuture<ClusterResponse> answer(Shards cluster, ShardRequest request);
 }

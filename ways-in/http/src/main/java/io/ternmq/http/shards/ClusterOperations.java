@@ -17,7 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** How each operation is answered for all shards of a cluster. */
+/** Maps each operation to its strategy in a multi-shard cluster. */
 final class ClusterOperations {
     private static final String TOPICS = Call.BASE + "/topics";
     private static final String TOPIC = TOPICS + "/{topic}";
@@ -30,7 +30,7 @@ final class ClusterOperations {
     private static final String TIMED = Call.BASE + "/timed-messages";
     private static final String TRANSACTIONS = Call.BASE + "/transactions";
 
-    /** Behind a topic: what events ask for again and again. */
+    /** The topic sub-path that event streams poll. */
     private static final String NEWS = "/news";
 
     private static final int LISTED_DEFAULT = 50;
@@ -42,7 +42,7 @@ final class ClusterOperations {
             .max("groups");
     private static final Merge PROGRESS =
             Merge.first().sum("lagMessages").max("lagSeconds").all("partitions");
-    /** Clients are connected to all shards, so each counts once. */
+    /** Clients connect to all shards, so members are not summed. */
     private static final Merge GROUP_VIEW = Merge.first()
             .sum("lagMessages", "givenPerSecond", "deadLetters")
             .max("lagSeconds", "members")
@@ -61,7 +61,7 @@ final class ClusterOperations {
                     "logBytes")
             .max("topics", "groups", "oldestWaitingSeconds");
 
-    /** What the first shard has for all, by the first part of the path. */
+    /** The resources that only the metadata shard has, by first path segment. */
     private static final Set<String> OF_THE_FIRST =
             Set.of("users", "tokens", "schedules", "schedule-times", "alerts", "key-values", "definitions");
 
@@ -71,8 +71,8 @@ final class ClusterOperations {
     private final MergedJobs jobs = new MergedJobs();
 
     /**
-     * @param name of the cluster
-     * @param clockMs milliseconds that only grow
+     * @param name the cluster name
+     * @param clockMs monotonic milliseconds
      */
     ClusterOperations(String name, LongSupplier clockMs) {
         put("GET", "/metrics", new MergedMetrics(name));
@@ -98,29 +98,29 @@ final class ClusterOperations {
                 (cluster, request) -> cluster.all(request, responses -> MergedNodes.list(cluster, responses)));
     }
 
-    /** @return how it is answered; null when this server's own answer is that for all */
+    /** Returns the operation's strategy; null if the local response is valid for the whole cluster. */
     @Nullable
     ClusterOperation of(Operation operation) {
         return rules.get(operation.method().name() + " " + operation.path());
     }
 
-    /** @return how a look at that path is answered */
+    /** Returns the strategy for a GET of the path. */
     ClusterOperation ofLook(String path) {
         return Objects.requireNonNull(rules.get("GET " + path), path);
     }
 
-    /** @return whether its answer looks at the whole cluster again and again */
+    /** Returns whether the operation streams, reading from the whole cluster repeatedly. */
     static boolean looksAgain(Operation operation) {
         return operation.path().equals(Call.BASE + "/events")
                 || operation.path().endsWith("/export");
     }
 
-    /** @return whether it sends messages, for which a shard is chosen with {@link ShardSendRouter} */
+    /** Returns whether the operation sends messages, for which {@link ShardSendRouter} chooses a shard. */
     static boolean isSend(Operation operation) {
         return operation.method().equals(HttpMethod.POST) && SENDS.contains(operation.path());
     }
 
-    /** @return whether the first shard alone has what it is about */
+    /** Returns whether only the metadata shard can handle the operation. */
     static boolean isOfTheFirst(Operation operation) {
         return OF_THE_FIRST.contains(operation.group())
                 || (operation.group().equals("cluster") && !operation.method().equals(HttpMethod.GET));
@@ -130,7 +130,7 @@ final class ClusterOperations {
         rules.put(method + " " + path, rule);
     }
 
-    /** Of LiteMQ and GoMQ. */
+    /** The LiteMQ and GoMQ routes. */
     private void formerPaths() {
         String former = Call.BASE + "/broker";
         put("GET", former + "/stats", new MergedObject(STATS));
@@ -211,12 +211,12 @@ final class ClusterOperations {
         put("POST", TRANSACTIONS + "/{transaction}/rollback", ClusterOperations::ofOne);
     }
 
-    /** Only the first shard can. */
+    /** Forwards the request to the metadata shard. */
     static CompletableFuture<ClusterResponse> first(Shards cluster, ShardRequest request) {
         return cluster.one(cluster.first(), request).thenApply(ClusterResponse::of);
     }
 
-    /** A partition has its place in one shard; a time, or an end, in all. */
+    /** A partition belongs to one shard; a reset by time or to either end applies to all shards. */
     private static CompletableFuture<ClusterResponse> reset(Shards cluster, ShardRequest request) {
         JsonNode wanted = Json.read(request.body().getBytes(), JsonNode.class);
         return wanted.hasNonNull("partition")
@@ -224,18 +224,18 @@ final class ClusterOperations {
                 : new ChangeInAll(Merge.first().sum("again", "skipped").all("partitions")).answer(cluster, request);
     }
 
-    /** What only one shard can have been asked for, which the caller has to name. */
+    /** Rejects a request that applies to a single shard but does not name it. */
     private static CompletableFuture<ClusterResponse> ofOne(Shards cluster, ShardRequest request) {
         throw new ProblemException(
                 Problem.wrongValue(ShardRequest.BROKER, "missing", "a parameter with one of " + cluster.brokers()));
     }
 
-    /** A client says the same of itself whichever shard asks it. */
+    /** Any response will do, since a client reports the same state to every shard. */
     private static ClusterResponse any(List<ShardResponse> responses) {
         return ClusterResponse.of(ShardResponses.done(responses).get(0));
     }
 
-    /** The shard that has the message gives it to the member. */
+    /** The shard that stores the message delivers it to the member. */
     private static CompletableFuture<ClusterResponse> consume(Shards cluster, ShardRequest request) {
         JsonNode body = Json.read(request.body().getBytes(), JsonNode.class);
         String message = TOPICS + "/" + ShardRequest.escaped(body.path("topic").asText()) + "/messages/"
@@ -246,7 +246,7 @@ final class ClusterOperations {
                 .thenApply(ClusterResponse::of);
     }
 
-    /** A handle names the broker that has the message. */
+    /** Routes by the broker name in the handle. */
     private static CompletableFuture<ClusterResponse> byHandle(
             Shards cluster, ShardRequest request, int partsAfterHandle) {
         String above = request.parentPath(partsAfterHandle);

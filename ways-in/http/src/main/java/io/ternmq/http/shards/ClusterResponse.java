@@ -14,21 +14,21 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * What a caller is answered for the whole cluster.
+ * The merged response for the whole cluster.
  *
- * @param status HTTP's
- * @param type media type of the body
- * @param body empty for nothing
+ * @param status the HTTP status
+ * @param type the media type
+ * @param body empty for no content
  */
 record ClusterResponse(int status, String type, Buffer body) {
-    /** The member that names shards whose part an answer lacks. */
+    /** The property that lists the shards missing from a response. */
     static final String MISSING = "missing";
 
     static final String JSON = "application/json";
 
     private static final int OK = 200;
 
-    /** @return the object, with the names of shards that did not answer */
+    /** Returns the object as a response, adding the names of unreachable shards. */
     static ClusterResponse of(ObjectNode object, List<ShardResponse> responses) {
         return of(OK, object, responses);
     }
@@ -42,7 +42,7 @@ record ClusterResponse(int status, String type, Buffer body) {
         return new ClusterResponse(status, JSON, Json.line(object));
     }
 
-    /** @return an object with the items, as lists of the API are */
+    /** Wraps items in the API's list format. */
     static ObjectNode list(Collection<? extends JsonNode> items) {
         ObjectNode list = Json.mapper().createObjectNode();
         list.putArray("items").addAll(items);
@@ -53,11 +53,11 @@ record ClusterResponse(int status, String type, Buffer body) {
         try {
             return (ObjectNode) Json.tree(body.getBytes());
         } catch (IOException e) {
-            throw new UncheckedIOException("a merged response is no JSON", e);
+            throw new UncheckedIOException("a merged response is not valid JSON", e);
         }
     }
 
-    /** @return as one shard has answered; throws what it refused */
+    /** Relays one shard's response; throws its problem if it failed. */
     static ClusterResponse of(ShardResponse response) {
         if (response.isSilent()) {
             throw unavailable(List.of(response));
@@ -75,12 +75,12 @@ record ClusterResponse(int status, String type, Buffer body) {
                 .toList();
     }
 
-    /** @return that nothing can be said or done without shards that do not answer */
+    /** Returns the 503 problem for a request that needs unreachable shards. */
     static ProblemException unavailable(List<ShardResponse> responses) {
         return new ProblemException(Problem.of(
                 503,
                 "shard-silent",
-                "A part of the cluster does not answer",
+                "Part of the cluster is unreachable",
                 responses.stream()
                         .filter(ShardResponse::isSilent)
                         .map(response -> response.from().broker() + ": " + response.body())

@@ -4,13 +4,13 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * The shards of the cluster that a server belongs to.
+ * The shards of this server's cluster.
  *
- * @param number of the server's own one
- * @param all of them, by number; one where the server is alone
+ * @param number the local shard's number
+ * @param all all shards, indexed by number
  */
 public record ClusterShards(int number, Supplier<List<ShardAddress>> all) {
-    /** A server that belongs to no cluster. */
+    /** For a standalone server. */
     public static final ClusterShards NONE = new ClusterShards(0, List::of);
 
     boolean isFirst() {

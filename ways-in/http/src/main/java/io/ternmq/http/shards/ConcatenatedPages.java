@@ -13,12 +13,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Pages of what each shard has for itself: first those of the first shard, then those of the next one. */
+/** Pages through shard-local items, one shard after the other. */
 final class ConcatenatedPages implements ClusterOperation {
     private static final String CURSOR = "cursor";
     private static final String LIMIT = "limit";
     private static final String NEXT = "next";
-    /** The number of a shard, and its own cursor. */
+    /** The cursor format: a shard number and that shard's cursor. */
     private static final Pattern PLACE = Pattern.compile("(\\d{1,3})~(.*)");
 
     @Override
@@ -27,7 +27,7 @@ final class ConcatenatedPages implements ClusterOperation {
         Matcher place = PLACE.matcher(cursor);
         if (!place.matches()
                 || Integer.parseInt(place.group(1)) >= cluster.shards().size()) {
-            throw new ProblemException(Problem.wrongValue(CURSOR, cursor, "what the page before gave as next"));
+            throw new ProblemException(Problem.wrongValue(CURSOR, cursor, "the next value of the previous page"));
         }
         Page page = new Page(cluster, request, request.limit(Call.LIMIT_DEFAULT), new ArrayList<>(), new ArrayList<>());
         return page.from(Integer.parseInt(place.group(1)), place.group(2));

@@ -12,13 +12,13 @@ import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A change of what the other shards copy from the first one. Answered once they have, with the figures of all; or with the names of those that have
- * not after a while: they copy it as soon as they can.
+ * A change to metadata that the other shards replicate from the metadata shard. Responds with the merged view once all
+ * have it, or after a timeout with the names of the lagging shards, which catch up later.
  *
- * @param change makes it
- * @param setting what is to be the same in all shards, by its name; null where there is none
- * @param path below which the API has what was changed, by its name
- * @param view makes one of what all shards have there
+ * @param change applies the change
+ * @param setting looks up by name the value that must match in all shards; null if it does not exist
+ * @param path the API path prefix of the changed resource
+ * @param view merges the shards' views of the resource
  */
 record CopiedChange(
         ClusterOperation change, BiFunction<Catalog, String, @Nullable Object> setting, String path, Merge view)
@@ -54,7 +54,7 @@ record CopiedChange(
         Object wanted = setting.apply(cluster.catalog(cluster.first()), name);
         List<ShardResponse> late = cluster.others().stream()
                 .filter(shard -> !Objects.equals(wanted, setting.apply(cluster.catalog(shard), name)))
-                .map(shard -> ShardResponse.silent(shard, "has no copy yet"))
+                .map(shard -> ShardResponse.silent(shard, "has not replicated the change yet"))
                 .toList();
         if (late.isEmpty() && wanted != null) {
             return cluster.all(

@@ -10,11 +10,11 @@ import java.util.Map;
 import java.util.function.BinaryOperator;
 
 /**
- * How objects become one that several shards have, member by member. A member that it does not name is as the first shard has it. Immutable
- * once it is made.
+ * Rules for merging the JSON objects of several shards, property by property. A property without a rule keeps the
+ * first shard's value. Not modified after it is built.
  */
 final class Merge {
-    /** A member of objects whose items tell from which shard they are. */
+    /** The property that names the shard an item came from. */
     private static final String BROKER = ShardRequest.BROKER;
 
     private final Map<String, BinaryOperator<JsonNode>> members = new LinkedHashMap<>();
@@ -26,7 +26,7 @@ final class Merge {
         return new Merge();
     }
 
-    /** These are added up. @return this */
+    /** Sums these properties. */
     Merge sum(String... names) {
         return member(
                 (one, other) -> one.isIntegralNumber() && other.isIntegralNumber()
@@ -35,7 +35,7 @@ final class Merge {
                 names);
     }
 
-    /** Of these the highest counts. @return this */
+    /** Takes the maximum of these properties. */
     Merge max(String... names) {
         return member((one, other) -> one.doubleValue() >= other.doubleValue() ? one : other, names);
     }
@@ -47,13 +47,13 @@ final class Merge {
         return this;
     }
 
-    /** A list of what is each shard's own: all of it, with the shard's name. @return this */
+    /** Concatenates a list of shard-local items, labelling each with its shard. */
     Merge all(String name) {
         listed.put(name, first());
         return member((one, other) -> ((ArrayNode) one).addAll((ArrayNode) other), name);
     }
 
-    /** A list of what several shards have: items with the same key become one. @return this */
+    /** Merges the list items that have the same key. */
     Merge byKey(String name, String key, Merge items) {
         listed.put(name, items);
         return member(
@@ -68,7 +68,7 @@ final class Merge {
                 name);
     }
 
-    /** @param keys members that make items the same */
+    /** @param keys the properties that identify an item */
     void add(Map<String, ObjectNode> byKey, Iterable<JsonNode> items, String... keys) {
         for (JsonNode item : items) {
             StringBuilder key = new StringBuilder();
@@ -79,7 +79,7 @@ final class Merge {
         }
     }
 
-    /** Notes on items that are a shard's own whose they are. */
+    /** Labels shard-local items with their broker name. */
     void label(ObjectNode object, String broker) {
         listed.forEach((name, items) -> {
             for (JsonNode item : object.path(name)) {
@@ -92,7 +92,7 @@ final class Merge {
         });
     }
 
-    /** @return the first one, changed */
+    /** Merges the second object into the first, and returns the first. */
     ObjectNode apply(ObjectNode one, ObjectNode other) {
         members.forEach((name, how) -> {
             JsonNode added = other.get(name);

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
-/** Who did what, at whichever shard: the lines are messages of a topic, and pages of those are known. */
+/** Merges the audit logs of all shards. Entries are messages in a topic, so message paging is reused. */
 final class MergedAudit implements ClusterOperation {
     private static final int NOT_FOUND = 404;
     private static final String ITEMS = "items";
@@ -52,7 +52,7 @@ final class MergedAudit implements ClusterOperation {
                 : Json.mapper().createObjectNode();
     }
 
-    /** The topic comes into being with the first line. */
+    /** Maps a 404 to an empty list, because the topic is created with the first entry. */
     private static ClusterResponse nothingYet(Throwable failure) {
         Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
         if (cause instanceof ProblemException wrong && wrong.problem().status() == NOT_FOUND) {

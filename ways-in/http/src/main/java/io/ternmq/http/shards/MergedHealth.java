@@ -10,17 +10,17 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** How the whole cluster is: what is wrong with any shard, which is named where the others are well. */
+/** Merges the health of all shards. A problem is prefixed with shard names unless all shards have it. */
 final class MergedHealth {
     private static final int ATTENTION_MAX = 20;
-    private static final String SILENT = "no node leads it, or that one does not answer";
+    private static final String SILENT = "it has no leader, or its leader is unreachable";
     private static final String DETAIL = "detail";
     private static final String SEVERITY = "severity";
     private static final Merge WAITING = Merge.first().sum("messages").max("seconds");
 
     private MergedHealth() {}
 
-    /** @return {@code status} and {@code reasons}; a cluster is never down while a shard answers */
+    /** Merges {@code status} and {@code reasons}. The cluster is never down while any shard responds. */
     static ClusterResponse health(List<ShardResponse> responses) {
         Map<String, List<String>> reasons = new LinkedHashMap<>();
         for (ShardResponse response : responses) {
@@ -44,7 +44,7 @@ final class MergedHealth {
         return brokers.size() == shards ? reason : String.join(", ", brokers) + ": " + reason;
     }
 
-    /** @return what a person should look at, the worst first */
+    /** Merges the issues, most severe first. */
     static ClusterResponse attention(List<ShardResponse> responses) {
         Map<String, ObjectNode> things = new LinkedHashMap<>();
         Map<String, List<String>> ofServers = new LinkedHashMap<>();
@@ -78,7 +78,7 @@ final class MergedHealth {
                     .put("seconds", 0)
                     .put(DETAIL, of(brokers, responses.size(), thing.substring(blank + 1))));
         });
-        all.sort(MergedList.by(SEVERITY) // bad comes before warn
+        all.sort(MergedList.by(SEVERITY) // "bad" sorts before "warn"
                 .thenComparing(Comparator.<JsonNode>comparingLong(
                                 thing -> thing.path("seconds").longValue())
                         .reversed()));

@@ -16,11 +16,11 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A figure of all shards over time. Each shard looks at its figures by itself, and late where its machine is busy: a point that it lacks between
- * two others is as the one before, or the sum would seem to drop.
+ * Merges a metric's history over all shards. Shards sample independently, and late under load, so a point missing
+ * between two others repeats the previous value; otherwise the sum would appear to drop.
  */
 final class MergedHistory implements ClusterOperation {
-    /** Where points are further apart than these many of the closest ones, the shard was not there. */
+    /** A gap of more than this many sampling steps means that the shard was down. */
     private static final int STEPS_MAX = 6;
 
     private static final String ITEMS = "items";

@@ -18,23 +18,23 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Jobs that run in several shards, and are one to who looks at them. As shards forget their jobs when another node leads, so does this.
+ * Presents the jobs of several shards as one job. Like the shards' jobs, this mapping is lost on a leader change.
  * Thread-safe.
  */
 final class MergedJobs {
-    /** So many are known; the oldest are forgotten. */
+    /** The oldest jobs beyond this limit are evicted. */
     private static final int JOBS_MAX = 1_000;
 
     private static final String ITEMS = "items";
     private static final String ID = "id";
     private static final String STATE = "state";
-    /** Those first that say most about the whole. */
+    /** In order of precedence for the merged state. */
     private static final List<String> STATES = List.of("running", "failed", "stopped", "done");
 
     private static final Merge JOB =
             Merge.first().sum("total", "done", "failed").all("failures");
 
-    /** The jobs that are one, by broker. */
+    /** Maps a merged job id to the job id in each broker. */
     private final Map<Long, Map<String, Long>> parts = new LinkedHashMap<>() {
         private static final long serialVersionUID = 1L;
 
@@ -68,21 +68,24 @@ final class MergedJobs {
         }
     }
 
-    /** Begins a job in each shard that has something to do. */
+    /** Starts a job in each shard that has work to do. */
     CompletableFuture<ClusterResponse> start(Shards cluster, ShardRequest request) {
         JsonNode ids = request.body().length() == 0
                 ? Json.mapper().createObjectNode()
                 : Json.read(request.body().getBytes(), JsonNode.class).path("ids");
         if (ids.isArray() && (ids.isEmpty() || ids.size() > DeadLetterResource.IDS_MAX)) {
             throw new ProblemException(
-                    Problem.wrongValue("ids", ids.size() + " of them", "1.." + DeadLetterResource.IDS_MAX));
+                    Problem.wrongValue("ids", ids.size() + " ids", "1.." + DeadLetterResource.IDS_MAX));
         }
         return ids.isArray()
                 ? startSome(cluster, request, (ArrayNode) ids)
                 : cluster.client().ask(cluster.shards(), request).thenApplyAsync(this::started, cluster.aside());
     }
 
-    /** Each shard gets the ids of what lies there; the first one those that nobody knows, and says so. */
+    /**
+     * Sends each shard the ids of the messages it stores. Unknown ids go to the metadata shard, which reports them as
+     * failures.
+     */
     private CompletableFuture<ClusterResponse> startSome(Shards cluster, ShardRequest request, ArrayNode ids) {
         Map<ShardAddress, ArrayNode> byShard = new LinkedHashMap<>();
         CompletableFuture<Void> found = CompletableFuture.completedFuture(null);
@@ -125,7 +128,7 @@ final class MergedJobs {
                 STATE, STATES.stream().filter(states::contains).findFirst().orElse(states.get(0)));
     }
 
-    /** Lists all, the newest first. */
+    /** Lists all jobs, newest first. */
     CompletableFuture<ClusterResponse> list(Shards cluster, ShardRequest request) {
         return cluster.all(request, responses -> {
             Map<Long, List<ObjectNode>> byId = new TreeMap<>((one, other) -> Long.compare(other, one));
@@ -144,9 +147,9 @@ final class MergedJobs {
     }
 
     /**
-     * Asks all shards in which a job runs.
+     * Returns the strategy that forwards a request to every shard that runs the job.
      *
-     * @param partsAfterId how many parts the path has behind the job's id
+     * @param partsAfterId the number of path segments after the job id
      */
     ClusterOperation each(int partsAfterId) {
         return (cluster, request) -> {
@@ -157,8 +160,8 @@ final class MergedJobs {
                 throw new ProblemException(Problem.of(
                         404,
                         "unknown-message",
-                        "There is no such thing",
-                        "job: " + id + " (expected: one that runs or ended lately)"));
+                        "Not found",
+                        "job: " + id + " (expected: a running or recently finished job)"));
             }
             String prefix = request.parentPath(partsAfterId + 1);
             String rest = request.path().substring(above.length());

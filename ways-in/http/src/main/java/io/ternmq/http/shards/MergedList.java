@@ -11,22 +11,22 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A whole list of all shards.
+ * Merges an unpaged list from all shards.
  *
- * @param merge makes one of items that several shards have
- * @param keys members that make items the same; none where each shard has its own, which are named with it
- * @param order in which they are listed
- * @param limit so many at most, unless the caller says how many
+ * @param merge merges items that have the same key
+ * @param keys the properties that identify an item; empty for shard-local items, which are labelled with their shard
+ * @param order the sort order
+ * @param limit the default maximum number of items
  */
 record MergedList(Merge merge, List<String> keys, Comparator<JsonNode> order, int limit) implements ClusterOperation {
     private static final String ITEMS = "items";
 
-    /** Items that are the same when these members are. */
+    /** Merges items that are equal in the key properties. */
     static MergedList keyed(Merge merge, String... keys) {
         return new MergedList(merge, List.of(keys), by(keys[0]), Integer.MAX_VALUE);
     }
 
-    /** Items that each shard has for itself. */
+    /** Concatenates shard-local items. */
     static MergedList all(Comparator<JsonNode> order, int limit) {
         return new MergedList(Merge.first(), List.of(), order, limit);
     }
@@ -35,7 +35,7 @@ record MergedList(Merge merge, List<String> keys, Comparator<JsonNode> order, in
         return Comparator.comparing(item -> item.path(member).asText());
     }
 
-    /** @return the earliest first; what has no time comes last */
+    /** Orders earliest first, and items without a time last. */
     static Comparator<JsonNode> byTime(String member) {
         return Comparator.comparing(item -> time(item.path(member)));
     }

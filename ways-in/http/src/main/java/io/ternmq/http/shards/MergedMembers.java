@@ -12,14 +12,14 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Clients that are connected. Most of them are to each shard, by a connection of its own: they are listed once, with the addresses of all. Pages
- * begin behind a client's name, as those of the shards do.
+ * Merges the connected clients. Most have a connection to each shard, and are listed once with all their addresses. As
+ * in the shards, the cursor is based on the client id.
  */
 final class MergedMembers implements ClusterOperation {
     private static final String NEXT = "next";
     private static final String ADDRESSES = "addresses";
     private static final Merge MEMBER = Merge.first().all(ADDRESSES);
-    /** Behind all addresses of a client. */
+    /** Sorts after every address of a client. */
     private static final char LAST = '\uffff';
 
     @Override
@@ -46,7 +46,7 @@ final class MergedMembers implements ClusterOperation {
         });
     }
 
-    /** Two clients of a shard that call themselves the same are two, which is worth to be seen. */
+    /** Two clients with the same id in one shard stay separate, so that operators can see the duplicate. */
     private static void add(Map<String, ObjectNode> members, JsonNode items) {
         Map<String, Integer> counts = new HashMap<>();
         Map<String, ObjectNode> own = new LinkedHashMap<>();

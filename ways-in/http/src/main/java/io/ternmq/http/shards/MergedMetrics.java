@@ -10,8 +10,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Figures of all shards on one page for Prometheus. Each series has the name of its shard's broker as {@code node_id}, and is the same whichever
- * node or port is asked. What is about a process comes once for each that leads a shard.
+ * Merges the Prometheus metrics of all shards. Each series has its shard's broker name as {@code node_id}, regardless
+ * of which node or port is scraped. Process metrics appear once per node that leads a shard.
  */
 final class MergedMetrics implements ClusterOperation {
     private static final List<String> OF_PROCESS = List.of("jvm_", "process_", "system_", "disk_");
@@ -21,7 +21,7 @@ final class MergedMetrics implements ClusterOperation {
 
     private final String labels;
 
-    /** @param cluster its name, on every series */
+    /** @param cluster the cluster name, a label of every series */
     MergedMetrics(String cluster) {
         this.labels = "{cluster=\"" + cluster + "\",node_type=\"broker\",node_id=\"";
     }
@@ -38,7 +38,7 @@ final class MergedMetrics implements ClusterOperation {
             }
             boolean isOpenMetrics = done.get(0).type().startsWith("application/openmetrics-text");
             Buffer page = Buffer.buffer();
-            page.appendString(HELP + UP + " 1 while a node answers for the shard\n# TYPE " + UP + " gauge\n");
+            page.appendString(HELP + UP + " 1 while the shard is reachable\n# TYPE " + UP + " gauge\n");
             responses.forEach(response -> page.appendString(
                     UP + labels + response.from().broker() + "\"} " + (response.isSilent() ? 0 : 1) + "\n"));
             families.values().forEach(family -> page.appendString(family.toString()));
@@ -46,7 +46,7 @@ final class MergedMetrics implements ClusterOperation {
         });
     }
 
-    /** Samples of a metric have to stand together. */
+    /** The samples of a metric family must be contiguous. */
     private static void add(Map<String, StringBuilder> families, String text, boolean isNewNode) {
         StringBuilder family = new StringBuilder();
         boolean isKnown = false;

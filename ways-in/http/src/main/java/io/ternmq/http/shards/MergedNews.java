@@ -11,8 +11,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 
 /**
- * Messages that have come to a topic in any shard since the cursor was given. Without one nothing, only where to go on. A shard that is silent has
- * its new messages told once it answers.
+ * Returns the messages that have arrived in any shard of a topic since the cursor. Without a cursor, it returns only
+ * the cursor of the current end. An unreachable shard's messages follow once it responds again.
  */
 final class MergedNews implements ClusterOperation {
     private static final String CURSOR = "cursor";

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The nodes of a cluster: each once, with the shards that it has and those that it leads. */
+/** Merges the cluster's nodes: each is listed once, with the shards that it replicates and leads. */
 final class MergedNodes {
     private static final String ADDRESS = "address";
     private static final String LEADS = "leads";
@@ -17,7 +17,7 @@ final class MergedNodes {
 
     private MergedNodes() {}
 
-    /** @param responses of shards, which a node answers for at ports of their own */
+    /** @param responses one per shard; a node serves each shard on a separate port */
     static ClusterResponse list(Shards cluster, List<ShardResponse> responses) {
         Map<String, ObjectNode> nodes = new TreeMap<>();
         for (ShardResponse response : ShardResponses.done(responses)) {
@@ -39,7 +39,7 @@ final class MergedNodes {
         return ClusterResponse.of(ClusterResponse.list(nodes.values()), responses);
     }
 
-    /** @return the address with another port */
+    /** Returns the address with its port shifted by an offset. */
     static String moved(String address, int ports) {
         int colon = address.lastIndexOf(':') + 1;
         return address.substring(0, colon) + (Integer.parseInt(address.substring(colon)) + ports);

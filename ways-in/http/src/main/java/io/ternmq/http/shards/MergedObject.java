@@ -2,11 +2,7 @@ package io.ternmq.http.shards;
 
 import java.util.concurrent.CompletableFuture;
 
-/**
- * One object that each shard has its part of.
- *
- * @param merge makes one of them
- */
+/** Merges one object of which each shard has a part. */
 record MergedObject(Merge merge) implements ClusterOperation {
     @Override
     public CompletableFuture<ClusterResponse> answer(Shards cluster, ShardRequest request) {

@@ -6,12 +6,16 @@ import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * About one message, which lies in one shard: all are asked for it first.
+ * Handles a request about one message by first querying all shards for it.
  *
- * @param partsAfterId how many parts the path has behind the message's id; with some of them the shard that has it is asked once more
+ * @param partsAfterId the number of path segments after the message id; if positive, the request is then forwarded to
+ *     the shard that has the message
  */
 record MessageLookup(int partsAfterId) implements ClusterOperation {
-    /** An offset id begins with the address of the node that stored the message, and ends with a position, which other shards have, too. */
+    /**
+     * An offset id starts with the storing node's address and ends with a log position, which is not unique across
+     * shards.
+     */
     private static final int POSITION_CHARS = 16;
 
     @Override
@@ -24,7 +28,7 @@ record MessageLookup(int partsAfterId) implements ClusterOperation {
                 .thenApply(ClusterResponse::of);
     }
 
-    /** @return what the shard answers that has the message, or why there is none */
+    /** Returns the response of the shard that has the message, or an error response if none has it. */
     static CompletableFuture<ShardResponse> find(Shards cluster, ShardRequest look) {
         String id = ShardRequest.name(look.path());
         return cluster.client()

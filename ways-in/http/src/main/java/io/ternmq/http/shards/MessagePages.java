@@ -15,8 +15,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Pages of messages of all shards, in the order in which they were stored. Each shard gives a whole page, of which the next messages are taken;
- * a cursor has the place in each shard.
+ * Pages through the messages of all shards in store-time order. Each shard returns a full page, and the pages are
+ * merge-sorted; the cursor holds a position per shard.
  */
 final class MessagePages implements ClusterOperation {
     private static final String NEXT = "next";
@@ -38,7 +38,7 @@ final class MessagePages implements ClusterOperation {
                 ? cluster.shards().stream().map(shard -> "").toList()
                 : Arrays.asList(cursor.split(SEPARATOR, -1));
         if (places.size() != cluster.shards().size()) {
-            throw new ProblemException(Problem.wrongValue(CURSOR, cursor, "what the page before gave as next"));
+            throw new ProblemException(Problem.wrongValue(CURSOR, cursor, "the next value of the previous page"));
         }
         List<CompletableFuture<ShardPage>> pages = new ArrayList<>();
         for (int i = 0; i < places.size(); i++) {
@@ -54,7 +54,7 @@ final class MessagePages implements ClusterOperation {
                                             cluster.aside()));
         }
         int countMax = request.limit(Call.LIMIT_DEFAULT);
-        boolean isWhole = request.get("key") != null // the key index has no pages
+        boolean isWhole = request.get("key") != null // the key index is not paged
                 && MessageResource.SCANNING.stream().allMatch(parameter -> request.get(parameter.name()) == null);
         return ShardResponses.whenAll(pages)
                 .thenApplyAsync(all -> merge(all, countMax, isNewestFirst, isWhole), cluster.aside());
@@ -80,7 +80,9 @@ final class MessagePages implements ClusterOperation {
         return ClusterResponse.of(answer, responses);
     }
 
-    /** @return the page that has the next message; null when none has, or a shard has to be asked before that is known */
+    /**
+     * Returns the page with the next message; null if there is none, or if a shard must be queried again to decide.
+     */
     private static @Nullable ShardPage next(List<ShardPage> pages, boolean isNewestFirst) {
         ShardPage best = null;
         for (ShardPage page : pages) {

@@ -15,11 +15,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /**
- * Pages of what several shards have under the same name. By name each shard gives its part of a page. By a figure all of them have to be
- * known: who is last in one shard may be first in the cluster.
+ * Pages through items that exist under the same name in several shards. Sorting by name needs one page per shard.
+ * Sorting by a metric needs all items, because the last in one shard may be the first in the cluster.
  *
- * @param merge makes one of items with the same name
- * @param figures by how the caller may have them sorted, the member that says it
+ * @param merge merges items that have the same name
+ * @param figures maps each sort option to the property to sort by
  */
 record PagesByName(Merge merge, Map<String, String> figures) implements ClusterOperation {
     private static final String NAME = "name";
@@ -28,7 +28,7 @@ record PagesByName(Merge merge, Map<String, String> figures) implements ClusterO
     private static final String CURSOR = "cursor";
     private static final String LIMIT = "limit";
 
-    /** So many are sorted at most, in each shard: more than a server may have. */
+    /** Maximum number of items sorted per shard; more than a server can have. */
     private static final int ALL_MAX = 100_000;
 
     @Override
@@ -66,7 +66,7 @@ record PagesByName(Merge merge, Map<String, String> figures) implements ClusterO
                         cluster.aside());
     }
 
-    /** @return all pages of a shard, one after the other */
+    /** Fetches all pages of a shard sequentially. */
     private static CompletableFuture<List<ShardResponse>> pages(
             Shards cluster, ShardAddress shard, ShardRequest page, int count) {
         return cluster.one(shard, page).thenCompose(response -> {

@@ -15,11 +15,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Consuming by HTTP: messages are taken from one shard after the other, each time from another one first, and leases say in which shard they are:
- * one of the first shard is as it was, the others have their shard's number in front. Thread-safe.
+ * Receives over HTTP from the shards in turn, rotating the starting shard. Leases identify their shard: those of shard
+ * 0 are unchanged, and the others are prefixed with the shard number. Thread-safe.
  */
 final class RoundRobinTakes {
-    /** So long a request waits at a shard before it looks at the next one. */
+    /** How long a request long-polls one shard before trying the next. */
     private static final long WAIT_MS = 250;
 
     private static final String WAIT = "wait";
@@ -29,7 +29,7 @@ final class RoundRobinTakes {
     private final LongSupplier clockMs;
     private final RoundRobin turns = new RoundRobin();
 
-    /** @param clockMs milliseconds that only grow */
+    /** @param clockMs monotonic milliseconds */
     RoundRobinTakes(LongSupplier clockMs) {
         this.clockMs = clockMs;
     }
@@ -37,7 +37,7 @@ final class RoundRobinTakes {
     CompletableFuture<ClusterResponse> take(Shards cluster, ShardRequest request) {
         Duration wait = TimeText.duration(Objects.requireNonNullElse(request.get(WAIT), "0s"));
         long endMs = clockMs.getAsLong() + (wait == null ? 0 : wait.toMillis());
-        int source = Objects.hash(request.path(), request.get("topic")); // not the names, which are not validated yet
+        int source = Objects.hash(request.path(), request.get("topic")); // a hash, because the names are not validated yet
         int first = turns.counter(Integer.toString(source)).getAndIncrement();
         return new Search(cluster, request, endMs, new ArrayList<>()).from(first, 0);
     }
@@ -55,7 +55,7 @@ final class RoundRobinTakes {
             this.responses = responses;
         }
 
-        /** The first time no shard is waited at: another one may have messages. */
+        /** The first round does not wait at any shard, since another one may have messages. */
         CompletableFuture<ClusterResponse> from(int first, int asked) {
             int count = cluster.shards().size();
             long leftMs = endMs - clockMs.getAsLong();
@@ -65,7 +65,7 @@ final class RoundRobinTakes {
             }
             ShardAddress shard = cluster.shards().get(Math.floorMod(first + asked, count));
             if (cluster.client().isAway(shard)) {
-                note(ShardResponse.silent(shard, "no node leads it"));
+                note(ShardResponse.silent(shard, "no leader"));
                 return cluster.shards().stream().allMatch(cluster.client()::isAway)
                         ? CompletableFuture.completedFuture(nothing())
                         : from(first, asked + 1);
@@ -87,7 +87,7 @@ final class RoundRobinTakes {
                     });
         }
 
-        /** The newest of each shard counts. */
+        /** Records the latest response of each shard. */
         private void note(ShardResponse response) {
             responses.removeIf(before -> before.from().equals(response.from()));
             responses.add(response);
@@ -110,7 +110,7 @@ final class RoundRobinTakes {
         return shard == 0 ? lease.asText() : shard + "." + lease.asText();
     }
 
-    /** Acknowledges, gives back or extends in the shard that the lease names. */
+    /** Acknowledges, nacks or extends a lease in the shard that it names. */
     static CompletableFuture<ClusterResponse> settle(Shards cluster, ShardRequest request) {
         Matcher lease = OF_SHARD.matcher(request.path());
         int shard = lease.matches() ? Integer.parseInt(lease.group(2)) : 0;

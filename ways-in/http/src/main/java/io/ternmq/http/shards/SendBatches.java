@@ -15,25 +15,25 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Hands orders to other shards, many in one request: what comes while a shard works on a request goes with the next one, as messages wait for a
- * force of the disk. Thread-safe.
+ * Forwards send requests to other shards in batches. As in group commit, requests that arrive while a batch is in
+ * flight go with the next batch. Thread-safe.
  */
 final class SendBatches {
-    /** Requests of one caller that a shard works on at the same time. */
+    /** Maximum number of in-flight batches per caller and shard. */
     private static final int UNDER_WAY_MAX = 2;
 
-    /** A request takes no more orders beyond that; far below what a server reads. */
+    /** The batch size limit, far below the server's limit for request bodies. */
     private static final int BYTES_MAX = 1024 * 1024;
 
-    /** More than the answers to a request have: what is stored shall not be answered as busy. */
+    /** Larger than any batch response, so that stored messages are never reported as rejected. */
     private static final long ANSWER_BYTES_MAX = 32L * 1024 * 1024;
 
     private final Map<Line, Waiting> waiting = new HashMap<>();
 
-    /** A shard is asked in the name of one caller at a time. */
+    /** A batch is sent to one shard on behalf of one caller. */
     private record Line(ShardAddress shard, String who) {}
 
-    @SuppressWarnings("ArrayRecordComponent") // sent, never compared
+    @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Order(byte[] encoded, CompletableFuture<ShardResponse> answer) {}
 
     private static final class Waiting {
@@ -41,7 +41,7 @@ final class SendBatches {
         int underWay;
     }
 
-    /** @return what the shard answers to this order */
+    /** Queues an encoded request and returns the shard's response to it. */
     CompletableFuture<ShardResponse> send(ShardClient client, ShardAddress shard, String who, byte[] encoded) {
         Order order = new Order(encoded, new CompletableFuture<>());
         Line line = new Line(shard, who);
@@ -72,7 +72,7 @@ final class SendBatches {
         });
     }
 
-    /** @return what goes next; empty when nothing waits, or the shard has enough to do */
+    /** Returns the next batch; empty if nothing is queued or the in-flight limit is reached. */
     private List<Order> next(Line line) {
         List<Order> batch = new ArrayList<>();
         synchronized (waiting) {

@@ -1,10 +1,10 @@
 package io.ternmq.http.shards;
 
 /**
- * Where a shard answers by HTTP.
+ * The HTTP address of a shard.
  *
- * @param broker its name, as clients see it
- * @param host of this node, which hands on to the one that leads the shard
- * @param port there
+ * @param broker the shard's broker name, as clients see it
+ * @param host this node, which proxies to the shard's leader
+ * @param port the shard's port on this node
  */
 public record ShardAddress(String broker, String host, int port) {}

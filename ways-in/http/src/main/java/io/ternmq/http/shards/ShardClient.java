@@ -28,18 +28,18 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * Asks shards by HTTP at this node, which hands on to whoever leads them. It waits for a leader no longer than clients do, and for a moment
- * does not ask a shard again that was silent. Thread-safe.
+ * Sends HTTP requests to shards through this node, which proxies them to their leaders. It waits for a leader no
+ * longer than clients do, and briefly backs off from an unreachable shard. Thread-safe.
  */
 final class ShardClient {
     private static final int CONNECTIONS_MAX = 256;
     private static final int WAITING_MAX = 16;
     private static final int CONNECT_MS_MAX = 2_000;
-    /** Longer than a shard waits for itself. */
+    /** Longer than a shard's own request timeout. */
     private static final int SILENCE_MS_MAX = 20_000;
 
     private static final long LEFT_ALONE_MS = 1_000;
-    /** A connection that has just ended with its leader fails at once. */
+    /** A read that fails this quickly is retried once: a pooled connection to a former leader fails immediately. */
     private static final long STALE_MS_MAX = 500;
 
     private static final String SIGN_OF_LIFE = "/health/live";
@@ -52,9 +52,9 @@ final class ShardClient {
     private final Map<String, Long> silentSince = new ConcurrentHashMap<>();
 
     /**
-     * @param tls of this server; the other nodes have the same certificate
-     * @param pass says in whose name it asks
-     * @param clockMs the time, in milliseconds since 1970
+     * @param tls this server's TLS configuration; all nodes share one certificate
+     * @param pass signs requests on behalf of the caller
+     * @param clockMs epoch milliseconds
      */
     ShardClient(Vertx vertx, ServerTls tls, ShardPass pass, LongSupplier clockMs) {
         this.encrypts = tls.hasCertificate();
@@ -64,7 +64,7 @@ final class ShardClient {
         if (encrypts) {
             Supplier<ServerIdentity> own = () -> tls.identity(clockMs.getAsLong());
             options.setTrustOptions(TrustOptions.wrap(new OwnCertificate(own)))
-                    .setVerifyHost(false) // whoever has our key is one of us
+                    .setVerifyHost(false) // possession of the shared key identifies a cluster node
                     .setKeyCertOptions(KeyCertOptions.wrap(new OwnKey(own)));
         }
         this.http = vertx.createHttpClient(
@@ -72,13 +72,16 @@ final class ShardClient {
                 new PoolOptions().setHttp1MaxSize(CONNECTIONS_MAX).setMaxWaitQueueSize(CONNECTIONS_MAX * WAITING_MAX));
     }
 
-    /** @return whether it did not answer a moment ago */
+    /** Returns whether the shard failed to respond within the back-off period. */
     private boolean isSilent(ShardAddress shard) {
         Long since = silentSince.get(shard.broker());
         return since != null && Math.abs(clockMs.getAsLong() - since) < LEFT_ALONE_MS;
     }
 
-    /** @return whether it was silent when it was asked last. That is found out again from time to time, while nobody waits for it */
+    /**
+     * Returns whether the shard's last request got no response. If so, the shard is probed periodically in the
+     * background.
+     */
     boolean isAway(ShardAddress shard) {
         Long since = silentSince.get(shard.broker());
         long nowMs = clockMs.getAsLong();
@@ -93,13 +96,16 @@ final class ShardClient {
         return since != null;
     }
 
-    /** @return what it answers; never fails, a shard that does not answer is silent */
+    /**
+     * Sends a request. The future never fails: an unreachable shard yields an
+     * {@link ShardResponse#isSilent unavailable} response.
+     */
     CompletableFuture<ShardResponse> ask(ShardAddress shard, ShardRequest request) {
         boolean isLook = request.method().equals(HttpMethod.GET);
         long nowMs = clockMs.getAsLong();
         if (isLook && isSilent(shard)) {
             return CompletableFuture.completedFuture(
-                    ShardResponse.silent(shard, "no node leads it, or it does not answer"));
+                    ShardResponse.silent(shard, "no leader, or the leader is unreachable"));
         }
         return send(shard, request)
                 .thenCompose(response -> response.isSilent() && isLook && clockMs.getAsLong() - nowMs < STALE_MS_MAX
@@ -140,14 +146,14 @@ final class ShardClient {
         } catch (RefusedException early) {
             return CompletableFuture.completedFuture(ShardResponse.unreached(shard, early.detail()));
         } catch (IllegalStateException closed) {
-            return CompletableFuture.completedFuture(ShardResponse.unreached(shard, "this server is being closed"));
+            return CompletableFuture.completedFuture(ShardResponse.unreached(shard, "this server is shutting down"));
         }
     }
 
     private static Future<ShardResponse> read(
             ShardAddress shard, HttpClientRequest request, HttpClientResponse answer, MemoryLimit.Share memory) {
         if (answer.statusCode() == ShardPass.WRONG_SHARD) {
-            return Future.succeededFuture(ShardResponse.unreached(shard, "no node leads it"));
+            return Future.succeededFuture(ShardResponse.unreached(shard, "no leader"));
         }
         Buffer body = Buffer.buffer();
         Promise<ShardResponse> response = Promise.promise();
@@ -168,13 +174,13 @@ final class ShardClient {
     }
 
     private static String words(Throwable failure) {
-        return "no node leads it, or it does not answer ("
+        return "no leader, or the leader is unreachable ("
                 + Objects.requireNonNullElse(
                         failure.getMessage(), failure.getClass().getSimpleName())
                 + ")";
     }
 
-    /** @return what all answer, in their order */
+    /** Sends a request to several shards and returns their responses in the same order. */
     CompletableFuture<List<ShardResponse>> ask(List<ShardAddress> shards, ShardRequest request) {
         return ShardResponses.whenAll(
                 shards.stream().map(shard -> ask(shard, request)).toList());

@@ -14,13 +14,16 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** A shard's page of messages, of which some are taken. Knows where the shard goes on behind those. One thread. */
+/**
+ * One shard's page of messages during a merge. Computes the shard's cursor after the consumed messages. Not
+ * thread-safe.
+ */
 final class ShardPage {
-    /** The place in a shard of which nothing more comes. */
+    /** The cursor of a shard that has no more messages. */
     static final String OVER = "-";
 
     private static final String SEPARATOR = ".";
-    /** The queue of a topic that was deleted meanwhile. */
+    /** The queue number for a topic that was deleted in the meantime. */
     private static final int DELETED = -1;
 
     private final ShardResponse response;
@@ -32,8 +35,8 @@ final class ShardPage {
     private int taken;
 
     /**
-     * @param start the cursor that the shard was asked with
-     * @param catalog says which queue of the shard a partition is
+     * @param start the cursor that the page was requested with
+     * @param catalog maps partitions to the shard's queue numbers
      */
     ShardPage(ShardResponse response, String start, boolean isNewestFirst, Supplier<Catalog> catalog) {
         this.response = response;
@@ -49,7 +52,7 @@ final class ShardPage {
 
     static ShardPage over(ShardAddress shard) {
         return new ShardPage(new ShardResponse(shard, 200, ClusterResponse.JSON, Buffer.buffer()), OVER, true, () -> {
-            throw new IllegalStateException("nothing was taken");
+            throw new IllegalStateException("an exhausted page has no messages");
         });
     }
 
@@ -66,12 +69,11 @@ final class ShardPage {
         return messages.get(taken++).put(ShardRequest.BROKER, response.from().broker());
     }
 
-    /** @return whether the shard has nothing more */
     boolean isOver() {
         return taken == messages.size() && next.equals(OVER);
     }
 
-    /** @return the message of an item, which may have more around it */
+    /** Returns an item's message, unwrapping a dead letter. */
     private static JsonNode message(JsonNode item) {
         return item.has("message") ? item.get("message") : item;
     }
@@ -80,7 +82,7 @@ final class ShardPage {
         return Instant.parse(message(item).path("stored").asText());
     }
 
-    /** @return with which the shard goes on behind what was taken */
+    /** Returns the cursor after the consumed messages. */
     String place() {
         if (response.isSilent()) {
             return start;
@@ -91,7 +93,7 @@ final class ShardPage {
         return onwards();
     }
 
-    /** @return the same for who comes back when there may be more */
+    /** Like {@link #place}, but never the end marker, so that a tail can resume when more messages arrive. */
     String onwards() {
         Map<Integer, Long> positions = new TreeMap<>();
         read(start, positions);
@@ -99,7 +101,7 @@ final class ShardPage {
         if (next.equals(OVER)) {
             messages.subList(0, taken).forEach(item -> positions.put(queue(item), behind(item)));
         }
-        for (int i = messages.size() - 1; i >= taken; i--) { // the first one that was left of each queue counts
+        for (int i = messages.size() - 1; i >= taken; i--) { // in reverse, so that each queue's first unconsumed message wins
             positions.put(queue(messages.get(i)), before(messages.get(i)));
         }
         positions.remove(DELETED);

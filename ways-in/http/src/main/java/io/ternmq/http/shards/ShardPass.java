@@ -19,28 +19,30 @@ import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets a shard of a cluster ask another one in the name of a caller, who has shown the first one who he is: a header that is signed with a
- * secret of the cluster, good for one shard, method and address (URI), and for a minute. What the caller may do, each shard finds out for
- * itself. Thread-safe.
+ * The inter-shard token, with which a shard calls another on behalf of a caller that it has authenticated. It is a
+ * header signed with a cluster secret, valid for one shard, method and URI, for one minute. Each shard authorizes the
+ * caller itself. Thread-safe.
  * <pre>
- *   end, milliseconds since 1970 . "o" for the owner or "u" for a user, and his name . the shard's broker . HMAC-SHA256
+ *   expiry in epoch ms . "o" for the owner or "u" for a user, then the name . target broker . HMAC-SHA256
  * </pre>
- * All but the end are in Base64.
+ * All parts but the expiry are in Base64.
  */
 public final class ShardPass {
-    /** The header. */
     public static final String HEADER = "Tern-Shard-Pass";
 
-    /** Longer than a request may take, and clocks may differ. */
+    /** Longer than the request timeout plus clock skew. */
     private static final long LIFE_MS = 60_000;
 
     private static final String ALGORITHM = "HmacSHA256";
     private static final int PARTS = 4;
 
-    /** HTTP's status for a request that came to another shard than it was meant for. That happens while no node leads the right one. */
+    /**
+     * The HTTP status for a request that reached the wrong shard, which happens while the intended shard has no
+     * leader.
+     */
     public static final int WRONG_SHARD = 421;
 
-    /** Who may do everything, as {@link #who} writes him. */
+    /** The owner, who has all permissions, as {@link #who} encodes it. */
     static final String OWNER = "o";
 
     private static final String USER = "u";
@@ -50,9 +52,9 @@ public final class ShardPass {
     private final String broker;
 
     /**
-     * @param broker of this server's shard
-     * @param authentication knows the secret, and who users are
-     * @param clockMs the time, in milliseconds since 1970
+     * @param broker the local shard's broker name
+     * @param authentication provides the cluster secret and the users
+     * @param clockMs epoch milliseconds
      */
     public ShardPass(String broker, Authentication authentication, LongSupplier clockMs) {
         this.broker = broker;
@@ -60,23 +62,23 @@ public final class ShardPass {
         this.clockMs = clockMs;
     }
 
-    /** @return the caller as {@link #sign} wants him */
+    /** Encodes the caller for {@link #sign}. */
     static String who(Principal principal) {
         principal.toBeKnown();
         return principal.name().isEmpty() ? OWNER : USER + principal.name();
     }
 
-    /** @return the header for one request; refuses while the cluster has no secret yet */
+    /** Returns the header for one request; rejects the request while the cluster has no secret yet. */
     String sign(String who, String shard, HttpMethod method, String uri) {
         String text = clockMs.getAsLong() + LIFE_MS + "." + encode(who) + "." + encode(shard);
         String secret = authentication.shardSecret();
         if (secret == null) {
-            throw new RefusedException(Refusal.BUSY, "the cluster is being started; try again in a moment");
+            throw new RefusedException(Refusal.BUSY, "the cluster is starting; try again shortly");
         }
         return text + "." + encode(mac(secret, text, method, uri));
     }
 
-    /** @return who is behind the request; null when no shard has sent it; refuses what is not signed right */
+    /** Returns the original caller, or null if the request is not from a shard. Rejects an invalid token. */
     public @Nullable Visitor of(HttpServerRequest request) {
         String header = request.getHeader(HEADER);
         if (header == null) {
@@ -103,7 +105,7 @@ public final class ShardPass {
     private void checkShard(String meant) {
         if (!meant.equals(broker)) {
             throw new ProblemException(Problem.of(
-                    WRONG_SHARD, "wrong-shard", "Another shard was asked", broker + " (expected: " + meant + ")"));
+                    WRONG_SHARD, "wrong-shard", "The request reached the wrong shard", broker + " (expected: " + meant + ")"));
         }
     }
 
@@ -117,7 +119,7 @@ public final class ShardPass {
     private static RefusedException wrong() {
         return new RefusedException(
                 Refusal.UNAUTHENTICATED,
-                HEADER + ": wrong or over (expected: none, or that of a shard of this cluster whose clock agrees)");
+                HEADER + ": invalid or expired (expected: none, or the token of a shard of this cluster with a " + "synchronized clock)");
     }
 
     private static byte[] mac(String secret, String text, HttpMethod method, String uri) {
@@ -126,7 +128,7 @@ public final class ShardPass {
             mac.init(new SecretKeySpec(secret.getBytes(StandardCharsets.UTF_8), ALGORITHM));
             return mac.doFinal((text + " " + method + " " + uri).getBytes(StandardCharsets.UTF_8));
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException(ALGORITHM + " is part of every Java", e);
+            throw new IllegalStateException(ALGORITHM + " must be available in every JVM", e);
         }
     }
 

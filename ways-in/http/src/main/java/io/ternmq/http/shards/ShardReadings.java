@@ -9,17 +9,16 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What the other shards measure, for the alerts of the first one. A shard that is silent for a moment is as it was; one that is silent twice does
- * not work. One management thread at a time.
+ * Fetches the other shards' samples for alerting on the metadata shard. After one missed response a shard's previous
+ * sample is reused; after two the shard counts as down. One admin thread at a time.
  */
 final class ShardReadings {
-    /** Where a shard says it. */
     static final String PATH = Call.BASE + "/alerts/reading";
 
     private final Map<String, Reading> last = new HashMap<>();
     private final Map<String, Integer> silences = new HashMap<>();
 
-    /** Waits for the answers. */
+    /** Blocks until all shards have responded or failed. */
     List<Reading> read(Shards cluster, MemoryLimit.Share memory) {
         ShardRequest request = ShardRequest.look(PATH, ShardPass.OWNER, memory);
         return cluster.client().ask(cluster.others(), request).join().stream()

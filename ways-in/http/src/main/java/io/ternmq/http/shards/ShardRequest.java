@@ -17,15 +17,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request that shards are asked in the name of a caller.
+ * A request to shards on behalf of a caller.
  *
- * @param method HTTP's
- * @param path as it is written in URLs
- * @param query parameters by name
- * @param headers that say something about body or answer
- * @param body what it brings; empty for nothing
- * @param who asks, as {@link ShardPass} has it
- * @param memory holds the answers until the caller has his
+ * @param path URL-encoded
+ * @param headers the headers to forward
+ * @param body empty for none
+ * @param who the caller, as encoded by {@link ShardPass}
+ * @param memory charged for the shards' responses until the caller's response is sent
  */
 record ShardRequest(
         HttpMethod method,
@@ -35,7 +33,7 @@ record ShardRequest(
         Buffer body,
         String who,
         MemoryLimit.Share memory) {
-    /** The parameter that names one shard. */
+    /** The query parameter that selects one shard. */
     static final String BROKER = "broker";
 
     private static final List<String> HEADERS = List.of("Accept", "Content-Type");
@@ -68,13 +66,16 @@ record ShardRequest(
         return query.get(name);
     }
 
-    /** @return how many items are asked for */
     int limit(int otherwise) {
         String limit = query.get("limit");
         return limit == null ? otherwise : Integer.parseInt(limit);
     }
 
-    /** @param namesAndValues name, value, name, value; an empty value takes a parameter away */
+    /**
+     * Returns a copy with changed query parameters.
+     *
+     * @param namesAndValues alternating names and values; an empty value removes the parameter
+     */
     ShardRequest with(String... namesAndValues) {
         Map<String, String> changed = new LinkedHashMap<>(query);
         for (int i = 0; i < namesAndValues.length; i += 2) {
@@ -93,43 +94,40 @@ record ShardRequest(
                 .toArray(String[]::new));
     }
 
-    /** @return the first one of a caller who looks */
+    /** Creates a GET request. */
     static ShardRequest look(String path, String who, MemoryLimit.Share memory) {
         return new ShardRequest(HttpMethod.GET, path, Map.of(), Map.of(), Buffer.buffer(), who, memory);
     }
 
-    /** @return the same caller's look at another path, without parameters */
+    /** Creates a GET request of the same caller for another path, without parameters. */
     ShardRequest look(String otherPath) {
         return new ShardRequest(HttpMethod.GET, otherPath, Map.of(), Map.of(), Buffer.buffer(), who, memory);
     }
 
-    /** @return the same with another body */
     ShardRequest withBody(Buffer otherBody) {
         return new ShardRequest(method, path, query, headers, otherBody, who, memory);
     }
 
-    /** @return the same at another path */
     ShardRequest withPath(String otherPath) {
         return new ShardRequest(method, otherPath, query, headers, body, who, memory);
     }
 
-    /** @return a part of a path as it stands there */
+    /** URL-encodes a path segment. */
     static String escaped(String name) {
         return URLEncoder.encode(name, StandardCharsets.UTF_8).replace("+", "%20");
     }
 
-    /** @return the last part of a path, as it is without escapes */
+    /** Returns the last path segment, decoded. */
     static String name(String path) {
         return URLDecoder.decode(path.substring(path.lastIndexOf('/') + 1).replace("+", "%2B"), StandardCharsets.UTF_8);
     }
 
-    /** @return the path without so many parts at its end */
+    /** Returns the path without its last {@code parts} segments. */
     String parentPath(int parts) {
         List<String> all = List.of(path.split("/", -1));
         return String.join("/", all.subList(0, all.size() - parts));
     }
 
-    /** @return path and query */
     String uri() {
         QueryStringEncoder uri = new QueryStringEncoder(path);
         query.forEach(uri::addParam);

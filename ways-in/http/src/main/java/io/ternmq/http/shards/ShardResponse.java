@@ -10,16 +10,15 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 
 /**
- * What a shard has answered.
+ * A shard's response.
  *
- * @param from which shard
- * @param status HTTP's; 0 or less when no answer came
- * @param type media type of the body
- * @param body the answer; why none came
+ * @param status the HTTP status; 0 or less if there was no response
+ * @param type the media type
+ * @param body the response body, or the reason why there was no response
  */
 record ShardResponse(ShardAddress from, int status, String type, Buffer body) {
     static final int SILENT = 0;
-    /** The shard has not got the request. */
+    /** The request never reached the shard. */
     private static final int UNREACHED = -1;
 
     private static final int OK = 200;
@@ -30,18 +29,18 @@ record ShardResponse(ShardAddress from, int status, String type, Buffer body) {
         return new ShardResponse(from, SILENT, "", Buffer.buffer(why));
     }
 
-    /** @return the same, where the shard has certainly done nothing */
+    /** Creates the response for a request that the shard certainly did not execute. */
     static ShardResponse unreached(ShardAddress from, String why) {
         return new ShardResponse(from, UNREACHED, "", Buffer.buffer(why));
     }
 
-    /** @return that there is no room for what the shard answers */
+    /** Creates the response for a body that exceeds the memory limit. */
     static ShardResponse busy(ShardAddress from) {
         Problem busy = Problem.of(
                 429,
                 "busy",
-                "Too much is to be done; try again in a moment",
-                "answers of shards: no room for more (expected: smaller pages, or fewer requests at a time)");
+                "The server is busy; try again shortly",
+                "shard responses: memory limit reached (expected: smaller pages, or fewer requests at a time)");
         return new ShardResponse(from, busy.status(), Problem.MEDIA_TYPE, Buffer.buffer(Json.bytes(busy)));
     }
 
@@ -53,12 +52,11 @@ record ShardResponse(ShardAddress from, int status, String type, Buffer body) {
         return status <= SILENT;
     }
 
-    /** @return whether the shard may have done what it was asked, although no answer came */
+    /** Returns whether the shard may have executed the request although it did not respond. */
     boolean isOutcomeUnknown() {
         return status == SILENT;
     }
 
-    /** @return whether the shard does not have what it was asked for */
     boolean isUnknown() {
         return status == NOT_FOUND;
     }
@@ -72,17 +70,17 @@ record ShardResponse(ShardAddress from, int status, String type, Buffer body) {
             if (answer instanceof ObjectNode object) {
                 return object;
             }
-            throw new IllegalStateException(from.broker() + " answered with no object: " + type);
+            throw new IllegalStateException(from.broker() + " responded with JSON that is not an object: " + type);
         } catch (IOException e) {
-            throw new UncheckedIOException(from.broker() + " answered with no JSON: " + type, e);
+            throw new UncheckedIOException(from.broker() + " responded with invalid JSON: " + type, e);
         }
     }
 
-    /** @return what it was refused with */
+    /** Returns the shard's error as an exception. */
     ProblemException problem() {
         if (!type.startsWith(Problem.MEDIA_TYPE)) {
             return new ProblemException(
-                    Problem.of(502, "failed", "A shard of the cluster failed", from.broker() + " answered " + status));
+                    Problem.of(502, "failed", "A shard of the cluster failed", from.broker() + " responded with status " + status));
         }
         return new ProblemException(Json.read(body.getBytes(), Problem.class));
     }

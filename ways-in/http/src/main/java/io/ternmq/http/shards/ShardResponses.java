@@ -4,17 +4,17 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** What several shards have answered to the same request. */
+/** Combines the responses of several shards to the same request. */
 final class ShardResponses {
     private ShardResponses() {}
 
-    /** @return completes with all results, in their order */
+    /** Completes with all results, in order. */
     static <T> CompletableFuture<List<T>> whenAll(List<CompletableFuture<T>> asked) {
         return CompletableFuture.allOf(asked.toArray(new CompletableFuture<?>[0]))
                 .thenApply(all -> asked.stream().map(CompletableFuture::join).toList());
     }
 
-    /** Throws what was refused. That a shard does not have something matters only when no shard has it. */
+    /** Throws the first error. A 404 or an unreachable shard is an error only if no shard succeeded. */
     static void check(List<ShardResponse> responses) {
         for (ShardResponse response : responses) {
             if (!response.isDone() && !response.isSilent() && !response.isUnknown()) {
@@ -30,13 +30,13 @@ final class ShardResponses {
         throw responses.get(0).problem();
     }
 
-    /** @return those that have an answer, at least one; throws as {@link #check} does */
+    /** Returns the successful responses, at least one; throws like {@link #check}. */
     static List<ShardResponse> done(List<ShardResponse> responses) {
         check(responses);
         return responses.stream().filter(ShardResponse::isDone).toList();
     }
 
-    /** @return one object of all */
+    /** Merges the successful responses into one object. */
     static ObjectNode merged(List<ShardResponse> responses, Merge merge) {
         ObjectNode all = null;
         for (ShardResponse response : done(responses)) {
@@ -45,7 +45,7 @@ final class ShardResponses {
             all = all == null ? one : merge.apply(all, one);
         }
         if (all == null) {
-            throw new IllegalStateException("no answer");
+            throw new IllegalStateException("no response");
         }
         return all;
     }

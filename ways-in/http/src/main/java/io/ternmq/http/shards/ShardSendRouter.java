@@ -19,12 +19,12 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Spreads what is sent by HTTP over all shards, as RocketMQ's producers do: each request goes to the next shard that answers. What belongs
- * together stays in one place, and waits for its shard: messages with the same ordering key, one that is sent again with its id, a partition, and
- * a compacted topic, where a key has one newest message. Thread-safe.
+ * Spreads HTTP sends over all shards as RocketMQ producers do: each request goes to the next reachable shard. Some
+ * sends are pinned to one shard and never fail over: those with an ordering key, a message id (for deduplication) or
+ * an explicit partition, and those to a compacted topic, where each key has one latest message. Thread-safe.
  */
 final class ShardSendRouter implements SendRouter {
-    /** Fibonacci hashing, so that the keys of a shard still use all partitions there. */
+    /** Fibonacci hashing, so that the keys of one shard still spread over all of its partitions. */
     private static final long SPREAD = 0x9E3779B97F4A7C15L;
 
     private static final int SPREAD_SHIFT = 33;
@@ -37,7 +37,7 @@ final class ShardSendRouter implements SendRouter {
     private final SendBatches batches = new SendBatches();
     private final RoundRobin turns = new RoundRobin();
 
-    /** @param memory holds what other shards are to store */
+    /** @param memory charged for the requests being forwarded */
     ShardSendRouter(Shards cluster, MemoryLimit memory) {
         this.cluster = cluster;
         this.own = cluster.shards().get(cluster.own());
@@ -61,7 +61,7 @@ final class ShardSendRouter implements SendRouter {
                 && turn.compareAndSet(next, next + 1);
     }
 
-    /** The first shard makes topics, and the others copy them from it. */
+    /** True for a compacted topic, and for an unknown one, since only the metadata shard creates topics. */
     private boolean hasOnePlace(String topic) {
         Topic known = cluster.broker().catalog().topic(topic);
         return known == null || known.isCompacted();
@@ -90,7 +90,7 @@ final class ShardSendRouter implements SendRouter {
                 () -> storeHere.accept(named));
     }
 
-    /** @return where the order may be stored; the next one is for when the one before it does not take it */
+    /** Returns the candidate shards in failover order. */
     private List<ShardAddress> places(String named, SendOrder order) {
         if (!named.isEmpty()) {
             return List.of(cluster.find(named));
@@ -127,7 +127,7 @@ final class ShardSendRouter implements SendRouter {
             storeHere.run();
             return;
         }
-        // One that changes its leader is asked once more: it knows by the ids what it has stored already.
+        // Retry once after a leader change; the shard deduplicates by message id.
         CompletableFuture<ShardResponse> asked = ask.apply(place)
                 .thenCompose(response -> response.isOutcomeUnknown()
                         ? ask.apply(place).thenApply(again -> again.isSilent() ? response : again)
@@ -144,7 +144,7 @@ final class ShardSendRouter implements SendRouter {
         });
     }
 
-    /** @return whether another shard may do better: this one does not answer, is busy, or does not have a new topic yet */
+    /** Returns whether to try another shard: this one is unreachable, busy, or does not have a new topic yet. */
     private static boolean isTakenElsewhere(ShardResponse response) {
         return response.isSilent()
                 || response.isUnknown()

@@ -13,16 +13,15 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * The shards of a cluster, ready to be asked by one of them.
+ * The shards of a cluster, as seen from the local shard.
  *
- * @param shards by number
- * @param own number of the one that asks
- * @param client asks them
- * @param broker knows what the others have
- * @param aside runs what takes a moment, and no event loop should do
+ * @param shards indexed by number
+ * @param own the local shard's number
+ * @param broker provides the other shards' metadata
+ * @param aside runs work that is too slow for an event loop
  */
 record Shards(List<ShardAddress> shards, int own, ShardClient client, Broker broker, Executor aside) {
-    /** Asks one. */
+    /** Sends a request to one shard. */
     CompletableFuture<ShardResponse> one(ShardAddress shard, ShardRequest request) {
         return client.ask(shard, request);
     }
@@ -31,7 +30,7 @@ record Shards(List<ShardAddress> shards, int own, ShardClient client, Broker bro
         return shards.get(0);
     }
 
-    /** @return the shard with that broker; refuses a name that none has */
+    /** Returns the shard with this broker name; rejects an unknown name. */
     ShardAddress find(String name) {
         return shards.stream()
                 .filter(shard -> shard.broker().equals(name))
@@ -40,22 +39,22 @@ record Shards(List<ShardAddress> shards, int own, ShardClient client, Broker bro
                         new ProblemException(Problem.wrongValue(ShardRequest.BROKER, name, "one of " + brokers())));
     }
 
-    /** @return the names of all brokers, for people */
+    /** Returns all broker names, for error messages. */
     String brokers() {
         return shards.stream().map(ShardAddress::broker).collect(Collectors.joining(", "));
     }
 
-    /** @return all but the first one */
+    /** Returns all shards except the metadata shard. */
     List<ShardAddress> others() {
         return shards.subList(1, shards.size());
     }
 
-    /** Asks all, and makes one answer of what they say. */
+    /** Sends a request to all shards and merges their responses. */
     CompletableFuture<ClusterResponse> all(ShardRequest request, Function<List<ShardResponse>, ClusterResponse> merge) {
         return client.ask(shards, request).thenApplyAsync(merge, aside);
     }
 
-    /** @return the node that leads a shard, by where it answers for the shard that asks */
+    /** Identifies a shard's leader node by that node's address for the local shard. */
     String node(ShardAddress shard) {
         return broker.otherShards().stream()
                 .filter(other -> other.brokerName().equals(shard.broker()))
@@ -64,7 +63,7 @@ record Shards(List<ShardAddress> shards, int own, ShardClient client, Broker bro
                 .orElseGet(() -> broker.replicas().leader());
     }
 
-    /** @return topics and groups of a shard, as this node has them */
+    /** Returns this node's copy of a shard's topics and groups. */
     Catalog catalog(ShardAddress shard) {
         return shard.equals(shards.get(own))
                 ? broker.catalog()

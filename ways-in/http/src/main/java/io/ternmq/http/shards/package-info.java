@@ -1,12 +1,13 @@
 /**
- * The API of a cluster with several shards. Any shard can be asked: it asks the others by HTTP, and makes one answer of theirs. Start at
- * {@link io.ternmq.http.shards.ClusterApi}; {@link io.ternmq.http.shards.ClusterOperations} lists how each operation is answered.
+ * The REST API of a multi-shard cluster. Any shard accepts a request, fans it out to the others over HTTP, and merges
+ * their responses. Start at {@link io.ternmq.http.shards.ClusterApi}; {@link io.ternmq.http.shards.ClusterOperations}
+ * lists the strategy for each operation.
  * <pre>
- *   asking           ShardClient, ShardRequest, ShardResponse, ShardPass (who asks)
- *   one answer       Merged…, PagesByName, MessagePages, ConcatenatedPages
- *   one shard has it MessageLookup
- *   changes          ChangeInAll, CopiedChange (the others copy it from the first shard)
- *   messages         ShardSendRouter, SendBatches, RoundRobinTakes
+ *   transport       ShardClient, ShardRequest, ShardResponse, ShardToken (authentication)
+ *   merged reads    Merged…, PagesByName, MergedMessagePages, ConcatenatedPages
+ *   single shard    MessageLookup
+ *   changes         BroadcastChange, ReplicatedChange (replicated from the metadata shard)
+ *   messages        ShardSendRouter, SendBatches, RoundRobinReceiver
  * </pre>
  */
 @NullMarked

@@ -14,7 +14,7 @@ class JsonTest {
         byte[] latin = "{\"name\": \"café\"}".getBytes(StandardCharsets.ISO_8859_1);
         assertThatThrownBy(() -> Json.read(latin, Thing.class))
                 .isInstanceOf(ProblemException.class)
-                .hasMessageStartingWith("body: no JSON")
+                .hasMessageStartingWith("body: invalid JSON")
                 .hasMessageEndingWith("(expected: a JSON document in UTF-8)");
     }
 }

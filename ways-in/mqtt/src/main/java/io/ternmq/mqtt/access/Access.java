@@ -15,15 +15,15 @@ import io.ternmq.broker.send.SendTerms;
 import io.ternmq.broker.send.Sending;
 
 /**
- * The broker as MQTT sees it. All of MQTT runs in one event loop, so that nothing of it needs a lock.
+ * The broker services that MQTT uses. All MQTT code runs on one event loop and needs no locks.
  *
- * @param broker what all ways in share
- * @param sending takes messages
- * @param receiving gives messages
- * @param remote threads that wait for other nodes
- * @param loop of MQTT
- * @param shard the way of that loop to the shard and back
- * @param own asks for what the server itself needs
+ * @param broker the broker, shared by all protocol adapters
+ * @param sending the produce service
+ * @param receiving the fetch service
+ * @param remote the threads that block on reads from other nodes
+ * @param loop the MQTT event loop
+ * @param shard that loop's link to the shard
+ * @param own the client for the server's own requests
  */
 public record Access(
         Broker broker,
@@ -33,7 +33,6 @@ public record Access(
         EventLoop loop,
         ClientLoop shard,
         Client own) {
-    /** @return access to the broker for that event loop */
     public static Access of(Broker broker, SendTerms terms, EventLoop loop) {
         ClientLoop shard = broker.clientLoop(loop, () -> {});
         MemoryLimit.Share unlimited = new MemoryLimit(Long.MAX_VALUE, Long.MAX_VALUE).newShare();
@@ -47,17 +46,16 @@ public record Access(
                 new OwnClient(loop, shard, terms.storeHost(), unlimited));
     }
 
-    /** @return finds messages by where they lie */
     public Places places() {
         return new Places(this);
     }
 
-    /** @return the threads to read that shard by */
+    /** Returns the reader threads for the given shard. */
     public Readers readers(ShardCopy copy) {
         return copy.isElsewhere() ? remote : broker.readers();
     }
 
-    /** @return the time by which all that waits is due, in milliseconds since 1970 */
+    /** Returns the shard's time in epoch milliseconds, which all timeouts use. */
     public long nowMs() {
         return broker.timeMs();
     }

@@ -13,12 +13,13 @@ import io.ternmq.protocol.message.HostAddress;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Who asks for what the server needs for all of its MQTT clients. What each of them may have is asked in its own name.
+ * The client through which the server makes requests for all MQTT clients. Each client's permissions are checked
+ * separately, with its own principal.
  *
- * @param loop of MQTT
- * @param shard the way of that loop to the shard and back
- * @param address the server's own
- * @param memory is not limited: whoever reads takes what it has read before it reads on
+ * @param loop the MQTT event loop
+ * @param shard that loop's link to the shard
+ * @param address the server's address
+ * @param memory unlimited, because readers process each result before reading more
  */
 record OwnClient(EventLoop loop, ClientLoop shard, HostAddress address, MemoryLimit.Share memory) implements Client {
     @Override

@@ -9,7 +9,7 @@ import java.util.Arrays;
 import java.util.Iterator;
 import java.util.stream.IntStream;
 
-/** Finds messages of all shards by where they lie. In MQTT's event loop, but for the reading. */
+/** Reads messages from any shard by location. Runs on the MQTT event loop, except for the reads themselves. */
 public final class Places {
     private final Access access;
 
@@ -18,11 +18,12 @@ public final class Places {
     }
 
     /**
-     * Reads messages; what is gone is left out.
+     * Reads messages, skipping deleted ones.
      *
-     * @param places as {@link Place} has them; not changed any more
-     * @param found takes each, on a reader thread
-     * @param answer given once all were looked for; refused while this node does not have as much of another shard
+     * @param places locations encoded by {@link Place}; must not be modified afterwards
+     * @param found receives each record, on a reader thread
+     * @param answer completes after all lookups; rejected while this node's replica of another shard lags behind a
+     *     location
      */
     public void read(long[] places, FoundRecord found, Answer<Boolean> answer) {
         Iterator<ShardCopy> others = access.broker().copies().iterator();
@@ -35,7 +36,7 @@ public final class Places {
                         answer.after(all -> readOthers(places, others, found, answer)));
     }
 
-    /** One shard after the other, each by the threads that may read it. */
+    /** Reads the peer shards one at a time, each on its own reader threads. */
     private void readOthers(long[] places, Iterator<ShardCopy> others, FoundRecord found, Answer<Boolean> answer) {
         while (others.hasNext()) {
             ShardCopy copy = others.next();
@@ -69,7 +70,7 @@ public final class Places {
         }
     }
 
-    /** @return which of the places are in that shard */
+    /** Returns the indexes of the locations in the given shard. */
     private static int[] ofShard(int shard, long[] places) {
         return IntStream.range(0, places.length)
                 .filter(i -> Place.shard(places[i]) == shard)

@@ -1,4 +1,7 @@
-/** The way to the broker: the one event loop of MQTT, and who asks for what the server itself needs. Start at {@link io.ternmq.mqtt.access.Access}. */
+/**
+ * The broker context for MQTT: its event loop and the server's internal client. Start at
+ * {@link io.ternmq.mqtt.access.Access}.
+ */
 @NullMarked
 package io.ternmq.mqtt.access;
 

@@ -28,8 +28,11 @@ import java.security.cert.X509Certificate;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import org.jspecify.annotations.Nullable;
 
-/** A client's connection, from its first packet on. In MQTT's event loop, but for what {@link Connection} promises. */
-@SuppressWarnings("FutureReturnValueIgnored") // a write or close that fails shows as the end of the connection
+/**
+ * An MQTT client's connection. Confined to the MQTT event loop, except for the thread-safe methods of
+ * {@link Connection}.
+ */
+@SuppressWarnings("FutureReturnValueIgnored") // A failed write or close surfaces as a closed connection.
 final class ClientConnection implements Client, Connection, Peer {
     /** The heap estimate of an idle connection with its session, and what TLS adds. */
     static final int HEAP_BYTES = 4 * 1024;
@@ -82,7 +85,7 @@ final class ClientConnection implements Client, Connection, Peer {
         this.heardMs = openedMs;
     }
 
-    // ---- who it is
+    // Identity
 
     @Override
     public String id() {
@@ -109,7 +112,7 @@ final class ClientConnection implements Client, Connection, Peer {
         return "mqtt";
     }
 
-    /** It stays open after the client has closed it, until the packets that came before are handled. */
+    /** Stays true after the client closes the socket, until the packets received before that are handled. */
     @Override
     public boolean isOpen() {
         return !isEnded;
@@ -120,14 +123,14 @@ final class ClientConnection implements Client, Connection, Peer {
         return !isEnded && reader.isInputClosed();
     }
 
-    /** Charges the connection itself; again once it is known whether it uses TLS, and under which client id. */
+    /** Charges the connection's own memory. Called again once TLS use and the client id are known. */
     void charge() {
         ownCharge.resize(HEAP_BYTES
                 + (long) Character.BYTES * id.length()
                 + (channel.pipeline().get(SslHandler.class) == null ? 0 : TLS_HEAP_BYTES));
     }
 
-    /** @return holds the memory of its topic aliases until it ends */
+    /** Returns the charge for topic aliases, held until the connection closes. */
     Charge aliasCharge() {
         return aliasCharge;
     }
@@ -136,7 +139,7 @@ final class ClientConnection implements Client, Connection, Peer {
         return presence;
     }
 
-    /** Nothing to tell: what such a client gets is not shared out by queues. */
+    /** No-op: MQTT clients do not rebalance queues. */
     @Override
     public void membersChanged(String group) {}
 
@@ -145,10 +148,10 @@ final class ClientConnection implements Client, Connection, Peer {
     }
 
     /**
-     * What the client's CONNECT says about the packets that it accepts.
+     * Applies the protocol options from CONNECT.
      *
-     * @param packetBytes its Maximum Packet Size
-     * @param newWantsReasons its Request Problem Information
+     * @param packetBytes the Maximum Packet Size
+     * @param newWantsReasons the Request Problem Information flag
      */
     void speaks(boolean newIsFive, long packetBytes, boolean newWantsReasons) {
         isFive = newIsFive;
@@ -157,9 +160,9 @@ final class ClientConnection implements Client, Connection, Peer {
     }
 
     /**
-     * The client has logged in.
+     * Records a successful login.
      *
-     * @param silenceMs how long it may be silent
+     * @param silenceMs the keep-alive timeout
      */
     void isNow(String clientId, Principal newLogin, long silenceMs) {
         id = clientId;
@@ -172,19 +175,19 @@ final class ClientConnection implements Client, Connection, Peer {
         will = newWill;
     }
 
-    /** Its session has begun, or is resumed. */
+    /** Attaches the new or resumed session. */
     void has(Session newSession) {
         session = newSession;
         presence.renew(newSession);
     }
 
-    /** @return null until it is connected */
+    /** Returns null until CONNECT has completed. */
     @Nullable
     Session session() {
         return session;
     }
 
-    /** @return what the client has shown in the handshake, and an authority of the server's has issued; null for none */
+    /** Returns the verified client certificate from the TLS handshake, or null if there is none. */
     @Nullable
     X509Certificate certificate() {
         SslHandler tls = channel.pipeline().get(SslHandler.class);
@@ -197,7 +200,7 @@ final class ClientConnection implements Client, Connection, Peer {
         }
     }
 
-    // ---- the way to the shard
+    // Shard access
 
     @Override
     public void later(long delayMs, Completion step) {
@@ -219,16 +222,16 @@ final class ClientConnection implements Client, Connection, Peer {
         return memory;
     }
 
-    // ---- what comes
+    // Inbound
 
     void heard() {
         heardMs = connections.access().nowMs();
     }
 
     /**
-     * Later packets wait until {@link #goOn}.
+     * Suspends packet processing until {@link #goOn}.
      *
-     * @param bytes the heap estimate of the request, charged until then
+     * @param bytes the request's estimated heap size, charged until then
      */
     void hold(long bytes) {
         isHeld = true;
@@ -248,7 +251,7 @@ final class ClientConnection implements Client, Connection, Peer {
         isHeld = false;
     }
 
-    /** A message is being stored: later packets wait while there are too many. */
+    /** Counts an in-flight PUBLISH. Packet processing pauses while there are too many. */
     void publishing(long bytes) {
         publishes++;
         publishBytes += bytes;
@@ -258,7 +261,7 @@ final class ClientConnection implements Client, Connection, Peer {
                 publishes >= limits.publishesMax() || publishBytes >= limits.publishBytesMax() || connections.isFull();
     }
 
-    /** The message is stored, or was rejected. */
+    /** Called once the message is stored or rejected. */
     void published(long bytes) {
         publishes--;
         publishBytes -= bytes;
@@ -277,12 +280,12 @@ final class ClientConnection implements Client, Connection, Peer {
         }
     }
 
-    /** @return whether its next packet has to wait */
+    /** Returns whether packet processing is paused. */
     boolean isPaused() {
         return isHeld || isThrottled || (writer.hasTooManyUnreadReplies() && channel.isActive());
     }
 
-    // ---- what goes
+    // Outbound
 
     @Override
     public boolean isReady() {
@@ -302,16 +305,19 @@ final class ClientConnection implements Client, Connection, Peer {
     }
 
     /**
-     * Fits a reason string into an acknowledgement.
+     * Returns the reason string for an acknowledgement, or an empty string if the client wants none or the packet
+     * would be too large.
      *
-     * @param otherBytes of reason codes beyond the first
-     * @return empty where the client wants none, or the packet would exceed its maximum
+     * @param otherBytes the size of the reason codes after the first
      */
     String reason(String text, int otherBytes) {
         return wantsReasons ? lastReason(text, otherBytes) : "";
     }
 
-    /** The same for CONNACK and DISCONNECT, which may have one whatever the client asked for. */
+    /**
+     * Returns the reason string for CONNACK or DISCONNECT, which may carry one regardless of Request Problem
+     * Information.
+     */
     String lastReason(String text, int otherBytes) {
         String shortened = text.length() > REASON_CHARS_MAX ? text.substring(0, REASON_CHARS_MAX) : text;
         return (long) REPLY_BYTES_MAX + otherBytes + ByteBufUtil.utf8Bytes(shortened) <= packetBytesMax
@@ -345,16 +351,16 @@ final class ClientConnection implements Client, Connection, Peer {
             }
             if (reader.isPaused()) {
                 later(0, reader::resume);
-            } // not from inside a flush
+            } // Deferred, to avoid running inside a flush.
 
         } else {
             unreadSinceMs = connections.access().nowMs();
         }
     }
 
-    // ---- how it ends
+    // Closing
 
-    /** Ends connections of clients that are silent, or leave unread what they are sent. */
+    /** Closes the connection if the client has timed out or stopped reading. */
     void sweep(boolean isPresence, boolean requestsWait) {
         long nowMs = connections.access().nowMs();
         if (isEnded) {
@@ -362,7 +368,7 @@ final class ClientConnection implements Client, Connection, Peer {
         }
         if (reader.isPaused() && channel.isWritable()) {
             heardMs = nowMs;
-        } // its pings are not being read
+        } // Reading is paused, so its pings go unseen.
         if (session == null && nowMs - openedMs > connections.limits().connectMs()) {
             close();
         } else if (nowMs - heardMs > silenceMsMax) {
@@ -370,7 +376,7 @@ final class ClientConnection implements Client, Connection, Peer {
         } else if (nowMs - unreadSinceMs > connections.limits().stalledMs()) {
             close();
         } else if (session != null && !principal().isKnown()) {
-            end(ReasonCode.NOT_AUTHORIZED, "no login"); // there are users now, or this one has gone
+            end(ReasonCode.NOT_AUTHORIZED, "not authenticated"); // Authentication has since been enabled, or the user was deleted.
         } else if (isLagging(nowMs - DeliveryMemory.LAG_MS_MAX)) {
             end(
                     ReasonCode.QUOTA_EXCEEDED,
@@ -384,7 +390,7 @@ final class ClientConnection implements Client, Connection, Peer {
         }
     }
 
-    /** While memory is tight, a client that holds more than its share loses old QoS 0 messages, and then its connection. */
+    /** Under memory pressure, a client above its fair share first loses old QoS 0 messages and then its connection. */
     private boolean isLagging(long beforeMs) {
         DeliveryMemory deliveries = connections.sessions().memory();
         long unreadBytes = writer.heldBytes();
@@ -409,11 +415,11 @@ final class ClientConnection implements Client, Connection, Peer {
     public void end(End why) {
         switch (why) {
             case TAKEN_OVER -> end(ReasonCode.SESSION_TAKEN_OVER, "");
-            case TOO_SLOW -> end(ReasonCode.QUOTA_EXCEEDED, "too many messages wait for this client");
+            case TOO_SLOW -> end(ReasonCode.QUOTA_EXCEEDED, "too many messages are queued for this client");
         }
     }
 
-    /** Ends the connection; an MQTT 5 client gets the reason code, if it still reads. */
+    /** Closes the connection, first sending the reason code to an MQTT 5 client. */
     void end(int reason, String text) {
         if (isFive && !id.isEmpty()) {
             answer(Packets.disconnected(reason, lastReason(text, 0)));
@@ -421,7 +427,9 @@ final class ClientConnection implements Client, Connection, Peer {
         close();
     }
 
-    /** The client cannot go on, since something was refused; what may pass a moment later it is to try again. */
+    /**
+     * Closes the connection after a rejection. Transient errors send no reason code, so that the client reconnects.
+     */
     void end(RefusedException why) {
         switch (why.refusal().kind()) {
             case BUSY, UNAVAILABLE -> close();
@@ -429,13 +437,13 @@ final class ClientConnection implements Client, Connection, Peer {
         }
     }
 
-    /** Rejects the CONNECT with that CONNACK. */
+    /** Rejects the CONNECT with the given CONNACK. */
     void refuse(MqttMessage why) {
         answer(why);
         close();
     }
 
-    /** The connection ends as it should, so its will is not published. */
+    /** Discards the Will Message, for a normal disconnect. */
     void goesInPeace() {
         if (will != null) {
             will.discard();
@@ -443,7 +451,7 @@ final class ClientConnection implements Client, Connection, Peer {
         }
     }
 
-    /** Releases what the connection holds, and leaves its session; called once or more. */
+    /** Releases the connection's resources and detaches it from its session. Idempotent. */
     void closed() {
         isEnded = true;
         connections.closed(this);
@@ -465,7 +473,10 @@ final class ClientConnection implements Client, Connection, Peer {
         }
     }
 
-    /** Ends the connection without a reason: clients connect again then, while some that are told one, as mosquitto's, go for good. */
+    /**
+     * Closes the connection without a reason code. Clients then reconnect, whereas some, such as mosquitto's, stop
+     * permanently if given one.
+     */
     @Override
     public void close() {
         if (channel.eventLoop().inEventLoop()) {

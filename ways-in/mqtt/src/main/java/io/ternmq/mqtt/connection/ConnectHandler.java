@@ -21,9 +21,12 @@ import java.security.cert.X509Certificate;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** Lets a client in, or tells it why not. */
+/** Handles CONNECT: accepts the client or rejects it with a reason code. */
 final class ConnectHandler {
-    /** A client is given so many messages at once that does not say how many it wants; those of MQTT 3.1.1 cannot. */
+    /**
+     * The cap on in-flight messages, and the default if the client sets no Receive Maximum (MQTT 3.1.1 clients
+     * cannot).
+     */
     private static final int IN_FLIGHT_DEFAULT = 1_000;
 
     private static final int CLIENT_ID_CHARS_MAX = 1_024;
@@ -63,7 +66,7 @@ final class ConnectHandler {
         if (header.properties().getProperty(MqttProperties.AUTHENTICATION_METHOD) != null) {
             refuse(
                     MqttConnectReturnCode.CONNECTION_REFUSED_BAD_AUTHENTICATION_METHOD,
-                    "authentication method: given (expected: none, but user name and password)");
+                    "authentication method: set (expected: none; use a user name and password)");
             return;
         }
         Will will = Will.of(packet);
@@ -87,16 +90,15 @@ final class ConnectHandler {
         }
         boolean isOlder = header.version() != MqttVersion.MQTT_5.protocolLevel();
         return isOurs && isOlder && !header.isCleanSession()
-                ? "client id: '' (expected: one, since the session is to be kept)"
+                ? "client id: '' (expected: non-empty for a persistent session)"
                 : null;
     }
 
-    /** Continues after the login. */
     private interface LoggedIn {
         void as(Principal user);
     }
 
-    /** On another thread, since checking a password takes its time. */
+    /** Authenticates off the event loop, because checking a password is slow. */
     private void login(@Nullable String name, @Nullable String password, LoggedIn next) {
         X509Certificate certificate = client.certificate();
         connections.access().broker().readers().runAside(() -> {
@@ -152,7 +154,7 @@ final class ConnectHandler {
             public void done(Sessions.Connected connected) {
                 client.has(connected.session());
                 if (!client.isOpen()) {
-                    client.closed(); // the client gave up meanwhile: its session must not wait for it for ever
+                    client.closed(); // The client disconnected in the meantime, so detach it from the session.
                     return;
                 }
                 client.answer(Packets.connected(
@@ -181,7 +183,7 @@ final class ConnectHandler {
                 : missing;
     }
 
-    /** @return what a client of MQTT 5 is told of the server */
+    /** Returns the MQTT 5 CONNACK properties. */
     private MqttProperties terms(long expiryS, @Nullable String assignedId) {
         MqttProperties terms = new MqttProperties();
         long expirySMax = connections.sessions().expirySMax();
@@ -200,7 +202,8 @@ final class ConnectHandler {
 
     private void refuse(RefusedException why) {
         if (why.refusal() == Refusal.STOPPED) {
-            // Clients come again, and soon find the node that serves. Some would end if they were refused.
+            // Close without a reason code: clients then reconnect and find the leader, whereas some stop permanently
+            // if rejected.
             client.close();
             return;
         }
@@ -215,7 +218,7 @@ final class ConnectHandler {
     }
 
     private void refuse(MqttConnectReturnCode code, String text) {
-        connections.complaints().warn("connect", "Refused the MQTT client " + client.remoteAddress() + ": " + text);
+        connections.complaints().warn("connect", "Rejected the MQTT client " + client.remoteAddress() + ": " + text);
         client.refuse(
                 client.isFive()
                         ? Packets.connected(code, false, Packets.reasonText(client.lastReason(text, 0)))

@@ -1,17 +1,17 @@
 package io.ternmq.mqtt.connection;
 
 /**
- * Every bound of the connections.
+ * The limits of MQTT connections.
  *
- * @param connectionsMax open connections; more are closed at once
+ * @param connectionsMax the maximum number of connections; more are closed immediately
  * @param packetBytesMax the largest packet that a client may send
- * @param publishesMax messages of one client that are not stored yet; above it the client is not read
- * @param publishBytesMax the heap that they take, in bytes
- * @param allPublishBytesMax the heap that the requests of all clients take; above it those that send are not read
- * @param writeHighBytes bytes waiting to be written to one client; above it no more is written until that is less
- * @param stalledMs how long a client may leave them unread before its connection ends
- * @param connectMs how long a client may take to say who it is
- * @param topicAliasesMax numbers that a client may use for names of topics; 0 for none
+ * @param publishesMax the messages per client awaiting storage at which reading pauses
+ * @param publishBytesMax the heap size of those messages at which reading pauses
+ * @param allPublishBytesMax the heap size of all clients' requests above which publishers are paused
+ * @param writeHighBytes the write buffer high water mark, above which delivery pauses
+ * @param stalledMs how long a client may leave data unread before it is disconnected
+ * @param connectMs how long a client may take to complete CONNECT
+ * @param topicAliasesMax the Topic Alias Maximum; 0 disables aliases
  */
 public record ConnectionLimits(
         int connectionsMax,
@@ -26,11 +26,9 @@ public record ConnectionLimits(
     private static final int KIB = 1024;
     private static final int MIB = 1024 * KIB;
 
-    /** What a server has that nobody configured. */
     public static final ConnectionLimits DEFAULT =
             new ConnectionLimits(4_096, 4 * MIB + 64 * KIB, 1_000, 4 * MIB, 48L * MIB, 256 * KIB, 30_000, 10_000, 0);
 
-    /** @return the same with other numbers of connections and topic aliases, and for clients that do not read */
     public ConnectionLimits with(int newConnectionsMax, long newStalledMs, int newTopicAliasesMax) {
         return new ConnectionLimits(
                 newConnectionsMax,

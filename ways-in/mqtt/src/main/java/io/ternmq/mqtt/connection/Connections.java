@@ -14,13 +14,13 @@ import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** All connections with what they share. In MQTT's event loop. */
+/** All MQTT connections and their shared state. Confined to the MQTT event loop. */
 public final class Connections {
     private static final Logger LOG = LoggerFactory.getLogger(Connections.class);
-    /** Members that are silent for a minute are taken to have gone, and MQTT's clients may be silent for longer. */
+    /** Memberships expire after a minute, but MQTT clients may be idle for longer, so the server renews them. */
     private static final int SWEEPS_PER_PRESENCE = 20;
 
-    /** So many are listed as members, which leaves most of that list to the consumers of other groups. */
+    /** Caps the subscribers listed as group members, to leave most of that list to other groups' consumers. */
     private static final int LISTED_SUBSCRIBERS_MAX = 1_000;
 
     private final Access access;
@@ -38,7 +38,6 @@ public final class Connections {
     private boolean isFull;
     private int sweeps;
 
-    /** @param sessions of the clients */
     public Connections(Access access, ConnectionLimits limits, Logins logins, Sessions sessions) {
         this.access = access;
         this.limits = limits;
@@ -75,7 +74,9 @@ public final class Connections {
         return subscribing;
     }
 
-    /** @return whether one more subscriber may be listed as a member; it then counts until {@link #unlistSubscriber} */
+    /**
+     * Returns whether another subscriber may be listed as a member. If so, it counts until {@link #unlistSubscriber}.
+     */
     boolean listSubscriber() {
         boolean hasRoom = listedSubscribers < LISTED_SUBSCRIBERS_MAX;
         listedSubscribers += hasRoom ? 1 : 0;
@@ -90,16 +91,16 @@ public final class Connections {
         return complaints;
     }
 
-    /** @return false when there are too many */
+    /** Registers a connection. Returns false if the connection or memory limit is reached. */
     boolean opened(ClientConnection connection) {
         if (open.size() >= limits.connectionsMax()) {
             complaints.warn(
                     "too many connections",
-                    "Refused an MQTT client: there are " + open.size() + " (expected: at most "
+                    "Rejected an MQTT client, open connections: " + open.size() + " (expected: at most "
                             + limits.connectionsMax() + ")");
             return false;
         }
-        // The headroom lets it stay long enough to be told in a CONNACK that the budget is used up.
+        // The headroom keeps the connection open long enough to report the exhausted budget in a CONNACK.
         if (!memory.hasHeadroom(MemoryUse.CONNECTIONS, ClientConnection.HEAP_BYTES)) {
             String unused = memory.reportRejection(MemoryUse.CONNECTIONS);
             return false;
@@ -112,7 +113,7 @@ public final class Connections {
         open.remove(connection);
     }
 
-    /** Requests began, or were answered. */
+    /** Adjusts the memory of in-flight requests, and pauses or resumes publishers. */
     void requestBytesChanged(long bytes) {
         requests.add(bytes);
         if (isFull && requests.bytes() <= limits.allPublishBytesMax() / 2) {
@@ -123,22 +124,22 @@ public final class Connections {
         }
     }
 
-    /** @return whether the requests in progress, with one more of that size, take at most half of their reserve */
+    /** Returns whether the in-flight requests plus one of this size use at most half of their reserved memory. */
     boolean hasFewRequests(long moreBytes) {
         return requests.bytes() + moreBytes <= memory.budget().reservedBytes(MemoryUse.REQUESTS) / 2;
     }
 
-    /** A packet has to wait for memory. */
+    /** Records that a packet is waiting for memory. */
     void requestWaits() {
         requestsWait = true;
     }
 
-    /** @return whether who sends is not read for a while, until half of what came is stored */
+    /** Returns whether publishers are paused, which lasts until in-flight requests drop to half the limit. */
     boolean isFull() {
         return isFull;
     }
 
-    /** Looks for clients that are silent or do not read, and for sessions whose time is over. To be called each second. */
+    /** Closes timed-out and stalled connections and ends expired sessions. Call once per second. */
     public void sweep() {
         sweeps++;
         boolean isPresence = sweeps % SWEEPS_PER_PRESENCE == 0;
@@ -149,7 +150,7 @@ public final class Connections {
         sessions.sweep();
     }
 
-    /** The server stops. Clients connect again at once, so nobody is told that they have gone. */
+    /** Shuts down without publishing Will Messages, because clients reconnect immediately. */
     public void close() {
         for (ClientConnection connection : List.copyOf(open)) {
             connection.goesInPeace();
@@ -159,7 +160,6 @@ public final class Connections {
         access.remote().close();
     }
 
-    /** @return how many clients are connected */
     public int count() {
         return open.size();
     }

@@ -3,11 +3,11 @@ package io.ternmq.mqtt.connection;
 import io.netty.buffer.ByteBuf;
 
 /**
- * What the first bytes of a packet say about its size and the memory needed to process it.
+ * A packet's size and memory need, estimated from its first bytes.
  *
- * @param packetBytes the size of the whole packet; {@link #INCOMPLETE} or {@link #MALFORMED} when it is not known
- * @param structuredBytes how many of them decode into objects rather than a payload, as far as is known yet
- * @param copyCount how often the heap holds its bytes until it is answered; 0 for a packet that is handled at once
+ * @param packetBytes the total size, or {@link #INCOMPLETE} or {@link #MALFORMED} if unknown
+ * @param structuredBytes the bytes known so far to decode into objects rather than payload
+ * @param copyCount the number of heap copies held until the response; 0 for a packet that is handled immediately
  */
 record FrameHeader(int packetBytes, int structuredBytes, int copyCount) {
     static final int INCOMPLETE = -1;
@@ -28,7 +28,7 @@ record FrameHeader(int packetBytes, int structuredBytes, int copyCount) {
     private static final int RETAIN_FLAG = 0x01;
     private static final int QOS_FLAGS = 0x06;
 
-    /** Looks at the packet that begins at the reader index, without consuming anything. */
+    /** Inspects the packet at the reader index without consuming it. */
     static FrameHeader peek(ByteBuf in, boolean isFive) {
         int first = in.getUnsignedByte(in.readerIndex());
         int remainingBytes = variableInteger(in, in.readerIndex() + 1, in.writerIndex());
@@ -72,7 +72,7 @@ record FrameHeader(int packetBytes, int structuredBytes, int copyCount) {
         return MALFORMED;
     }
 
-    /** @return the heap estimate of the request until it is answered; 0 for a packet that is handled at once */
+    /** Returns the estimated heap use until the response, or 0 for a packet that is handled immediately. */
     long heapBytes() {
         return copyCount == 0
                 ? 0

@@ -12,7 +12,10 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** The will of one connection, charged to the memory budget from CONNECT until it is published or discarded. Event loop only. */
+/**
+ * A connection's Will Message, charged to the memory budget from CONNECT until it is published or discarded. Event
+ * loop only.
+ */
 final class LastWill implements PendingWill, Answer<Boolean> {
     private final Connections connections;
     private final Principal login;
@@ -21,7 +24,11 @@ final class LastWill implements PendingWill, Answer<Boolean> {
     private @Nullable Session session;
     private @Nullable Future<?> timer;
 
-    /** @param charge holds the will's memory; released here */
+    /**
+     * Creates the will.
+     *
+     * @param charge the will's memory, which this object releases
+     */
     LastWill(Connections connections, Principal login, Will will, Charge charge) {
         this.connections = connections;
         this.login = login;
@@ -29,7 +36,7 @@ final class LastWill implements PendingWill, Answer<Boolean> {
         this.charge = charge;
     }
 
-    /** The connection was lost: publishes the will now, or after its delay. */
+    /** Called when the connection is lost. Publishes the will now or after the Will Delay Interval. */
     void trigger(Session ended) {
         session = ended;
         long delayS = will == null ? 0 : Math.min(will.delayS(), ended.expiryS());
@@ -41,7 +48,7 @@ final class LastWill implements PendingWill, Answer<Boolean> {
         }
     }
 
-    /** The user's rights are those of this moment, not of the CONNECT or the disconnect. */
+    /** Checks the user's current permissions, not those at connect or disconnect time. */
     @Override
     public void publish() {
         Will due = will;

@@ -14,32 +14,37 @@ import javax.naming.ldap.Rdn;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Says who clients are. A server that other machines can reach asks for a login from its first start, as it does by HTTP: until there are users it lets
- * nobody in. Thread-safe.
+ * Authenticates MQTT clients. Like the HTTP API, a server that is reachable from other machines always requires a
+ * login, so it rejects all clients until a user exists. Thread-safe.
  */
 public final class Logins {
     private final Authentication authentication;
     private final Authorizer authorizer;
     private final boolean isReached;
 
-    /** @param isReached whether other machines can connect */
+    /**
+     * Creates the authenticator.
+     *
+     * @param isReached whether other machines can connect
+     */
     public Logins(Authentication authentication, Authorizer authorizer, boolean isReached) {
         this.authorizer = authorizer;
         this.authentication = authentication;
         this.isReached = isReached;
     }
 
-    /** @return the same login with today's rights */
+    /** Returns the principal with its current permissions. */
     Principal now(Principal login) {
         return isReached && !authentication.isRequired() ? Principal.STRANGER : authorizer.current(login);
     }
 
     /**
-     * Knows a client by name and password, by a token in the place of the password, or by its certificate. May take a tenth of a second.
+     * Authenticates a client by user name and password, by a token given as the password, or by certificate. May block
+     * for about 100 ms.
      *
-     * @param certificate that an authority of the server's has issued; null for none
-     * @return the user; anonymous where nobody has to log in
-     * @throws RefusedException when the client is not who it says, or does not say it where that is asked
+     * @param certificate the verified client certificate; null if there is none
+     * @return the user, or the anonymous principal if authentication is not required
+     * @throws RefusedException if required credentials are missing or invalid
      */
     Principal login(
             HostAddress from, @Nullable String name, @Nullable String password, @Nullable X509Certificate certificate) {

@@ -30,7 +30,11 @@ final class PacketHandler {
         this.publishes = new PublishHandler(connections, client);
     }
 
-    /** @param heapBytes what the request was admitted with; charged until it is answered */
+    /**
+     * Handles one packet.
+     *
+     * @param heapBytes the memory admitted for the request, charged until the response
+     */
     void handle(MqttMessage packet, long heapBytes) {
         client.heard();
         if (packet.decoderResult().isFailure()) {
@@ -47,7 +51,7 @@ final class PacketHandler {
             client.hold(heapBytes);
             new ConnectHandler(connections, client).connect((MqttConnectMessage) packet);
         } else if (session == null || type == MqttMessageType.CONNECT) {
-            client.end(ReasonCode.PROTOCOL_ERROR, type + " is out of turn");
+            client.end(ReasonCode.PROTOCOL_ERROR, type + " is not expected in this state");
         } else {
             handle(session, type, packet, heapBytes);
         }
@@ -107,7 +111,7 @@ final class PacketHandler {
         client.close();
     }
 
-    /** Ends the connection because of a packet that is malformed or too large. */
+    /** Closes the connection because of a malformed or oversized packet. */
     void reject(int reason, String text) {
         connections.complaints().warn("garbage", "Closed the MQTT client " + client.remoteAddress() + ": " + text);
         client.end(reason, text);

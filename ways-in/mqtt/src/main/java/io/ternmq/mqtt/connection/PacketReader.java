@@ -25,19 +25,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Cuts a connection's bytes into packets and has them decoded and handled one at a time, when the connection is ready
- * and the memory budget has room. Until then packets wait as bytes, and the socket is not read. Packets that arrived
- * before the client closed the connection are all handled. Event loop only.
+ * Splits a connection's bytes into packets, and decodes and handles them one at a time. While the connection is paused
+ * or the memory budget is exhausted, packets stay undecoded and the socket is not read. All packets received before
+ * the client closed the connection are handled. Event loop only.
  */
-@SuppressWarnings("FutureReturnValueIgnored") // a close that fails shows as the end of the connection
+@SuppressWarnings("FutureReturnValueIgnored") // A failed close surfaces as a closed connection.
 public final class PacketReader extends ChannelInboundHandlerAdapter {
     private static final Logger LOG = LoggerFactory.getLogger(PacketReader.class);
     private static final int CLIENT_ID_BYTES_MAX = 65_535;
 
-    /** The limit of any packet but PUBLISH, and of a PUBLISH packet's properties. */
+    /** The size limit of non-PUBLISH packets and of a PUBLISH packet's properties. */
     private static final int STRUCTURED_BYTES_MAX = 256 * 1024;
 
-    /** A packet that needs more is admitted before its bytes are read. */
+    /** A packet that needs more memory than this must be admitted before its bytes are read. */
     private static final int SMALL_REQUEST_BYTES = 32 * 1024;
 
     /** What a connection may keep buffered even when the budget is overdrawn. */
@@ -58,7 +58,7 @@ public final class PacketReader extends ChannelInboundHandlerAdapter {
     private final Charge charge;
     private @Nullable ChannelHandlerContext context;
 
-    /** Decodes what is left after the client has closed the connection, when its pipeline is gone. */
+    /** Decodes the bytes that remain after the client has disconnected and the pipeline is gone. */
     private @Nullable EmbeddedChannel lateDecoder;
 
     private ByteBuf buffer = Unpooled.EMPTY_BUFFER;
@@ -80,7 +80,7 @@ public final class PacketReader extends ChannelInboundHandlerAdapter {
         this.charge = memory.newCharge(MemoryUse.REQUESTS);
     }
 
-    /** Adds MQTT to the end of a new connection's pipeline. */
+    /** Appends the MQTT handlers to a new connection's pipeline. */
     public static void addTo(Channel channel, Connections connections) {
         PacketReader reader = new PacketReader(connections, channel);
         channel.pipeline().addLast(reader, reader.newDecoder(), MqttEncoder.INSTANCE, reader.new Tail());
@@ -109,7 +109,7 @@ public final class PacketReader extends ChannelInboundHandlerAdapter {
         resume();
     }
 
-    /** Not passed on: the decoder would ask for more bytes while the connection is paused. */
+    /** Not propagated, because the decoder would request more bytes while the connection is paused. */
     @Override
     public void channelReadComplete(ChannelHandlerContext ctx) {}
 
@@ -128,7 +128,7 @@ public final class PacketReader extends ChannelInboundHandlerAdapter {
         return isInputClosed;
     }
 
-    /** @return whether the server, not the client, is why no packet is being handled */
+    /** Returns whether the server has paused reading. */
     boolean isPaused() {
         return !channel.config().isAutoRead();
     }
@@ -143,7 +143,7 @@ public final class PacketReader extends ChannelInboundHandlerAdapter {
         try {
             isPaused = handleBuffered();
         } catch (RuntimeException failure) {
-            LOG.warn("Closed {}", client.remoteAddress(), failure);
+            LOG.warn("Closed connection from {} after an unexpected error", client.remoteAddress(), failure);
             client.close();
         } finally {
             isReading = false;
@@ -161,7 +161,7 @@ public final class PacketReader extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** @return whether it stopped because the server is not ready, rather than for lack of bytes */
+    /** Returns true if it stopped because of back-pressure, false if it needs more bytes. */
     private boolean handleBuffered() {
         while (client.isOpen() && !client.isPaused()) {
             if (!buffer.isReadable()) {
@@ -204,13 +204,14 @@ public final class PacketReader extends ChannelInboundHandlerAdapter {
         return client.isOpen();
     }
 
-    /** @return false when the packet has to wait for memory; it is then tried again shortly */
+    /** Returns false if the packet must wait for memory; a retry is then scheduled. */
     private boolean admit(long bytes, boolean isComplete) {
         boolean isSmall = bytes <= SMALL_REQUEST_BYTES;
         if (bytes <= admittedBytes || (isSmall && !isComplete)) {
             return true;
         }
-        // Bytes of paused connections count against the budget too, so waiting for room alone could deadlock.
+        // The buffers of paused connections count against the budget too, so waiting only for free memory could
+        // deadlock.
         boolean fits = isComplete && connections.hasFewRequests(bytes);
         if (fits || memory.hasRoom(MemoryUse.REQUESTS, bytes - charge.bytes())) {
             if (!isComplete) {
@@ -283,8 +284,8 @@ public final class PacketReader extends ChannelInboundHandlerAdapter {
     }
 
     /**
-     * Ends a connection that has waited too long for memory, or that holds memory for a packet which it does not finish
-     * sending while others wait. To be called each second.
+     * Closes a connection that has waited too long for memory, or that holds memory for a stalled packet while others
+     * wait. Call once per second.
      */
     void sweep(long nowMs, boolean othersWait) {
         long stalledMs = connections.limits().stalledMs();
@@ -300,7 +301,10 @@ public final class PacketReader extends ChannelInboundHandlerAdapter {
         client.end(ReasonCode.QUOTA_EXCEEDED, memory.reportRejection(MemoryUse.REQUESTS));
     }
 
-    /** The connection has ended. While a packet is being handled, {@link #resume} calls this afterwards. */
+    /**
+     * Releases the buffers of a closed connection. If a packet is being handled, {@link #resume} calls this again
+     * afterwards.
+     */
     void release() {
         if (isReading) {
             return;
@@ -314,13 +318,12 @@ public final class PacketReader extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** The end of the pipeline. */
     private final class Tail extends ChannelInboundHandlerAdapter {
         @Override
         public void channelRead(ChannelHandlerContext ctx, Object message) {
             if (decoded == null) {
                 decoded = message;
-            } else { // the decoder found a second packet inside the first
+            } else { // The decoder found a second packet inside the first.
                 ReferenceCountUtil.release(message);
                 handler.reject(ReasonCode.MALFORMED_PACKET, "packet: longer than its content");
             }
@@ -331,11 +334,11 @@ public final class PacketReader extends ChannelInboundHandlerAdapter {
             if (cause instanceof DecoderException && cause.getCause() instanceof SSLException handshake) {
                 connections
                         .complaints()
-                        .warn("TLS", "Closed " + client.remoteAddress() + ": " + handshake.getMessage());
+                        .warn("TLS", "Closed connection from " + client.remoteAddress() + ": " + handshake.getMessage());
             } else if (cause instanceof IOException) {
-                LOG.debug("{} has gone: {}", client.remoteAddress(), cause.getMessage());
+                LOG.debug("{} disconnected: {}", client.remoteAddress(), cause.getMessage());
             } else {
-                LOG.warn("Closed {}", client.remoteAddress(), cause);
+                LOG.warn("Closed connection from {} after an unexpected error", client.remoteAddress(), cause);
             }
             ctx.close();
         }

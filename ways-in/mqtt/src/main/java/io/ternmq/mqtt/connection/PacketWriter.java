@@ -13,10 +13,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the packets of one connection, and charges what the client has not read. A large payload is copied piece by
- * piece, as the client reads, from the one body that all subscribers share. Event loop only.
+ * Writes the packets of one connection and charges unread bytes to the memory budget. A large payload is copied in
+ * chunks, as the client reads, from the single copy that all subscribers share. Event loop only.
  */
-@SuppressWarnings("FutureReturnValueIgnored") // a write that fails shows as the end of the connection
+@SuppressWarnings("FutureReturnValueIgnored") // A failed write surfaces as a closed connection.
 final class PacketWriter {
     private static final int CHUNK_BYTES_MAX = 64 * 1024;
     private static final WriteBufferWaterMark TIGHT = new WriteBufferWaterMark(512, 1_024);
@@ -50,17 +50,17 @@ final class PacketWriter {
         this.usual = channel.config().getWriteBufferWaterMark();
     }
 
-    /** @return whether another PUBLISH may be written now */
+    /** Returns whether another PUBLISH may be written now. */
     boolean isReady() {
         return partial == null && !isClosed && channel.isActive() && channel.isWritable();
     }
 
-    /** @return whether the client keeps sending requests without reading their responses, and should not be read */
+    /** Returns whether reading should pause because the client sends requests without reading the responses. */
     boolean hasTooManyUnreadReplies() {
         return unreadReplies > (isTight ? UNREAD_REPLIES_MAX_WHILE_TIGHT : UNREAD_REPLIES_MAX);
     }
 
-    /** Only while {@link #isReady}. */
+    /** Writes a PUBLISH. Requires {@link #isReady}. */
     void publish(PublishEncoder packet, Publication message, boolean isRepeated, long nowMs) {
         adaptWindow();
         byte[] payload = message.payload();
@@ -91,7 +91,7 @@ final class PacketWriter {
         }
     }
 
-    /** Continues a large payload as far as the channel is writable. */
+    /** Continues writing a large payload while the channel is writable. */
     void resume() {
         for (Publication message = partial; message != null && channel.isWritable(); message = partial) {
             adaptWindow();
@@ -115,18 +115,17 @@ final class PacketWriter {
         charge();
     }
 
-    /** @return the bytes that the client has not read, including a body that only this connection may be holding */
+    /** Returns the unread bytes, including a payload that this connection alone may be pinning. */
     long heldBytes() {
         charge();
         return chargedBytes + (partial == null ? 0 : partial.heldBytes());
     }
 
-    /** @return whether a payload whose writing began before that time is still not written */
+    /** Returns whether a payload started before the given time is still being written. */
     boolean isWritingSince(long timeMs) {
         return partial != null && partialSinceMs < timeMs;
     }
 
-    /** Releases everything; nothing more is written. */
     void close() {
         isClosed = true;
         endPartial();

@@ -19,7 +19,7 @@ import io.netty.handler.codec.mqtt.MqttUnsubAckMessage;
 import io.netty.handler.codec.mqtt.MqttUnsubAckPayload;
 import java.util.List;
 
-/** Makes the packets that the server sends. What MQTT 3.1.1 has no word for is left out for its clients. */
+/** Builds the packets that the server sends, omitting MQTT 5 features for MQTT 3.1.1 clients. */
 final class Packets {
     static final MqttMessage PING_ANSWER = new MqttMessage(header(MqttMessageType.PINGRESP, 0));
 
@@ -36,7 +36,7 @@ final class Packets {
                 header(MqttMessageType.CONNACK, 0), new MqttConnAckVariableHeader(code, wasThere, properties));
     }
 
-    /** @return an acknowledgement of a message, or a step of one */
+    /** Builds a PUBACK, PUBREC, PUBREL or PUBCOMP. */
     static MqttMessage reply(MqttMessageType type, int packetId, int reason, String text, boolean isFive) {
         MqttFixedHeader header = header(type, type == MqttMessageType.PUBREL ? 1 : 0);
         return isFive
@@ -54,7 +54,7 @@ final class Packets {
         return properties;
     }
 
-    /** MQTT 3.1.1 has one code for all that was refused. */
+    /** Builds a SUBACK. MQTT 3.1.1 has a single failure code. */
     static MqttMessage subscribed(int packetId, List<Integer> codes, String text, boolean isFive) {
         List<Integer> known = isFive
                 ? codes

@@ -7,9 +7,12 @@ import io.ternmq.broker.member.Pollers;
 import io.ternmq.mqtt.follow.Followers;
 import io.ternmq.mqtt.session.Session;
 
-/** Lists one connection for operators and alerts: as a consumer if it subscribes, as a producer unless it only does that. */
+/**
+ * Registers a connection as a group member for admin views and alerts: as a consumer if it subscribes, and as a
+ * producer unless it only subscribes.
+ */
 final class Presence {
-    /** By this name operators find MQTT's producers among all others. */
+    /** The producer group under which MQTT publishers are listed. */
     private static final String PRODUCER_GROUP = "MQTT";
 
     private final Connections connections;
@@ -29,7 +32,7 @@ final class Presence {
         }
     }
 
-    /** To be called when subscriptions change, and more often than members time out. */
+    /** Call when subscriptions change, and more often than the membership timeout. */
     void renew(Session session) {
         Principal user = client.principal();
         if (!user.isKnown() || !client.isOpen()) {

@@ -8,7 +8,7 @@ import io.ternmq.mqtt.session.Delivery;
 
 /**
  * Encodes a PUBLISH packet up to its payload (MQTT 5, section 3.3). Netty's encoder would copy the payload for each
- * subscriber, and cannot tell the exact size beforehand.
+ * subscriber and cannot compute the exact size in advance.
  */
 final class PublishEncoder {
     private static final int PUBLISH = 0x30;
@@ -27,8 +27,10 @@ final class PublishEncoder {
     private final int remainingBytes;
 
     /**
+     * Computes the packet's size.
+     *
      * @param packetId 0 for QoS 0
-     * @param secondsLeft until the message expires; {@link Long#MAX_VALUE} for never
+     * @param secondsLeft the time until the message expires; {@link Long#MAX_VALUE} for never
      */
     PublishEncoder(Delivery delivery, Publication message, int packetId, boolean isFive, long secondsLeft) {
         this.delivery = delivery;
@@ -49,7 +51,6 @@ final class PublishEncoder {
                 + message.payload().length;
     }
 
-    /** @return the exact size of the whole packet */
     int packetBytes() {
         return 1 + variableBytes(remainingBytes) + remainingBytes;
     }

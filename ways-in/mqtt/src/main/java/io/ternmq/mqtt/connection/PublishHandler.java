@@ -20,7 +20,7 @@ import java.util.Queue;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Takes in what one client publishes, and answers as its quality of service wants it. */
+/** Handles one client's PUBLISH and PUBREL packets and acknowledges them according to their QoS. */
 final class PublishHandler {
     private static final int EXACTLY_ONCE = 2;
     private static final int ALIAS_HEAP_BYTES = 100;
@@ -29,10 +29,10 @@ final class PublishHandler {
     private final ClientConnection client;
 
     private final Map<Integer, String> aliases = new HashMap<>();
-    /** Packet ids (QoS 2) of which the client will get an answer without asking again. */
+    /** QoS 2 packet ids that are being processed. A retransmission needs no separate response. */
     private final Set<Integer> underWay = new HashSet<>();
 
-    /** Acknowledgements go out in the order of their PUBLISH packets, also when a later one is rejected at once. */
+    /** Keeps acknowledgements in PUBLISH order, even if a later packet is rejected immediately. */
     private final Queue<Acknowledgement> acknowledgements = new ArrayDeque<>(0);
 
     private static final class Acknowledgement {
@@ -44,7 +44,11 @@ final class PublishHandler {
         this.client = client;
     }
 
-    /** @param heapBytes charged until the message is stored */
+    /**
+     * Handles a PUBLISH.
+     *
+     * @param heapBytes charged until the message is stored
+     */
     void publish(Session session, MqttPublishMessage packet, long heapBytes) {
         String topic = topic(packet);
         if (topic == null) {
@@ -55,7 +59,7 @@ final class PublishHandler {
         TopicName place = TopicName.of(topic);
         String problem = TopicName.problem(topic);
         if (problem == null && (topic.charAt(0) == '$' || !TopicName.isForApplications(place.topic()))) {
-            problem = "topic: '" + topic + "' (expected: one that is not the server's own)";
+            problem = "topic: '" + topic + "' (expected: not a system topic)";
         }
         client.presence().published(session);
         if (problem != null) {
@@ -72,7 +76,11 @@ final class PublishHandler {
         return next;
     }
 
-    /** @param send writes the acknowledgement, when all earlier ones are written */
+    /**
+     * Completes an acknowledgement.
+     *
+     * @param send writes it, once all earlier ones are written
+     */
     private void decided(Acknowledgement acknowledgement, Runnable send, long heapBytes) {
         acknowledgement.send = () -> {
             send.run();
@@ -86,7 +94,7 @@ final class PublishHandler {
         }
     }
 
-    /** @return the name that the client means; null when that is none, and it was told so */
+    /** Resolves the topic name or alias. Returns null after closing the connection if the alias cannot be used. */
     private @Nullable String topic(MqttPublishMessage packet) {
         String topic = packet.variableHeader().topicName();
         if (!(packet.variableHeader().properties().getProperty(MqttProperties.TOPIC_ALIAS)
@@ -125,7 +133,7 @@ final class PublishHandler {
                 qos,
                 packet.fixedHeader().isRetain(),
                 packet.variableHeader().properties());
-        // a topic is made before its first message is stored, and the next ones must not overtake that
+        // The topic is created before its first message is stored, and later messages must not overtake that one.
         boolean isFirst = connections.access().broker().catalog().topic(place.topic()) == null;
         client.publishing(heapBytes);
         Acknowledgement acknowledgement = expect();
@@ -141,13 +149,13 @@ final class PublishHandler {
             @Override
             public void refused(RefusedException why) {
                 if (why.refusal() == Refusal.STOPPED) {
-                    unknown(why.detail()); // the next connection may lead to a node that takes it
+                    unknown(why.detail()); // After reconnecting, the client may reach the leader.
                     return;
                 }
                 ended(refusal(qos, packetId, ReasonCode.of(why.refusal()), why.detail()));
             }
 
-            /** The client will send it again, and is told nothing before. */
+            /** Closes without an acknowledgement, so the client resends the message. */
             @Override
             public void unknown(String detail) {
                 client.close();
@@ -167,11 +175,11 @@ final class PublishHandler {
     }
 
     /**
-     * MQTT 3.1.1 cannot say that a message was refused: its client has to take it for stored, or lose the connection. Nobody waits for an answer with QoS
-     * 0, so that only the server's log has it.
+     * Returns the action that reports a rejection. MQTT 3.1.1 has no negative acknowledgement, so the connection is
+     * closed. With QoS 0 the rejection is only logged.
      */
     private Runnable refusal(int qos, int packetId, int reason, String text) {
-        connections.complaints().warn("refused", "Refused a message of the MQTT client '" + client.id() + "': " + text);
+        connections.complaints().warn("refused", "Rejected a message from the MQTT client '" + client.id() + "': " + text);
         return qos > 0 && !client.isFive()
                 ? () -> client.end(reason, text)
                 : () -> acknowledge(qos, packetId, reason, text);
@@ -188,8 +196,8 @@ final class PublishHandler {
     }
 
     /**
-     * The client has heard that its message is stored, and goes on to forget the packet id. One that is not known was forgotten before, and the answer was
-     * lost: clients would take the reason code for that for a message that failed.
+     * Handles PUBREL. An unknown packet id also gets a success code: it was released earlier and the PUBCOMP was lost,
+     * and clients would treat 'Packet Identifier not found' as a failed publish.
      */
     void release(Session session, int packetId) {
         if (!underWay.add(packetId)) {
@@ -202,7 +210,7 @@ final class PublishHandler {
                 reply(MqttMessageType.PUBCOMP, packetId, ReasonCode.SUCCESS, "");
             }
 
-            /** It asks again, at the latest with its next connection. */
+            /** The client resends the PUBREL after reconnecting. */
             @Override
             public void refused(RefusedException why) {
                 client.close();

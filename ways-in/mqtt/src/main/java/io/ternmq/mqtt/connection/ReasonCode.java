@@ -2,7 +2,7 @@ package io.ternmq.mqtt.connection;
 
 import io.ternmq.broker.command.Refusal;
 
-/** MQTT 5's reason codes that the server gives, and the one for each refusal. */
+/** The MQTT 5 reason codes that the server sends. */
 final class ReasonCode {
     static final int SUCCESS = 0x00;
     static final int NO_SUBSCRIPTION = 0x11;
@@ -25,7 +25,7 @@ final class ReasonCode {
 
     private ReasonCode() {}
 
-    /** @return what an acknowledgement says of a message or a filter that was refused */
+    /** Maps a broker error code to the reason code for a rejected message or filter. */
     static int of(Refusal refusal) {
         return switch (refusal.kind()) {
             case FORBIDDEN -> NOT_AUTHORIZED;

@@ -19,7 +19,7 @@ import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Adds filters to the session of a client, and takes them away. */
+/** Handles SUBSCRIBE and UNSUBSCRIBE. */
 final class SubscribeHandler {
     private final Connections connections;
     private final ClientConnection client;
@@ -29,7 +29,6 @@ final class SubscribeHandler {
         this.client = client;
     }
 
-    /** Why a client cannot have a filter. */
     private record Obstacle(int code, String text) {}
 
     void subscribe(Session session, MqttSubscribeMessage packet) {
@@ -70,7 +69,9 @@ final class SubscribeHandler {
                 client.goOn();
             }
 
-            /** What the client believes of its subscriptions, and what the server has, would not be the same. */
+            /**
+             * Disconnects, because the client's and the server's view of the subscriptions would otherwise diverge.
+             */
             @Override
             public void refused(RefusedException why) {
                 client.end(why);
@@ -83,7 +84,10 @@ final class SubscribeHandler {
         });
     }
 
-    /** What clients share they get with QoS 1 at best: with 2, one that never comes back would keep a message from all others. */
+    /**
+     * Caps shared subscriptions at QoS 1. With QoS 2, a member that never reconnects would withhold its message from
+     * the group.
+     */
     private static int granted(MqttTopicSubscription each) {
         int qos = each.qualityOfService().value();
         return each.topicFilter().startsWith(SharedFilter.PREFIX) ? Math.min(1, qos) : qos;
@@ -105,7 +109,7 @@ final class SubscribeHandler {
                 identifier);
     }
 
-    /** @return why the client cannot have that filter; null when it can */
+    /** Returns why the filter is rejected, or null if it is allowed. */
     private @Nullable Obstacle obstacle(String text) {
         boolean isShared = text.startsWith(SharedFilter.PREFIX);
         String problem = isShared ? SharedFilter.problem(text) : TopicFilter.problem(text);
@@ -126,7 +130,7 @@ final class SubscribeHandler {
         }
         String topic = (isShared ? SharedFilter.of(text).filter() : TopicFilter.of(text)).queueTopic();
         if (topic == null) {
-            return who.isKnown() ? null : new Obstacle(ReasonCode.NOT_AUTHORIZED, "no login");
+            return who.isKnown() ? null : new Obstacle(ReasonCode.NOT_AUTHORIZED, "not authenticated");
         }
         if (!TopicName.isForApplications(topic) || !who.mayReceiveAlone(topic)) {
             return new Obstacle(ReasonCode.NOT_AUTHORIZED, "the user may not receive from the topic '" + topic + "'");

@@ -8,15 +8,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is published should a client go without saying so.
+ * The Will Message, published if the client disconnects abnormally.
  *
- * @param delayS how many seconds the client has to come back before that
+ * @param delayS the Will Delay Interval in seconds
  */
 record Will(PublicationDraft.Content content, long delayS) {
     private static final int OBJECT_BYTES = 512;
     private static final int PROPERTY_BYTES = 128;
 
-    /** @return its heap estimate in bytes */
     long heapBytes() {
         long bytes = OBJECT_BYTES
                 + (long) content.payload().length

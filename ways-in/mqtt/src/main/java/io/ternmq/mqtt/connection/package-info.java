@@ -1,5 +1,7 @@
-/** Connections of MQTT clients: packets in, packets out, who a client is, and what it may make the server keep. Start at {@link
- * io.ternmq.mqtt.connection.PacketReader}. */
+/**
+ * MQTT client connections: packet I/O, authentication and per-client limits. Start at
+ * {@link io.ternmq.mqtt.connection.PacketReader}.
+ */
 @NullMarked
 package io.ternmq.mqtt.connection;
 

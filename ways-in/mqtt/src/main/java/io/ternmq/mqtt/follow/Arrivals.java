@@ -3,15 +3,15 @@ package io.ternmq.mqtt.follow;
 import io.ternmq.mqtt.message.Publication;
 import java.util.List;
 
-/** Takes in what came into queues. */
+/** Receives the messages read by a log tailer. */
 @FunctionalInterface
 public interface Arrivals {
     /**
-     * Messages have come.
+     * Handles new messages.
      *
-     * @param from where they lie
-     * @param messages in their order
-     * @param next to be run once they are taken care of; nothing more is read there before
+     * @param from the tailed source
+     * @param messages the messages, in order
+     * @param next must be run once they are processed; the source is not read until then
      */
     void arrived(Source from, List<Publication> messages, Runnable next);
 }

@@ -14,16 +14,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Another shard of the cluster, whose messages are read as they come: from the copy that this node has of it, or else at the node that leads it. How far that has come is kept in the log
- * of the first shard, which has the sessions: so whichever node leads that goes on at the same message. In MQTT's event loop, but for the reading.
+ * Tails a peer shard's log, from the local replica or else from that shard's leader. The position is checkpointed in
+ * the metadata shard, together with the sessions, so a new leader resumes at the same message. Runs on the MQTT event
+ * loop, except for the reads.
  */
 final class FollowedShard implements Source {
     private static final Logger LOG = LoggerFactory.getLogger(FollowedShard.class);
     private static final long LOOK_MS = 10;
-    /** Another node is asked less often. */
+    /** Remote nodes are polled less often. */
     private static final long LOOK_ELSEWHERE_MS = 50;
 
-    /** Each look passes over all queues that are followed: with more of them it is looked less often. */
+    /** Each poll scans all tailed queues, so the interval grows with their number. */
     private static final int QUEUES_PER_MS = 1_000;
 
     private static final long TRY_AGAIN_MS = 500;
@@ -35,15 +36,19 @@ final class FollowedShard implements Source {
     private final Arrivals arrivals;
     private final LogTail tail;
     private final SettingKey row;
-    /** All messages before that position have been taken care of. */
+    /** All messages before this position have been processed. */
     private long doneTo = UNKNOWN;
 
     private long notedTo = UNKNOWN;
     private boolean isFollowed;
-    /** Messages are being taken care of: that will be noted with them. */
+    /** True while messages are being routed; the checkpoint is then stored with them. */
     private boolean isRouting;
 
-    /** @param row of settings that says how far it is */
+    /**
+     * Creates the tailer.
+     *
+     * @param row the settings key of its checkpoint
+     */
     FollowedShard(Access access, ShardCopy copy, Wants wants, Arrivals arrivals, String row) {
         this.access = access;
         this.copy = copy;
@@ -53,12 +58,12 @@ final class FollowedShard implements Source {
         this.row = new SettingKey(SettingKey.MQTT, row);
     }
 
-    /** @return whether what comes from now on can be followed: not while this node opens its copy */
+    /** Returns whether tailing can start, which is false while the local replica is opening. */
     boolean isReady() {
         return doneTo != UNKNOWN || copy.position() != ShardCopy.NOT_OPEN;
     }
 
-    /** Somebody wants something that may come there from now on. */
+    /** Starts tailing at the current end of the log. */
     void follow() {
         if (!isFollowed) {
             isFollowed = true;
@@ -67,7 +72,7 @@ final class FollowedShard implements Source {
         }
     }
 
-    /** Somebody wanted something when the server stopped: it is gone on where it was. */
+    /** Resumes tailing from the stored checkpoint, if there is one. */
     void followAgain() {
         String noted = access.broker().catalog().setting(row);
         if (noted == null) {
@@ -76,7 +81,7 @@ final class FollowedShard implements Source {
             isFollowed = true;
             doneTo = Long.parseLong(noted);
             notedTo = doneTo;
-            later(LOOK_MS); // not before all is known that somebody wanted
+            later(LOOK_MS); // Deferred until all subscriptions are restored.
         }
     }
 
@@ -120,9 +125,9 @@ final class FollowedShard implements Source {
         if (end == ShardCopy.NOT_OPEN) {
             later(TRY_AGAIN_MS);
         } else if (messages.isEmpty()) {
-            if (end < doneTo) { // where most nodes were lost for good, and the end of the log with them
+            if (end < doneTo) { // A quorum was lost permanently, and the tail of the log with it.
                 LOG.warn(
-                        "Shard {} has lost the end of its log; MQTT clients get what comes from now on", copy.number());
+                        "The log of shard {} was truncated; MQTT delivery continues from its new end", copy.number());
             }
             doneTo = end;
             later(copy.isElsewhere() ? LOOK_ELSEWHERE_MS : LOOK_MS + tail.queueCount() / QUEUES_PER_MS);
@@ -141,7 +146,7 @@ final class FollowedShard implements Source {
         note(Place.position(last.place()) + 1, bundle);
     }
 
-    /** Has it stored how far it is. What is being taken care of says so itself. */
+    /** Adds the checkpoint to the batch, unless a routing step is about to store it. */
     void note(Bundle bundle) {
         if (!isRouting && doneTo != UNKNOWN) {
             note(doneTo, bundle);
@@ -153,12 +158,11 @@ final class FollowedShard implements Source {
         Bundle unused = bundle.put(row, Long.toString(position));
     }
 
-    /** @return whether it is more than so many bytes further than was noted */
+    /** Returns whether the position is more than the given number of bytes past the checkpoint. */
     boolean hasMoved(long bytes) {
         return !isRouting && doneTo != UNKNOWN && (notedTo == UNKNOWN || doneTo - notedTo > bytes);
     }
 
-    /** @return whether it is still looked for messages */
     boolean isFollowed() {
         return isFollowed;
     }

@@ -5,7 +5,7 @@ import java.util.Arrays;
 
 /** The read offsets in the partitions of one subscribed topic. Event loop only. */
 final class FollowedTopic {
-    /** The offset is the one stored for {@link Followers#GROUP}, which has not been looked up yet. */
+    /** Marks an offset that must first be loaded from the committed offsets of {@link Followers#GROUP}. */
     static final long STORED = -1;
 
     private Topic topic;
@@ -19,12 +19,12 @@ final class FollowedTopic {
         return topic.name();
     }
 
-    /** @return whether that is this topic, perhaps changed, rather than a new one of the same name */
+    /** Returns whether this is the same topic, possibly updated, rather than a recreated one with the same name. */
     boolean isSameAs(Topic other) {
         return topic.queueNo(0) == other.queueNo(0);
     }
 
-    /** Makes room for partitions that were added to the topic. */
+    /** Extends the offsets to cover partitions added to the topic. */
     void update(Topic newTopic) {
         topic = newTopic;
         offsets = Arrays.copyOf(offsets, newTopic.queueCount());
@@ -38,7 +38,7 @@ final class FollowedTopic {
         return topic.queueNo(queueId);
     }
 
-    /** Queue numbers rise with the partition. */
+    /** Binary search: queue numbers increase with the partition. */
     int queueId(int queueNo) {
         int low = 0;
         int high = offsets.length - 1;
@@ -53,7 +53,7 @@ final class FollowedTopic {
         return low;
     }
 
-    /** @return the offset before which all messages were routed, or {@link #STORED} */
+    /** Returns the offset before which all messages were routed, or {@link #STORED}. */
     long offset(int queueId) {
         return offsets[queueId];
     }

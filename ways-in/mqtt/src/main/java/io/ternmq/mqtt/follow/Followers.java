@@ -18,12 +18,12 @@ import java.util.function.Consumer;
 import org.agrona.collections.IntArrayList;
 
 /**
- * Follows the topics that have subscribers: those that filters name in their first level, and all application topics
- * while a filter begins with a wildcard. For persistent sessions, the offsets of the group {@link #GROUP} say where
- * reading continues after a restart. Event loop only.
+ * Tails the topics that have subscribers: those named by a filter's first level, or all application topics while a
+ * filter starts with a wildcard. For persistent sessions, reading resumes after a restart at the committed offsets of
+ * the group {@link #GROUP}. Event loop only.
  */
 public final class Followers {
-    /** The group that reads for all MQTT clients. */
+    /** The consumer group that reads on behalf of all MQTT clients. */
     public static final String GROUP = "TERN_MQTT";
 
     private static final String ROW = "followed/";
@@ -50,7 +50,6 @@ public final class Followers {
         STORED
     }
 
-    /** @param arrivals gets what is read */
     public Followers(Access access, Arrivals arrivals) {
         this.access = access;
         this.reads = new QueueReads(access, arrivals, this::moved);
@@ -62,20 +61,20 @@ public final class Followers {
                 .whenTopicChanges(topic -> access.own().replies().run(() -> changed(topic)));
     }
 
-    /** @return whether no message would be missed that comes from now on; false for a moment while the server starts */
+    /** Returns whether no future message would be missed. Briefly false during startup. */
     public boolean isReady() {
         return otherShards.stream().allMatch(FollowedShard::isReady);
     }
 
     /**
-     * Adds a filter: messages from now on are read. For a persistent session, {@link #storeProgress} must follow.
+     * Adds a filter and reads its messages from now on. For a persistent session, {@link #storeProgress} must follow.
      *
      * @param isLasting whether the session is persistent
      */
     public void want(TopicFilter filter, boolean isLasting) {
         boolean isCovered = (isLasting ? lasting : wants).includesAll();
         List<Topic> topics = isCovered ? List.of() : topics(filter);
-        topics.forEach(topic -> follow(topic, Start.BEGIN)); // one created just now, for the earlier subscribers
+        topics.forEach(topic -> follow(topic, Start.BEGIN)); // First catch up on a just-created topic for the existing subscribers.
         List<Topic> begun = isLasting
                 ? topics.stream()
                         .filter(topic -> !lasting.include(topic.name()))
@@ -90,7 +89,7 @@ public final class Followers {
         begun.forEach(topic -> Arrays.stream(topic.queueNos()).forEach(this::moved));
     }
 
-    /** Adds a filter that was stored when the server stopped: what came since is read as well. */
+    /** Restores a persisted filter and resumes reading at the stored offsets. */
     public void wantAgain(TopicFilter filter) {
         List<Topic> topics = wants.includesAll() ? List.of() : topics(filter);
         wants.add(filter);
@@ -99,7 +98,6 @@ public final class Followers {
         otherShards.forEach(FollowedShard::followAgain);
     }
 
-    /** Removes a filter. */
     public void leave(TopicFilter filter, boolean isLasting) {
         wants.remove(filter);
         if (isLasting) {
@@ -113,9 +111,9 @@ public final class Followers {
     }
 
     /**
-     * Stores how far all queues and other shards were read, and with the last part of that a bundle of the caller's.
+     * Persists the read positions of all queues and peer shards, in one or more batches.
      *
-     * @param lastChanges adds the caller's changes to the last bundle, right before it is submitted
+     * @param lastChanges adds the caller's changes to the last batch, just before it is submitted
      */
     public void storeProgress(Consumer<Bundle> lastChanges, Answer<Bundle> answer) {
         storeProgress(unstored.size(), lastChanges, answer);
@@ -169,7 +167,7 @@ public final class Followers {
         });
     }
 
-    /** Stores offsets that advanced without a message for a persistent session. To be called each second. */
+    /** Persists offsets that advanced without a message for a persistent session. Call once per second. */
     public void noteProgress() {
         boolean hasMoved = !unstored.isEmpty() || otherShards.stream().anyMatch(shard -> shard.hasMoved(0));
         if (isStoring || lasting.isEmpty() || !hasMoved) {
@@ -194,7 +192,6 @@ public final class Followers {
         });
     }
 
-    /** The server stops. */
     public void close() {
         reads.close();
     }
@@ -222,7 +219,7 @@ public final class Followers {
         }
     }
 
-    /** A topic or partition that has subscribers and is not followed yet is new, and so are all of its messages. */
+    /** A subscribed topic or partition that is not tailed yet is new, so it is read from the beginning. */
     private void changed(String name) {
         Topic topic = access.broker().catalog().topic(name);
         if (topic == null) {
@@ -257,7 +254,7 @@ public final class Followers {
         try {
             range = access.receiving().offsets().range(access.own(), topic.name(), queueId);
         } catch (RefusedException deletedMeanwhile) {
-            return; // the catalog is about to report it
+            return; // The catalog is about to report the deletion.
         }
         if (start == Start.END || range.begin() == range.end()) {
             topic.offset(queueId, range.end());

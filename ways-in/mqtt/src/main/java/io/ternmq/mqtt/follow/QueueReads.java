@@ -22,8 +22,8 @@ import org.agrona.collections.Int2ObjectHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the followed queues that have new messages, a few at a time and in turn. An idle queue costs no request and no
- * object. Event loop only, but for the reading.
+ * Reads the tailed queues that have new messages, round-robin with limited concurrency. An idle queue costs no request
+ * and no object. Event loop only, except for the reads.
  */
 final class QueueReads {
     private static final int ACTIVE_MAX = 64;
@@ -31,7 +31,7 @@ final class QueueReads {
     private static final int COUNT_MAX = 256;
     private static final int BYTES_MAX = 512 * 1024;
 
-    /** With less room than the largest message needs, only one read runs, and it may exceed the budget. */
+    /** With less free memory than the largest message needs, only one read runs, and it may exceed the budget. */
     private static final long ROOM_FOR_CONCURRENT_READS_BYTES = 5L * 1024 * 1024;
 
     private static final long RETRY_MS = 500;
@@ -47,7 +47,11 @@ final class QueueReads {
     private boolean isStarting;
     private boolean isStartScheduled;
 
-    /** @param whenMoved gets the number of a queue whose offset has advanced */
+    /**
+     * Creates the reader.
+     *
+     * @param whenMoved receives the number of each queue whose offset has advanced
+     */
     QueueReads(Access access, Arrivals arrivals, IntConsumer whenMoved) {
         this.access = access;
         this.arrivals = arrivals;
@@ -56,7 +60,7 @@ final class QueueReads {
         access.broker().watch(watch);
     }
 
-    /** Follows a partition. The caller sets its offset afterwards, so that no message falls in between. */
+    /** Starts watching a partition. The caller sets its offset afterwards, so that no message is missed in between. */
     void add(FollowedTopic topic, int queueId) {
         topics.put(topic.queueNo(queueId), topic);
         watch.add(topic.queueNo(queueId));
@@ -67,13 +71,16 @@ final class QueueReads {
         watch.remove(queueNo);
     }
 
-    /** Reads a queue that has messages already, in a later turn of the event loop. */
+    /** Schedules a read of a queue that already has messages. */
     void readSoon(int queueNo) {
         readable.add(queueNo);
         scheduleStart();
     }
 
-    /** @return the offset to store for the queue; null when there is none, or one is being stored with routed messages */
+    /**
+     * Returns the offset to persist for the queue, or null if there is none or it is being persisted with routed
+     * messages.
+     */
     @Nullable
     CommittedOffset progress(int queueNo) {
         FollowedTopic topic = topics.get(queueNo);
@@ -86,7 +93,7 @@ final class QueueReads {
         return offset > 0 ? new CommittedOffset(Followers.GROUP, topic.name(), queueId, offset) : null;
     }
 
-    /** @return the name of the queue's topic; null when the queue is not followed */
+    /** Returns the name of the queue's topic, or null if the queue is not tailed. */
     @Nullable
     String topicName(int queueNo) {
         FollowedTopic topic = topics.get(queueNo);
@@ -114,7 +121,7 @@ final class QueueReads {
         }
     }
 
-    /** Reads may end before they return, so this loops instead of recursing, and yields to the connections. */
+    /** Reads may complete synchronously, so this loops instead of recursing, and yields to the connections. */
     private void start() {
         if (isStarting) {
             return;
@@ -187,7 +194,8 @@ final class QueueReads {
             access.receiving()
                     .offsets()
                     .committed(access.own(), Followers.GROUP, topic.name(), queueId, after((Long stored) -> {
-                        // A queue without a stored offset was empty, or did not exist, when the subscription was made.
+                        // A queue without a stored offset was empty or did not exist when the subscription was
+                        // created.
                         topic.offset(queueId, stored == Offsets.NONE ? 0 : stored);
                         read();
                     }));

@@ -3,7 +3,7 @@ package io.ternmq.mqtt.follow;
 import java.util.BitSet;
 import org.agrona.collections.IntArrayQueue;
 
-/** A set of queue numbers that are removed in the order they were added. One thread. */
+/** A FIFO set of queue numbers. Not thread-safe. */
 final class QueueSet {
     private final IntArrayQueue order = new IntArrayQueue(-1);
     private final BitSet members = new BitSet();

@@ -22,17 +22,18 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Brings clients that share a subscription what came into other shards. They take by lease, which only the shard does that has the message. So each message
- * is copied to the group's retry topic in the first shard, together with how far the other shard was read; the group takes from there as from the topic
- * itself. That is done while one of its clients is connected, and not far ahead of them. In MQTT's event loop.
+ * Bridges messages from peer shards to a shared subscription. Members receive by lease, which only the shard that
+ * stores a message can grant. So each message is copied to the group's retry topic in the metadata shard, atomically
+ * with the read position, and the group receives it from there. Copying runs only while a member is connected and
+ * stays a bounded distance ahead. Confined to the MQTT event loop.
  */
 public final class SharedFeed implements Arrivals {
-    /** So many copies wait for the group at most, and those that were read together with the last one. */
+    /** The backlog of copies at which copying pauses. The last batch may exceed it. */
     private static final int WAITING_MAX = 1_000;
 
     private static final int COPIES_MAX = 256;
     private static final long COPIED_BYTES_MAX = 1024 * 1024;
-    /** After a restart so much of another shard's log is looked at once more. */
+    /** The checkpoint interval, which bounds how much of a peer shard's log is rescanned after a restart. */
     private static final long NOTE_EVERY_BYTES = 16 * 1024 * 1024;
 
     private static final long TRY_AGAIN_MS = 500;
@@ -57,7 +58,7 @@ public final class SharedFeed implements Arrivals {
                 .toList();
     }
 
-    /** A client of the group has connected. */
+    /** Called when a group member connects. */
     public void join() {
         members++;
         if (members == 1 && !shards.isEmpty()) {
@@ -80,7 +81,7 @@ public final class SharedFeed implements Arrivals {
         steps.forEach(Runnable::run);
     }
 
-    /** A client of the group has gone. */
+    /** Called when a group member disconnects. */
     public void leave() {
         members--;
         if (members == 0 && !wants.isEmpty()) {
@@ -92,7 +93,7 @@ public final class SharedFeed implements Arrivals {
         }
     }
 
-    /** What was copied for earlier clients may still be there. */
+    /** Counts the copies left over from earlier members. */
     private void countWaiting() {
         Offsets offsets = access.receiving().offsets();
         offsets.backlog(access.own(), shared.group(), retryTopic, new Again<>(this::countWaiting) {
@@ -107,7 +108,10 @@ public final class SharedFeed implements Arrivals {
         });
     }
 
-    /** Else the group might begin behind the first copies, as groups do that come late to a topic. */
+    /**
+     * Creates the retry topic with offsets of 0. Otherwise the group might start at the latest offset and skip the
+     * first copies.
+     */
     private void beginRetries() {
         TopicConfig config = TopicTemplate.retryTopic(group());
         List<CommittedOffset> starts = IntStream.range(0, config.queueCount())
@@ -132,7 +136,7 @@ public final class SharedFeed implements Arrivals {
         }
     }
 
-    /** A group that is new shall find again what comes from now on, also when all of its clients go before. */
+    /** Checkpoints all shards, so that a new group resumes from here even if all its members disconnect first. */
     private void noteAll() {
         Bundle bundle = access.sending().bundle();
         shards.forEach(shard -> shard.note(bundle));
@@ -150,9 +154,9 @@ public final class SharedFeed implements Arrivals {
     }
 
     /**
-     * The group has finished with a message.
+     * Called when the group has acknowledged a message.
      *
-     * @param topic that it was taken from
+     * @param topic the topic it was received from
      */
     public void done(String topic) {
         if (topic.equals(retryTopic)) {
@@ -167,7 +171,7 @@ public final class SharedFeed implements Arrivals {
         }
     }
 
-    /** Not all copies are finished by clients: an operator skips some, and others expire or become dead letters. */
+    /** Recounts the backlog, because copies may also be skipped by an operator, expire or be dead-lettered. */
     private void countAgain() {
         Unheard<Long> counted = new Unheard<>(copies -> left(Math.min(waiting, copies)));
         access.receiving().offsets().backlog(access.own(), shared.group(), retryTopic, counted);
@@ -179,12 +183,12 @@ public final class SharedFeed implements Arrivals {
         next.forEach(Runnable::run);
     }
 
-    /** @return whether nothing is left to do, so that the feed may be forgotten */
+    /** Returns whether the bridge is idle and can be discarded. */
     boolean isOver() {
         return members == 0 && shards.stream().noneMatch(FollowedShard::isFollowed);
     }
 
-    /** Notes how far was read where no copy has said it for long, and looks whether more may be copied. To be called each second. */
+    /** Checkpoints shards that advanced far without a copy, and resumes copying if possible. Call once per second. */
     void sweep() {
         if (shards.stream().anyMatch(shard -> shard.hasMoved(NOTE_EVERY_BYTES))) {
             noteAll();
@@ -241,7 +245,7 @@ public final class SharedFeed implements Arrivals {
         Bundle bundle = access.sending().bundle();
         int count = 0;
         for (HandBack.Copy copy : copies) {
-            if (copy != null) { // else retention has taken the message meanwhile
+            if (copy != null) { // Null means that retention deleted the message in the meantime.
                 Bundle unused = bundle.add(copy);
                 count++;
             }
@@ -261,7 +265,7 @@ public final class SharedFeed implements Arrivals {
         });
     }
 
-    /** Tries a step again a moment later. */
+    /** Retries a step after a short delay if it is rejected. */
     private abstract class Again<T> implements Answer<T> {
         private final Runnable step;
 
@@ -276,7 +280,7 @@ public final class SharedFeed implements Arrivals {
 
         @Override
         public void unknown(String detail) {
-            // the log has failed: the next start goes on from what it has
+            // The log has failed. The next start recovers from its contents.
         }
     }
 }

@@ -8,7 +8,7 @@ import io.ternmq.mqtt.topic.SharedFilter;
 import java.util.HashMap;
 import java.util.Map;
 
-/** What brings each group of clients that share a subscription the messages of other shards. In MQTT's event loop. */
+/** The cross-shard bridges of all shared subscriptions, by group. Confined to the MQTT event loop. */
 public final class SharedFeeds {
     private static final String ROW = "shared/";
     private static final int SWEEPS_PER_CLEANING = 60;
@@ -17,22 +17,21 @@ public final class SharedFeeds {
     private final Map<String, SharedFeed> byGroup = new HashMap<>();
     private int sweeps;
 
-    /** @param access has the copies of other shards */
     public SharedFeeds(Access access) {
         this.access = access;
     }
 
-    /** @return that of the group; does nothing where there is one shard */
+    /** Returns the group's bridge, which is a no-op if there is only one shard. */
     public SharedFeed of(SharedFilter shared) {
         return byGroup.computeIfAbsent(shared.group(), missing -> new SharedFeed(access, shared));
     }
 
-    /** @return the row of settings that says how far another shard was read for a group */
+    /** Returns the settings key of a group's checkpoint in a peer shard. */
     static String row(int shard, String group) {
         return ROW + shard + "/" + group;
     }
 
-    /** Notes how far they are, and forgets those that nobody needs. To be called each second. */
+    /** Checkpoints the bridges and discards idle ones. Call once per second. */
     public void sweep() {
         byGroup.values().removeIf(SharedFeed::isOver);
         byGroup.values().forEach(SharedFeed::sweep);

@@ -3,8 +3,8 @@ package io.ternmq.mqtt.follow;
 import io.ternmq.broker.send.Bundle;
 import io.ternmq.mqtt.message.Publication;
 
-/** Where messages come from that are followed, in their order. */
+/** An ordered source of tailed messages. */
 public interface Source {
-    /** Has it stored together with something else that all messages up to that one have been taken care of: a restart goes on behind it. */
+    /** Adds a checkpoint to the batch, so that a restart resumes after the given message. */
     void noteDone(Publication last, Bundle bundle);
 }

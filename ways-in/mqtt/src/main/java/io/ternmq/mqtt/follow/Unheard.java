@@ -4,7 +4,7 @@ import io.ternmq.broker.command.RefusedException;
 import io.ternmq.broker.request.Answer;
 import java.util.function.Consumer;
 
-/** The answer to what is said or asked again soon: it does not matter if this time it fails. */
+/** A callback that ignores failures, for requests that are retried anyway. */
 final class Unheard<T> implements Answer<T> {
     private final Consumer<T> whenDone;
 
@@ -12,7 +12,6 @@ final class Unheard<T> implements Answer<T> {
         this(result -> {});
     }
 
-    /** @param whenDone takes the answer where there is one */
     Unheard(Consumer<T> whenDone) {
         this.whenDone = whenDone;
     }

@@ -10,13 +10,15 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Counts filters by the queue's topic that they are for. Changed in MQTT's event loop, read by any thread. */
+/** Counts filters per broker topic. Modified on the MQTT event loop and readable from any thread. */
 final class Wants implements WantedTopics {
-    /** More are not named to another node, which then gives the messages of all. */
+    /**
+     * With more topics than this, no names are sent to the remote node, which then returns the messages of all topics.
+     */
     private static final int NAMES_MAX = 1_000;
 
     private final Map<String, Integer> topics = new ConcurrentHashMap<>();
-    /** Filters that begin with a wildcard. */
+    /** The number of filters that start with a wildcard. */
     private final AtomicInteger all = new AtomicInteger();
 
     private final AtomicLong version = new AtomicLong();
@@ -46,12 +48,12 @@ final class Wants implements WantedTopics {
         return TopicName.isForApplications(topic) && (all.get() > 0 || topics.containsKey(topic));
     }
 
-    /** A longer name matches no topic either way, and need not be kept whole. */
+    /** Truncates a name that is too long to match any topic, to save memory. */
     private static String shortened(String topic) {
         return topic.substring(0, Math.min(topic.length(), TopicConfig.NAME_CHARS_MAX + 1));
     }
 
-    /** @return whether some filter begins with a wildcard */
+    /** Returns whether any filter starts with a wildcard. */
     boolean includesAll() {
         return all.get() > 0;
     }

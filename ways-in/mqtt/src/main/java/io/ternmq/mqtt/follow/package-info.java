@@ -1,6 +1,6 @@
 /**
- * Reads each message once for all subscribers, whoever sent it and by whichever protocol: queues are followed as soon as somebody may want what comes
- * there. Start at {@link io.ternmq.mqtt.follow.Followers}.
+ * Tails the log, reading each message once for all subscribers regardless of the protocol that produced it. A queue is
+ * tailed as soon as a subscription may match it. Start at {@link io.ternmq.mqtt.follow.Followers}.
  */
 @NullMarked
 package io.ternmq.mqtt.follow;

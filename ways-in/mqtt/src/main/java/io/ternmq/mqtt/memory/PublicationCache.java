@@ -19,9 +19,9 @@ import org.agrona.collections.Long2ObjectHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds one copy of each message that is being delivered, by its {@linkplain io.ternmq.mqtt.message.Place place}, and
- * reads from the log what it does not hold. The oldest messages are evicted, except those being written to a
- * connection. Event loop only.
+ * Caches one copy of each message being delivered, keyed by {@linkplain io.ternmq.mqtt.message.Place location}, and
+ * loads misses from the log. Evicts the oldest messages first, except those being written to a connection. Event loop
+ * only.
  */
 public final class PublicationCache {
     private static final int LOADS_MAX = 2;
@@ -39,15 +39,18 @@ public final class PublicationCache {
     private boolean isStarting;
     private boolean isRetryScheduled;
 
-    /** Needs messages that the cache does not hold. */
+    /** Requests messages that are not cached. */
     public interface Loader {
-        /** @return the places to read, the most urgent first; called when it is this loader's turn */
+        /** Returns the locations to load, most urgent first. Called when it is this loader's turn. */
         long[] missingPlaces();
 
-        /** The message at that place no longer exists. */
+        /** Reports that the message at this location no longer exists. */
         void gone(long place);
 
-        /** The cache holds the most urgent message, at least until this method returns, unless it is gone. */
+        /**
+         * Called after loading. The most urgent message, unless deleted, stays cached at least until this method
+         * returns.
+         */
         void loaded();
     }
 
@@ -60,7 +63,11 @@ public final class PublicationCache {
         }
     }
 
-    /** @param bytesMax of the messages that are not pinned; the newest one is held whatever its size */
+    /**
+     * Creates the cache.
+     *
+     * @param bytesMax the capacity for unpinned messages; the newest one is kept regardless of size
+     */
     public PublicationCache(Access access, DeliveryMemory memory, long bytesMax) {
         MemoryAccount account = access.broker().memory();
         this.access = access;
@@ -69,13 +76,12 @@ public final class PublicationCache {
         this.cachedCharge = account.newCharge(MemoryUse.DELIVERIES);
     }
 
-    /** @return the message, or null when it has to be {@linkplain #load loaded} */
+    /** Returns the message, or null if it must be {@linkplain #load loaded}. */
     public @Nullable Publication get(long place) {
         Pinned known = pinned.get(place);
         return known == null ? cached.get(place) : known.message;
     }
 
-    /** Adds a message as the newest one. */
     public void put(Publication message) {
         if (pinned.containsKey(message.place())) {
             return;
@@ -97,7 +103,7 @@ public final class PublicationCache {
         }
     }
 
-    /** Keeps a message that {@link #get} has just returned until {@link #unpin} is called as often. */
+    /** Protects a message just returned by {@link #get} from eviction until a matching {@link #unpin}. */
     public void pin(Publication message) {
         Pinned known = pinned.get(message.place());
         if (known == null) {
@@ -109,7 +115,6 @@ public final class PublicationCache {
         known.count++;
     }
 
-    /** Ends one {@link #pin}. */
     public void unpin(Publication message) {
         Pinned known = Objects.requireNonNull(pinned.get(message.place()));
         if (--known.count == 0) {
@@ -125,13 +130,13 @@ public final class PublicationCache {
         cachedCharge.resize(0);
     }
 
-    /** Reads messages for the loader when it is its turn. It must not call again before it was answered. */
+    /** Queues a load. The loader must not call this again until it has been notified. */
     public void load(Loader loader) {
         waiting.add(loader);
         startLoads();
     }
 
-    /** Forgets a loader that still waits for its turn. */
+    /** Cancels a load that has not started. */
     public void cancel(Loader loader) {
         waiting.remove(loader);
     }
@@ -152,7 +157,7 @@ public final class PublicationCache {
         }
     }
 
-    /** Pinned messages are released as clients read or are shed, so waiting for them cannot deadlock. */
+    /** Pinned messages are released as clients read or are dropped, so waiting for them cannot deadlock. */
     private boolean mayLoad() {
         boolean mayLoad = pinned.isEmpty() || !memory.isTight();
         if (!mayLoad && !isRetryScheduled) {
@@ -176,7 +181,7 @@ public final class PublicationCache {
         }
     }
 
-    /** One read. It is filled on a reader thread and answered in the event loop. */
+    /** One read, filled on a reader thread and completed on the event loop. */
     private final class Load implements FoundRecord, Answer<Boolean> {
         private final Loader loader;
         private final long[] places;
@@ -204,7 +209,7 @@ public final class PublicationCache {
         @Override
         public void done(Boolean all) {
             loadCount--;
-            for (int i = places.length - 1; i >= 0; i--) { // the most urgent one last, so that it is not evicted
+            for (int i = places.length - 1; i >= 0; i--) { // Insert the most urgent message last, so that it is not evicted.
                 Publication message = messages[i];
                 if (message != null) {
                     put(message);

@@ -20,20 +20,21 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * MQTT's properties of a message as properties of a record, and back. User properties are those that every client sees. Where these cannot say all,
- * since MQTT allows the same name twice, an empty value, and names that mean something to the queue, {@link #USER} has them as a web form would.
+ * Converts between MQTT properties and record properties. User properties map to ordinary ones that all protocols see.
+ * If that loses information (duplicate names, empty values or reserved names), {@link #USER} also holds the full list,
+ * form-encoded.
  */
 final class KeptProperties {
     static final String PREFIX = "MQTT_";
-    /** The sender's quality of service; missing for 0. */
+    /** The publisher's QoS; absent for 0. */
     static final String QOS = PREFIX + "QOS";
-    /** Who published it, by client id. */
+    /** The publisher's client id. */
     static final String CLIENT = PREFIX + "CLIENT";
-    /** The name of its topic, where topic and tag cannot say it. */
+    /** The MQTT topic name, if it cannot be derived from the topic and tag. */
     static final String TOPIC = PREFIX + "TOPIC";
-    /** It is kept for those who come later. */
+    /** Present if the RETAIN flag was set. */
     static final String RETAIN = PREFIX + "RETAIN";
-    /** For how many seconds it is worth something. */
+    /** The Message Expiry Interval in seconds. */
     static final String EXPIRY = PREFIX + "EXPIRY";
 
     private static final String FORMAT = PREFIX + "PAYLOAD_FORMAT";
@@ -45,7 +46,7 @@ final class KeptProperties {
 
     private KeptProperties() {}
 
-    /** Notes what came with a message. */
+    /** Adds a message's MQTT properties to the record properties. */
     static void note(MqttProperties given, Map<String, String> kept) {
         putNumber(given, MqttProperties.PAYLOAD_FORMAT_INDICATOR, FORMAT, kept);
         putNumber(given, MqttProperties.PUBLICATION_EXPIRY_INTERVAL, EXPIRY, kept);
@@ -61,7 +62,7 @@ final class KeptProperties {
         }
     }
 
-    @SuppressWarnings("unchecked") // a list of pairs is what the codec makes of user properties
+    @SuppressWarnings("unchecked") // Netty's codec decodes user properties as a list of pairs.
     static List<StringPair> userProperties(MqttProperties given) {
         MqttProperty<?> user = given.getProperty(MqttProperties.USER_PROPERTY);
         return user == null ? List.of() : (List<StringPair>) user.value();
@@ -109,7 +110,7 @@ final class KeptProperties {
         }
     }
 
-    /** @return what goes to those who speak MQTT 5, but for what is each subscriber's own */
+    /** Returns the MQTT 5 properties that are the same for all subscribers. */
     static List<MqttProperty<?>> restore(Map<String, String> kept) {
         List<MqttProperty<?>> all = new ArrayList<>();
         if ("1".equals(kept.get(FORMAT))) {
@@ -133,7 +134,7 @@ final class KeptProperties {
         }
     }
 
-    /** Any client may have written it. */
+    /** Tolerates invalid Base64, because any client can set the property. */
     private static byte[] bytes(String base64) {
         try {
             return Base64.getDecoder().decode(base64);
@@ -170,7 +171,6 @@ final class KeptProperties {
         }
     }
 
-    /** @return an empty map that keeps the order */
     static Map<String, String> none() {
         return new LinkedHashMap<>();
     }

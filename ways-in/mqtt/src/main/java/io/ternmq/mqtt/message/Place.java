@@ -1,8 +1,8 @@
 package io.ternmq.mqtt.message;
 
 /**
- * Where a message lies in the cluster, as one number: the shard in the highest byte, and below it the position in that shard's log. A message of the first
- * shard, and of a server on its own, has its position.
+ * A message's location in the cluster as one long: the shard in the highest byte and the log position below it. For
+ * the metadata shard or a standalone server, it equals the position.
  */
 public final class Place {
     private static final int SHARD_SHIFT = 56;
@@ -10,17 +10,14 @@ public final class Place {
 
     private Place() {}
 
-    /** @return the place of a position in a shard */
     public static long of(int shard, long position) {
         return (long) shard << SHARD_SHIFT | position;
     }
 
-    /** @return the number of the shard */
     public static int shard(long place) {
         return (int) (place >>> SHARD_SHIFT);
     }
 
-    /** @return the position in the shard's log */
     public static long position(long place) {
         return place & POSITION_MASK;
     }

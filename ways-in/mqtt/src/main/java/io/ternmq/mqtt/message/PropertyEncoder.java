@@ -15,7 +15,7 @@ final class PropertyEncoder {
 
     private PropertyEncoder() {}
 
-    /** @return the properties as they are on the wire, without their total length */
+    /** Returns the properties in wire format, without the length prefix. */
     static byte[] encode(List<MqttProperty<?>> properties) {
         if (properties.isEmpty()) {
             return NONE;

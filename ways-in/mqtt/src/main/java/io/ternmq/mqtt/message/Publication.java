@@ -10,12 +10,15 @@ import io.ternmq.protocol.message.PropertyNames;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** A stored message as subscribers get it, whoever sent it and by whichever protocol. One for all of its subscribers; not to be changed. */
+/**
+ * A stored message as MQTT subscribers receive it, regardless of the protocol that produced it. Shared by all
+ * subscribers and must not be modified.
+ */
 public final class Publication {
-    /** Has the newest retained message of each MQTT topic. Only the server writes there. */
+    /** Holds the latest retained message of each MQTT topic. Only the server writes to it. */
     public static final String RETAINED_TOPIC = "TERN_MQTT_RETAINED";
 
-    /** What is kept in memory for one besides its payload. */
+    /** The heap overhead of an instance, excluding its payload. */
     private static final int OBJECT_BYTES = 384;
 
     private static final long SECOND_MS = 1_000;
@@ -50,12 +53,12 @@ public final class Publication {
         this.properties = PropertyEncoder.encode(KeptProperties.restore(kept));
     }
 
-    /** @return the MQTT topic of a record's message */
+    /** Returns the MQTT topic name of a record. */
     public static String topicOf(MessageRecord record) {
         return topicOf(record, homeOf(record));
     }
 
-    /** What a group gets through its retry topic is of another one. */
+    /** Returns the original topic, which differs from the record's for a message in a retry topic. */
     private static String homeOf(MessageRecord record) {
         String topic = record.topic();
         String home = Names.isRetryTopic(topic) ? record.property(PropertyNames.RETRY_TOPIC) : null;
@@ -67,23 +70,23 @@ public final class Publication {
         return name != null && isNameOf(name, topic) ? name : TopicName.of(topic, record.property(PropertyNames.TAGS));
     }
 
-    /** Any client can write the property: it must not lead into a topic that its writer may not send to. */
+    /** Any client can set the property, so it must not redirect into a topic that the client may not send to. */
     private static boolean isNameOf(String name, String topic) {
         return TopicName.problem(name) == null
                 && (topic.equals(RETAINED_TOPIC) || TopicName.of(name).topic().equals(topic));
     }
 
-    /** @return the message of a record of the first shard; the record may be used again */
+    /** Copies a record of the metadata shard. The record may be reused afterwards. */
     public static Publication of(MessageRecord record) {
         return of(record, 0);
     }
 
-    /** @return the message of a record in that shard's log; the record may be used again */
+    /** Copies a record of the given shard. The record may be reused afterwards. */
     public static Publication of(MessageRecord record, int shard) {
         return at(record, Place.of(shard, record.position()));
     }
 
-    /** @return the message of a record that was looked up by that place, even if compaction has moved it since */
+    /** Copies a record, keeping the location it was looked up by even if compaction has moved it. */
     public static Publication at(MessageRecord record, long place) {
         return new Publication(
                 record,
@@ -91,7 +94,7 @@ public final class Publication {
                 MessageProperties.parse(record.buffer(), record.propertiesIndex(), record.propertiesLength()));
     }
 
-    /** Any client may have written it. */
+    /** Tolerates invalid values, because any client can set the property. */
     private static long number(@Nullable String text, long max) {
         try {
             return text == null ? 0 : Math.max(0, Math.min(max, Long.parseLong(text)));
@@ -100,59 +103,60 @@ public final class Publication {
         }
     }
 
-    /** @return the topic as MQTT names it */
+    /** Returns the MQTT topic name. */
     public String topic() {
         return topic;
     }
 
-    /** @return the message itself; not to be changed */
+    /** Returns the payload, which must not be modified. */
     public byte[] payload() {
         return payload;
     }
 
-    /** @return how it was published: 0 to 2. A message of another protocol was acknowledged, and goes to each subscriber as that one wishes */
+    /** Returns the publish QoS. Messages from other protocols report 2, so that each subscription's QoS applies. */
     public int qos() {
         return qos;
     }
 
-    /** @return whether it was published to be kept for those who come later */
     public boolean isRetained() {
         return retained;
     }
 
-    /** @return whether that client has published it */
+    /** Returns whether the given client published this message. */
     public boolean isOf(String clientId) {
         return clientId.equals(publisher);
     }
 
-    /** @return the broker topic that it was sent to, and for which a subscriber needs the right; also of a retained copy */
+    /**
+     * Returns the broker topic that it was sent to, even for a retained copy. Subscribers need permission on this
+     * topic.
+     */
     public String queueTopic() {
         return queueTopic;
     }
 
-    /** @return where it is found again, see {@link Place} */
+    /** Returns the location, encoded by {@link Place}. */
     public long place() {
         return place;
     }
 
-    /** @return its number in its queue */
     public long queueOffset() {
         return queueOffset;
     }
 
-    /** @return for how many seconds more it is worth something, at least 0; {@link Long#MAX_VALUE} for ever */
+    /** Returns the seconds until expiry, at least 0, or {@link Long#MAX_VALUE} if it never expires. */
     public long secondsLeft(long nowMs) {
         return expiresMs == Long.MAX_VALUE
                 ? Long.MAX_VALUE
                 : Math.max(0, (expiresMs - nowMs + SECOND_MS - 1) / SECOND_MS);
     }
 
-    /** @return the encoded MQTT 5 properties that all subscribers get; not to be changed */
+    /** Returns the encoded MQTT 5 properties common to all subscribers, which must not be modified. */
     public byte[] properties() {
         return properties;
     }
 
-    /** @return what it takes in memory, about */
+    /** Returns the estimated heap size. */
     public int heldBytes() {
         return OBJECT_BYTES
                 + payload.length

@@ -17,7 +17,9 @@ public final class PublicationBatch {
     private List<Publication> messages = new ArrayList<>();
 
     /**
-     * @param bytesMax no message is added once the batch has this size; a compressed body counts decompressed
+     * Creates an empty batch.
+     *
+     * @param bytesMax the size at which the batch is full, counting bodies decompressed
      * @param isFirstGuaranteed whether the first message is added even beyond the budget, which ensures progress
      */
     public PublicationBatch(MemoryAccount memory, long bytesMax, boolean isFirstGuaranteed) {
@@ -26,12 +28,11 @@ public final class PublicationBatch {
         this.isFirstGuaranteed = isFirstGuaranteed;
     }
 
-    /** @return whether it has reached its maximum size */
     public boolean isFull() {
         return charge.bytes() >= bytesMax;
     }
 
-    /** @return whether the message fits and was added */
+    /** Adds the message if it fits, and returns whether it did. */
     public boolean add(Publication message) {
         if (isFirstGuaranteed && messages.isEmpty()) {
             charge.add(message.heldBytes());
@@ -41,12 +42,11 @@ public final class PublicationBatch {
         return messages.add(message);
     }
 
-    /** @return the messages in the order they were added */
     public List<Publication> messages() {
         return messages;
     }
 
-    /** Releases the memory and empties the batch. A list that was returned earlier is left as it is. */
+    /** Releases the memory and empties the batch. Lists returned earlier are unaffected. */
     public void release() {
         charge.resize(0);
         messages = new ArrayList<>();

@@ -20,9 +20,12 @@ import java.util.Map;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** A message that a client publishes, as the broker wants it. Messages of one MQTT topic go to one queue, so that they stay in order. */
+/**
+ * Adapts a PUBLISH to the broker's {@link Draft}. All messages of one MQTT topic go to the same queue, which preserves
+ * their order.
+ */
 public final class PublicationDraft implements Draft {
-    /** Enough for consumers of other protocols to share the work, and not too much where each device has a topic. */
+    /** Enough for consumers of other protocols to share the load, yet cheap if every device has its own topic. */
     private static final int QUEUES_OF_NEW_TOPIC = 4;
 
     private static final TopicConfig RETAINED = new TopicConfig(
@@ -43,22 +46,23 @@ public final class PublicationDraft implements Draft {
     private final UnsafeBuffer body = new UnsafeBuffer(0, 0);
 
     /**
-     * What somebody publishes.
+     * The content of a PUBLISH.
      *
-     * @param topic as MQTT names it; has no {@link TopicName#problem}
-     * @param payload not changed any more
+     * @param topic the MQTT topic name, validated with {@link TopicName#problem}
+     * @param payload must not be modified afterwards
      * @param qos 0 to 2
-     * @param isRetained whether it is kept for those who come later
-     * @param properties of MQTT 5
+     * @param isRetained the RETAIN flag
+     * @param properties the MQTT 5 properties
      */
-    @SuppressWarnings("ArrayRecordComponent") // never compared
+    @SuppressWarnings("ArrayRecordComponent") // Instances are never compared.
     public record Content(String topic, byte[] payload, int qos, boolean isRetained, MqttProperties properties) {}
 
     /**
-     * @param catalog has the topics
-     * @param clientId who publishes
-     * @param nowMs when
-     * @param bundle what is stored in one step with it; null for nothing
+     * Creates the request.
+     *
+     * @param clientId the publisher
+     * @param nowMs the publish time
+     * @param bundle changes to store atomically with the message; null for none
      */
     public PublicationDraft(Catalog catalog, Content content, String clientId, long nowMs, @Nullable Bundle bundle) {
         this.catalog = catalog;
@@ -85,7 +89,7 @@ public final class PublicationDraft implements Draft {
         }
     }
 
-    /** Has the newest message of its topic kept for those who come later, in one step with itself. @return knows where it lies then */
+    /** Adds a retained copy of the message to the batch. The result holds its position once the batch is stored. */
     public EncodedMessage keepIn(Bundle kept) {
         Map<String, String> named = new LinkedHashMap<>(properties);
         named.put(KeptProperties.TOPIC, name);
@@ -125,7 +129,7 @@ public final class PublicationDraft implements Draft {
     public void next(MessageFields message) {
         Topic topic = catalog.topic(place.topic());
         if (topic != null && topic.isCompacted()) {
-            properties.put(PropertyNames.KEYS, name); // the newest message of each MQTT topic is kept
+            properties.put(PropertyNames.KEYS, name); // Compaction then keeps the latest message of each MQTT topic.
         }
         body.wrap(payload);
         message.bornTimestamp(nowMs).body(body, 0, payload.length).properties(MessageProperties.format(properties));

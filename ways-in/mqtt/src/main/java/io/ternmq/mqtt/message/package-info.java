@@ -1,6 +1,6 @@
 /**
- * A message as MQTT has it, and as the log keeps it: what only MQTT knows of it is in properties that begin with {@code MQTT_}. Start at {@link
- * io.ternmq.mqtt.message.Publication}.
+ * Converts between MQTT application messages and log records. MQTT-specific fields are stored in properties prefixed
+ * with {@code MQTT_}. Start at {@link io.ternmq.mqtt.message.Publication}.
  */
 @NullMarked
 package io.ternmq.mqtt.message;

@@ -23,14 +23,14 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The queue of a session that outlives its connection, and how far the client has come in it. A message's packet id follows from its place in the queue:
- * so after a restart it is sent again under the same one, and a client that has it already knows it by that.
+ * A persistent session's queue and the client's progress in it. A message's packet id is derived from its offset, so a
+ * resend after a restart has the same id and the client can detect the duplicate.
  *
- * <p>What the client has received but not finished (QoS 2) is stored before it is told that it may forget the packet id. What it has done otherwise is
- * noted a moment later; after a crash it may get that much again, as QoS 1 allows.
+ * <p>A QoS 2 receipt (PUBREC) is persisted before PUBREL is sent. Other acknowledgements are persisted asynchronously,
+ * so a crash may cause redeliveries, as QoS 1 allows.
  */
 final class Backlog implements Gathering<RecordSink, ReadEnd> {
-    /** Packet ids up to this one belong to queues, those above it to messages that are in memory only. */
+    /** Packet ids up to this value are for queued messages, higher ones for in-memory messages. */
     static final int PACKET_IDS = 32_767;
 
     private static final int READ_COUNT_MAX = 128;
@@ -38,7 +38,7 @@ final class Backlog implements Gathering<RecordSink, ReadEnd> {
     private static final int AHEAD_COUNT_MAX = 512;
     private static final int READ_COUNT_WHILE_TIGHT = 4;
 
-    /** Offsets acknowledged out of order that a session may have while the memory budget is used up. */
+    /** The out-of-order acknowledgements that a session may track while the memory budget is exhausted. */
     private static final int TRACKED_MAX_WHILE_FULL = 32;
 
     static final long TRY_AGAIN_MS = 500;
@@ -47,13 +47,13 @@ final class Backlog implements Gathering<RecordSink, ReadEnd> {
     private final String clientId;
     private final String topic;
 
-    /** Null while the client is offline, and so is {@link #ahead}: there may be very many such sessions. */
+    /** Null while the client is offline, like {@link #ahead}, because there may be very many offline sessions. */
     private @Nullable Outbox outbox;
 
     private @Nullable Queue<Delivery> ahead;
     private List<Delivery> gathered = List.of();
     private Flight flight;
-    /** Up to here notes are in {@link #ahead}, or were. */
+    /** The offset up to which references have been read into {@link #ahead}. */
     private long readTo;
 
     private long readingFrom;
@@ -67,12 +67,14 @@ final class Backlog implements Gathering<RecordSink, ReadEnd> {
     private boolean isStoring;
     private boolean isOver;
 
-    /** What the client has received, which is not stored yet. */
+    /** Offsets of QoS 2 receipts that are not persisted yet. */
     private Set<Long> unstored = Set.of();
 
     /**
-     * @param topic that is the queue
-     * @param flight how far the client has come
+     * Creates the queue.
+     *
+     * @param topic the topic that stores the queue
+     * @param flight the client's progress
      * @param end the offset that the next message will get
      */
     Backlog(SessionContext context, String clientId, String topic, Flight flight, long end) {
@@ -94,7 +96,10 @@ final class Backlog implements Gathering<RecordSink, ReadEnd> {
         return (int) (offset % PACKET_IDS) + 1;
     }
 
-    /** The client connects. That is noted once, in place of each message that it is sent: after a crash it may have got any of them. */
+    /**
+     * Persists that the client is connecting, instead of recording each send. After a crash, any queued message counts
+     * as possibly sent.
+     */
     void connecting(Bundle bundle) {
         isSending = true;
         context.rows().putFlight(bundle, clientId, noted());
@@ -104,15 +109,15 @@ final class Backlog implements Gathering<RecordSink, ReadEnd> {
         return flight.sentTo(isSending ? Flight.ANY : sentTo);
     }
 
-    /** The client has connected: it gets again what it has not finished. */
+    /** Attaches a new connection, which gets all unacknowledged messages again. */
     void connected(Outbox newOutbox) {
         disconnected();
         outbox = newOutbox;
         isSending = true;
-        isChanged = true; // an earlier connection may have ended since this one was noted
+        isChanged = true; // An earlier connection may have ended since this one was persisted.
     }
 
-    /** Nothing is held in memory for a client that is away. */
+    /** Drops all read-ahead state, so that an offline client holds no memory. */
     void disconnected() {
         isChanged |= isSending;
         outbox = null;
@@ -122,7 +127,7 @@ final class Backlog implements Gathering<RecordSink, ReadEnd> {
         readTo = flight.low();
     }
 
-    /** A note was stored. */
+    /** Called once a message reference has been appended to the queue. */
     void stored(Delivery delivery) {
         end = delivery.offset() + 1;
         if (outbox != null && !isReading && readTo == delivery.offset() && ahead().size() < aheadCountMax()) {
@@ -134,7 +139,7 @@ final class Backlog implements Gathering<RecordSink, ReadEnd> {
         return context.memory().isTight() ? READ_COUNT_WHILE_TIGHT : AHEAD_COUNT_MAX;
     }
 
-    /** @return the next message to send; null when there is none, or none was read yet */
+    /** Returns the next message to send, or null if there is none or it has not been read yet. */
     @Nullable
     Delivery next() {
         Delivery next = ahead == null ? null : ahead.peek();
@@ -152,7 +157,7 @@ final class Backlog implements Gathering<RecordSink, ReadEnd> {
         return isIdFree && mayGrow ? next : null;
     }
 
-    /** @return the delivery after it; null when there is none */
+    /** Removes the first delivery and returns the new first one, or null. */
     private @Nullable Delivery removeFirst() {
         Queue<Delivery> queue = Objects.requireNonNull(ahead);
         aheadBytes -= queue.remove().heapBytes();
@@ -160,7 +165,7 @@ final class Backlog implements Gathering<RecordSink, ReadEnd> {
         return queue.peek();
     }
 
-    /** The next one is taken. @return whether the client may have it already */
+    /** Removes the next delivery for sending. Returns whether it may be a duplicate. */
     boolean take(Delivery next) {
         Delivery unused = removeFirst();
         boolean isRepeated = next.offset() < sentTo;
@@ -178,12 +183,12 @@ final class Backlog implements Gathering<RecordSink, ReadEnd> {
         return aheadBytes;
     }
 
-    /** @return the heap estimate of what it tracks beyond an idle session */
+    /** Returns the estimated heap use beyond that of an idle session. */
     long flightBytes() {
         return flight.heapBytes();
     }
 
-    /** The message at that place no longer exists. One that the client has received still needs its PUBREL. */
+    /** Skips a deleted message, unless the client has received it and still needs its PUBREL. */
     void gone(long place) {
         for (Delivery delivery : ahead()) {
             if (delivery.place() == place && !flight.isReceived(delivery.offset())) {
@@ -196,7 +201,7 @@ final class Backlog implements Gathering<RecordSink, ReadEnd> {
         return flight.isReceived(offset);
     }
 
-    /** The client has received a message (QoS 2) and will not get it again. Notifies the outbox once that is stored. */
+    /** Records a PUBREC, so the message is not resent. Notifies the outbox once that is persisted. */
     void received(long offset) {
         if (unstored.contains(offset)) {
             return;
@@ -224,13 +229,13 @@ final class Backlog implements Gathering<RecordSink, ReadEnd> {
         }
     }
 
-    /** The client has finished with a message. */
+    /** Marks a message as acknowledged. */
     void done(long offset) {
         flight = flight.done(offset);
         isChanged = true;
     }
 
-    /** Notes how far the client has come, if that has changed. */
+    /** Persists the client's progress if it has changed. */
     void store() {
         if (!isChanged || isStoring || isOver) {
             return;
@@ -274,7 +279,6 @@ final class Backlog implements Gathering<RecordSink, ReadEnd> {
         });
     }
 
-    /** The session has ended. */
     void end() {
         isOver = true;
     }
@@ -328,10 +332,10 @@ final class Backlog implements Gathering<RecordSink, ReadEnd> {
         isReading = false;
         List<Delivery> found = gathered;
         gathered = List.of();
-        if (outbox != null && readingFrom == readTo) { // else the client has connected again meanwhile
+        if (outbox != null && readingFrom == readTo) { // Otherwise the client reconnected in the meantime.
             found.forEach(this::add);
             if (read.kind() == ReadEnd.Kind.OUT_OF_RANGE) {
-                flight = flight.goOnAt(read.nextOffset()); // retention has taken what was before
+                flight = flight.goOnAt(read.nextOffset()); // Retention deleted the earlier entries.
             }
             passOver(read.nextOffset());
         }
@@ -346,7 +350,7 @@ final class Backlog implements Gathering<RecordSink, ReadEnd> {
         readTo = found.offset() + 1;
     }
 
-    /** What cannot be read any more would otherwise be waited for. */
+    /** Marks unreadable offsets as acknowledged, so that they do not block progress. */
     private void passOver(long nextOffset) {
         for (; readTo < nextOffset; readTo++) {
             done(readTo);

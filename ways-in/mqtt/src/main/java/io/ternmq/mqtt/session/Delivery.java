@@ -5,17 +5,15 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A reference to a message on its way to one subscriber; the body is in the cache or in the log. In
- * a persistent session's queue it is stored as:
- *
+ * A reference to a message being delivered to one subscriber. The payload is in the cache or the log. Format in a
+ * persistent session's queue, with sizes in bytes:
  * <pre>
- *   place of the message 8 | quality of service and flags 1 | topic id 4 | subscription identifiers 4 each
+ *   message location 8 | QoS and flags 1 | topic id 4 | subscription identifiers 4 each
  * </pre>
- *
- * Earlier versions stored no topic id; a flag says whether there is one.
+ * Earlier versions stored no topic id; a flag marks its presence.
  */
 public final class Delivery {
-    /** It is not in a session's queue. */
+    /** The offset of a delivery that is not in a session's queue. */
     static final long NO_OFFSET = -1;
 
     /** The heap estimate of a queued or unacknowledged delivery, without subscription identifiers. */
@@ -41,10 +39,14 @@ public final class Delivery {
     interface Lease {
         String group();
 
-        /** @param isDone false to return the message to the group */
+        /**
+         * Ends the lease.
+         *
+         * @param isDone true to acknowledge the message, false to return it to the group
+         */
         void settle(boolean isDone);
 
-        /** Returns the message to the group as a failed attempt, so that it ends as a dead letter if all attempts fail. */
+        /** Returns the message to the group as a failed attempt, so that it is dead-lettered if all attempts fail. */
         void fail();
     }
 
@@ -58,34 +60,36 @@ public final class Delivery {
     }
 
     /**
+     * Creates a delivery.
+     *
      * @param topicId see {@link TopicIds}
      * @param qos 0 to 2
      * @param retained the RETAIN flag that the client sees
-     * @param identifiers of the matching subscriptions; not changed any more
+     * @param identifiers the matching subscriptions' identifiers; must not be modified afterwards
      */
     static Delivery of(long place, int topicId, int qos, boolean retained, int... identifiers) {
         return new Delivery(place, topicId, qos, retained, identifiers, NO_OFFSET);
     }
 
-    /** @return a retained message for a new subscription */
+    /** Creates the delivery of a retained message for a new subscription. */
     static Delivery ofRetained(Retained.Entry entry, SessionRows.Options options) {
         return of(entry.position(), entry.topicId(), options.qos(), true, identifiers(options));
     }
 
-    /** @return a placeholder that keeps the turn of retained messages in an outbox, and is never sent itself */
+    /** Creates a placeholder that holds the position of retained messages in an outbox and is never sent. */
     static Delivery placeholder(RetainedMatches matches) {
         Delivery placeholder = of(NO_PLACE, 0, matches.qos(), true);
         placeholder.matches = matches;
         return placeholder;
     }
 
-    /** @return what a {@link #placeholder} stands for; null for other deliveries */
+    /** Returns the matches of a {@link #placeholder}, or null for other deliveries. */
     @Nullable
     RetainedMatches matches() {
         return matches;
     }
 
-    /** @return a message for one member of a shared subscription */
+    /** Creates a delivery for one member of a shared subscription. */
     static Delivery ofShared(Publication message, int topicId, SessionRows.Options options, Lease lease) {
         Delivery shared = of(
                 message.place(),
@@ -101,7 +105,7 @@ public final class Delivery {
         return options.identifier() == 0 ? NO_IDENTIFIERS : new int[] {options.identifier()};
     }
 
-    /** @return the group of its shared subscription; null for other deliveries, and once it is settled */
+    /** Returns the shared subscription's group, or null if the delivery is not shared or already settled. */
     @Nullable
     String group() {
         return lease == null ? null : lease.group();
@@ -125,7 +129,7 @@ public final class Delivery {
         }
     }
 
-    /** @return the same, which is now in the session's queue */
+    /** Returns a copy with its offset in the session's queue. */
     Delivery at(long newOffset) {
         return new Delivery(place, topicId, qos, retained, identifiers, newOffset);
     }
@@ -153,32 +157,30 @@ public final class Delivery {
         return new Delivery(place, topicId, flags & QOS_BITS, (flags & RETAINED) != 0, identifiers, offset);
     }
 
-    /** @return where the message is stored, see {@link io.ternmq.mqtt.message.Place} */
+    /** Returns the message's location, encoded by {@link io.ternmq.mqtt.message.Place}. */
     long place() {
         return place;
     }
 
-    /** @return see {@link TopicIds} */
     int topicId() {
         return topicId;
     }
 
-    /** @return 0 to 2; the message is sent with the lower of this and its own */
+    /** Returns the maximum QoS. The message is sent with the lower of this and its publish QoS. */
     public int qos() {
         return qos;
     }
 
-    /** @return the RETAIN flag that the client sees */
     public boolean isRetained() {
         return retained;
     }
 
-    /** @return the identifiers of the matching subscriptions that have one; not to be changed */
+    /** Returns the matching subscriptions' identifiers, which must not be modified. */
     public int[] identifiers() {
         return identifiers;
     }
 
-    /** @return its offset in the session's queue; {@link #NO_OFFSET} when it is in memory only */
+    /** Returns the offset in the session's queue, or {@link #NO_OFFSET} for an in-memory delivery. */
     long offset() {
         return offset;
     }
@@ -187,7 +189,7 @@ public final class Delivery {
         return HEAP_BYTES + Integer.BYTES * identifiers.length + (matches == null ? 0 : matches.heapBytes());
     }
 
-    /** @return since when it has been queued or, once sent, unacknowledged, in milliseconds since 1970 */
+    /** Returns when it was queued or, once sent, when it was sent, in epoch milliseconds. */
     long sinceMs() {
         return sinceMs;
     }

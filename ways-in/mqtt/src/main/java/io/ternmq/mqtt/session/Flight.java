@@ -6,15 +6,16 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * How far a client has come in the queue of its session. As a row of settings: {@code low sentTo done,done,… received,received,…}
+ * A client's progress in its session queue. Stored as the settings value
+ * {@code low sentTo done,done,… received,received,…}.
  *
- * @param low the client has finished with all messages before this one
- * @param sentTo it may have got all before this one; {@link #ANY} while it is connected
- * @param done those from {@code low} on that it has finished with
- * @param received those that it has (QoS 2), and has to say once more that it is done with
+ * @param low all messages before this offset are acknowledged
+ * @param sentTo messages before this offset may have been sent; {@link #ANY} while the client is connected
+ * @param done the acknowledged offsets from {@code low} on
+ * @param received the QoS 2 offsets with a PUBREC but no PUBCOMP yet
  */
 record Flight(long low, long sentTo, SortedSet<Long> done, SortedSet<Long> received) {
-    /** The client may have got all that there were. */
+    /** Means that any queued message may have been sent. */
     static final long ANY = Long.MAX_VALUE;
 
     private static final int FIELDS = 4;
@@ -23,7 +24,7 @@ record Flight(long low, long sentTo, SortedSet<Long> done, SortedSet<Long> recei
     /** Shared by all idle sessions; a set is created when the first offset is added. */
     private static final SortedSet<Long> NONE = Collections.emptySortedSet();
 
-    /** @return that of a session that begins; its own, since it is changed in place */
+    /** Returns the state of a new session. Each session needs its own, because the sets are mutated. */
     static Flight begin() {
         return new Flight(0, 0, NONE, NONE);
     }
@@ -52,7 +53,7 @@ record Flight(long low, long sentTo, SortedSet<Long> done, SortedSet<Long> recei
         return own;
     }
 
-    /** @return how many offsets it tracks one by one */
+    /** Returns the number of individually tracked offsets. */
     int size() {
         return done.size() + received.size();
     }
@@ -77,7 +78,7 @@ record Flight(long low, long sentTo, SortedSet<Long> done, SortedSet<Long> recei
         return received.contains(offset);
     }
 
-    /** The sets are this session's own, and changed in place: there may be thousands in them. */
+    /** Mutates the sets in place, because they may hold thousands of offsets. */
     Flight received(long offset) {
         return isDone(offset) ? this : new Flight(low, sentTo, done, with(received, offset));
     }
@@ -104,7 +105,7 @@ record Flight(long low, long sentTo, SortedSet<Long> done, SortedSet<Long> recei
         return new Flight(low, offset, done, received);
     }
 
-    /** What lies before is given up. */
+    /** Advances to the offset, discarding everything before it. */
     Flight goOnAt(long offset) {
         if (offset <= low) {
             return this;

@@ -6,9 +6,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Nobody waits for the answer; what was not stored is found and done after the next start.
+ * A fire-and-forget callback that logs failures. A lost change is redone after the next start.
  *
- * @param what it is about
+ * @param what describes the change, for the log
  */
 record Later<T>(String what) implements Answer<T> {
     private static final Logger LOG = LoggerFactory.getLogger(Later.class);
@@ -18,11 +18,11 @@ record Later<T>(String what) implements Answer<T> {
 
     @Override
     public void refused(RefusedException why) {
-        LOG.warn("Could not store {}: {}", what, why.detail());
+        LOG.warn("Failed to store {}: {}", what, why.detail());
     }
 
     @Override
     public void unknown(String detail) {
-        LOG.warn("It is not known whether {} was stored: {}", what, detail);
+        LOG.warn("The outcome of storing {} is unknown: {}", what, detail);
     }
 }

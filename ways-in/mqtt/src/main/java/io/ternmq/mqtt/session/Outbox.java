@@ -14,11 +14,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a connected client has yet to get or acknowledge, from its session's queue and from memory. Every message to an
- * MQTT client passes {@link #send}, which authorizes it. It lives as long as the connection. Event loop only.
+ * The queued and unacknowledged messages of a connected client, from its session queue and from memory. Every message
+ * to an MQTT client passes {@link #send}, which authorizes it. Lives as long as the connection. Event loop only.
  */
 final class Outbox implements PublicationCache.Loader {
-    /** So many messages wait in memory for one client at most. */
+    /** Maximum in-memory messages queued per client. */
     static final int WAITING_MAX = 100_000;
 
     private static final int PACKET_ID_MAX = 65_535;
@@ -43,7 +43,7 @@ final class Outbox implements PublicationCache.Loader {
     private boolean isWanted;
     private boolean isClosed;
 
-    /** A message that the client has not finished with. */
+    /** A sent message that awaits acknowledgement. */
     private static final class Sent {
         private final Delivery delivery;
         private boolean isReceived;
@@ -55,19 +55,21 @@ final class Outbox implements PublicationCache.Loader {
     }
 
     private enum Outcome {
-        /** The client has to acknowledge it. */
+        /** Sent and awaiting acknowledgement. */
         IN_FLIGHT,
-        /** It was sent with QoS 0, has expired, or belongs to a deleted topic. */
+        /** Sent with QoS 0, expired, or from a deleted topic. */
         FINISHED,
-        /** It exceeds the client's Maximum Packet Size. */
+        /** Exceeds the client's Maximum Packet Size. */
         TOO_LARGE,
-        /** The client has no right to it. */
+        /** The client is not authorized to receive it. */
         DENIED
     }
 
     /**
-     * @param inFlightMax the client's receive maximum
-     * @param backlog the queue of the session; null unless the session is persistent
+     * Creates the outbox.
+     *
+     * @param inFlightMax the client's Receive Maximum
+     * @param backlog the session's queue; null unless the session is persistent
      */
     Outbox(SessionContext context, Peer peer, int inFlightMax, @Nullable Backlog backlog) {
         this.context = context;
@@ -80,7 +82,7 @@ final class Outbox implements PublicationCache.Loader {
         return peer;
     }
 
-    /** The connection has ended: shared messages go back to their groups. */
+    /** Closes the outbox and returns shared subscription messages to their groups. */
     void close() {
         isClosed = true;
         context.cache().cancel(this);
@@ -92,7 +94,7 @@ final class Outbox implements PublicationCache.Loader {
         unfinished.forEach(delivery -> delivery.settle(false));
     }
 
-    /** Adds a message that is not in the session's queue. @return false when too many wait */
+    /** Queues an in-memory message. Returns false if the queue is full. */
     boolean add(Delivery delivery, long nowMs) {
         if (waiting.size() >= WAITING_MAX) {
             return false;
@@ -105,7 +107,9 @@ final class Outbox implements PublicationCache.Loader {
         return true;
     }
 
-    /** Sends as much as the client accepts. Re-entrant: a read may end at once and ask for the same. */
+    /**
+     * Sends as much as the client accepts. Reentrant, because a read may complete synchronously and call this again.
+     */
     void pump() {
         isWanted = true;
         if (isClosed || isPumping) {
@@ -117,7 +121,7 @@ final class Outbox implements PublicationCache.Loader {
                 isWanted = false;
                 boolean hasSent = sendWaiting();
                 if ((backlog != null && peer.isReady() && sendQueued(backlog))
-                        || hasSent) { // in turn, so that neither starves
+                        || hasSent) { // Alternate between both queues, so that neither starves.
                     isWanted = true;
                 }
             }
@@ -134,7 +138,7 @@ final class Outbox implements PublicationCache.Loader {
                 && (sent.size() < IN_FLIGHT_MAX_WHILE_TIGHT || !context.memory().isTight());
     }
 
-    /** Turns a portion of the retained matches at the head of the queue into deliveries. */
+    /** Expands some of the retained matches at the head of the queue into deliveries. */
     private void expandRetained() {
         Delivery first = waiting.peek();
         RetainedMatches matches = first == null ? null : first.matches();
@@ -143,7 +147,7 @@ final class Outbox implements PublicationCache.Loader {
         }
         Delivery[] portion = matches.take(LOADED_AT_ONCE);
         long nowMs = context.access().nowMs();
-        first.sinceMs(nowMs); // a subscriber that makes progress does not lag
+        first.sinceMs(nowMs); // A subscriber that makes progress does not count as lagging.
         if (matches.isEmpty()) {
             deliveryBytes -= waiting.remove().heapBytes();
         }
@@ -155,7 +159,7 @@ final class Outbox implements PublicationCache.Loader {
         largestCount = Math.max(largestCount, waiting.size());
     }
 
-    /** @return whether there may be more */
+    /** Sends the next in-memory message. Returns whether there may be more. */
     private boolean sendWaiting() {
         expandRetained();
         Delivery next = waiting.peek();
@@ -174,7 +178,7 @@ final class Outbox implements PublicationCache.Loader {
         return true;
     }
 
-    /** @return whether there may be more */
+    /** Sends the next message of the session queue. Returns whether there may be more. */
     private boolean sendQueued(Backlog queue) {
         Delivery next = !isClosed && hasRoom() ? queue.next() : null;
         if (next == null) {
@@ -199,7 +203,10 @@ final class Outbox implements PublicationCache.Loader {
         return true;
     }
 
-    /** The one way out: live, retained, queued, resent, shared and will messages are authorized by today's rights. */
+    /**
+     * The single delivery point. Live, retained, queued, resent, shared and will messages are all checked against
+     * current permissions.
+     */
     private Outcome send(Delivery delivery, Publication message, int packetId, boolean isRepeated) {
         if (context.topicIds().isDeleted(message.queueTopic(), delivery.topicId(), delivery.place())) {
             return Outcome.FINISHED;
@@ -242,7 +249,7 @@ final class Outbox implements PublicationCache.Loader {
         return packetId == PACKET_ID_MAX ? Backlog.PACKET_IDS + 1 : packetId + 1;
     }
 
-    /** @return the message; null when it is being loaded, after which {@link #pump} runs again */
+    /** Returns the message, or null while it is being loaded; {@link #pump} then runs again. */
     private @Nullable Publication find(Delivery delivery) {
         Publication message = context.cache().get(delivery.place());
         if (message == null && !isLoading) {
@@ -268,7 +275,7 @@ final class Outbox implements PublicationCache.Loader {
                 .toArray();
     }
 
-    /** Retention has deleted it. */
+    /** Drops the deliveries of a message that retention has deleted. */
     @Override
     public void gone(long place) {
         if (isClosed) {
@@ -294,7 +301,7 @@ final class Outbox implements PublicationCache.Loader {
         pump();
     }
 
-    /** The client has finished with a message (QoS 1), or rejects it. */
+    /** Handles a PUBACK, or a PUBREC with an error code. */
     void acknowledged(int packetId) {
         Sent known = sent.remove(packetId);
         if (known != null) {
@@ -307,7 +314,7 @@ final class Outbox implements PublicationCache.Loader {
         pump();
     }
 
-    /** The client has received a message (QoS 2). @return whether one with that packet id is in flight */
+    /** Handles a PUBREC. Returns whether the packet id is in flight. */
     boolean received(int packetId) {
         Sent known = sent.get(packetId);
         if (known == null) {
@@ -323,8 +330,8 @@ final class Outbox implements PublicationCache.Loader {
     }
 
     /**
-     * The receipt of a QoS 2 message is stored, perhaps by an earlier connection. PUBREL waits for that: after a crash
-     * the client would take a resent message for a new one.
+     * Sends PUBREL once the QoS 2 receipt is persisted, possibly by an earlier connection. If it were sent earlier,
+     * the client would treat a message resent after a crash as new.
      */
     void receiptStored(long offset) {
         int packetId = Backlog.packetId(offset);
@@ -334,7 +341,7 @@ final class Outbox implements PublicationCache.Loader {
         }
     }
 
-    /** The client has finished with a message that it had received (QoS 2). */
+    /** Handles a PUBCOMP. */
     void completed(int packetId) {
         Sent known = sent.get(packetId);
         if (known != null && known.isReceived) {
@@ -342,7 +349,6 @@ final class Outbox implements PublicationCache.Loader {
         }
     }
 
-    /** @return the bytes charged for this client's deliveries */
     long chargedBytes() {
         return chargedBytes;
     }

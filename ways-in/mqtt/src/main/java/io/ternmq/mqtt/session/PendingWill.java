@@ -1,10 +1,10 @@
 package io.ternmq.mqtt.session;
 
-/** The will of a client that has disconnected, until its delay is over. Each method may be called more than once. */
+/** The Will Message of a disconnected client, during its delay. All methods are idempotent. */
 public interface PendingWill {
-    /** Publishes it now, because the session has ended; does nothing once it is published or discarded. */
+    /** Publishes the will now because the session has ended. Does nothing if it was already published or discarded. */
     void publish();
 
-    /** Drops it, because the client has resumed its session. */
+    /** Discards the will because the client has resumed its session. */
     void discard();
 }

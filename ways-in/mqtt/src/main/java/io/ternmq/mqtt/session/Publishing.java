@@ -18,18 +18,17 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Takes in what clients publish. In MQTT's event loop. */
+/** Stores the messages that clients publish. Confined to the MQTT event loop. */
 public final class Publishing {
     private static final Logger LOG = LoggerFactory.getLogger(Publishing.class);
 
-    /** Unreleased QoS 2 packet ids that a session may have while the memory budget is used up. */
+    /** The unreleased QoS 2 packet ids that a session may have while the memory budget is exhausted. */
     private static final int UNRELEASED_MAX_WHILE_FULL = 32;
 
     private final Access access;
     private final Sessions sessions;
     private final RateLimitedLog complaints;
 
-    /** @param sessions of the clients that publish */
     public Publishing(Access access, Sessions sessions) {
         this.access = access;
         this.sessions = sessions;
@@ -37,19 +36,19 @@ public final class Publishing {
     }
 
     /**
-     * Stores a message, with QoS 2 once only: the client sends it again until it has heard of that, perhaps by another connection. What has to be there
-     * with it is stored in the same step: that its packet id was used (QoS 2), and that it is the one to be kept for those who come later.
+     * Stores a message. QoS 2 messages are deduplicated, because the client resends them until acknowledged, possibly
+     * on another connection. The QoS 2 packet id and any retained copy are stored atomically with the message.
      *
-     * @param from who publishes
-     * @param session of its client
-     * @param packetId of a message with QoS 2; 0 for others
+     * @param from the publisher
+     * @param session the publisher's session
+     * @param packetId the packet id for QoS 2; 0 otherwise
      */
     public void publish(
             Client from, Session session, PublicationDraft.Content content, int packetId, Answer<Boolean> answer) {
         if (packetId == 0) {
             store(from, session, content, packetId, answer);
         } else if (session.received().contains(packetId)) {
-            answer.done(true); // the client has not heard of it
+            answer.done(true); // A duplicate: the client missed the PUBREC.
         } else {
             Answer<Boolean> all = session.storing().begin(packetId, answer);
             if (all != null) {
@@ -68,7 +67,8 @@ public final class Publishing {
         if (obstacle == null) {
             store(from, session, content, packetId, content.isRetained(), new Reserved<>(reserved, answer));
         } else if (content.qos() == 0 || from == access.own()) {
-            // The publisher of a will or a QoS 0 message cannot be told, so it at least reaches today's subscribers.
+            // A rejection of a will or a QoS 0 message cannot be reported, so at least deliver it to current
+            // subscribers.
             complaints.warn(
                     "not retained",
                     "Delivered a message of the MQTT client '" + session.clientId() + "' without retaining it: "
@@ -125,9 +125,8 @@ public final class Publishing {
     }
 
     /**
-     * An empty message replaces the previous one in the log too, which would otherwise be kept forever.
-     *
-     * @return to be run once the bundle is stored
+     * Adds the retained copy and returns the action to run once the batch is stored. An empty message is written too,
+     * or compaction would keep the previous one forever.
      */
     private Runnable retain(PublicationDraft draft, PublicationDraft.Content content, Bundle bundle) {
         String topic = content.topic();
@@ -151,7 +150,8 @@ public final class Publishing {
     }
 
     /**
-     * The client may forget a packet id (QoS 2): answered once the server has, too. Its next connection is stored later than that, and finds it done.
+     * Releases a QoS 2 packet id, and completes once that is persisted. A later connection is stored after this, so it
+     * sees the release.
      */
     public void release(Session session, int packetId, Answer<Boolean> answer) {
         Backlog backlog = session.backlog();

@@ -5,11 +5,11 @@ import io.ternmq.broker.memory.Charge;
 import io.ternmq.broker.request.Answer;
 
 /**
- * Releases a reservation in the memory budget once its request is answered. It bridges the time until the shard has
- * stored, and charged, what the request adds.
+ * Releases a memory reservation when its request completes. The reservation covers the time until the shard has stored
+ * and charged the new data.
  *
  * @param charge the reservation
- * @param answer gets the outcome
+ * @param answer receives the outcome
  */
 record Reserved<T>(Charge charge, Answer<T> answer) implements Answer<T> {
     @Override

@@ -16,7 +16,11 @@ final class Retained {
     private final Map<String, Entry> entries = new HashMap<>();
     private final Charge charge;
 
-    /** @param topicId see {@link TopicIds} */
+    /**
+     * The location of a retained message.
+     *
+     * @param topicId see {@link TopicIds}
+     */
     record Entry(long position, int topicId) {
         static Entry parse(String text) {
             int blank = text.indexOf(' ');
@@ -34,7 +38,6 @@ final class Retained {
         this.charge = memory.newCharge(MemoryUse.METADATA);
     }
 
-    /** @return what an entry for the topic is charged */
     static long heapBytes(String topic) {
         return ENTRY_BYTES + (long) Character.BYTES * topic.length();
     }
@@ -60,7 +63,7 @@ final class Retained {
         return entries.get(topic);
     }
 
-    /** @return a live view, by MQTT topic; not to be changed */
+    /** Returns a live view by MQTT topic, which must not be modified. */
     Iterable<Map.Entry<String, Entry>> entries() {
         return entries.entrySet();
     }
@@ -69,7 +72,7 @@ final class Retained {
         return entries.size();
     }
 
-    /** @return the topics with a retained message that the filter matches */
+    /** Returns the topics with a retained message that match the filter. */
     List<String> match(TopicFilter filter) {
         if (filter.isExact()) {
             return has(filter.toString()) ? List.of(filter.toString()) : List.of();

@@ -16,7 +16,9 @@ final class RetainedCleaner {
     private final SessionContext context;
     private final Retained retained;
 
-    /** Set on the shard thread too. True at first: a topic may have been deleted while MQTT was not running. */
+    /**
+     * Also set on the shard thread. Initially true, because a topic may have been deleted while MQTT was not running.
+     */
     private volatile boolean isDue = true;
 
     private boolean isStoring;
@@ -31,7 +33,7 @@ final class RetainedCleaner {
         });
     }
 
-    /** A retained message was stored; the deletion of its topic may have overtaken the response. */
+    /** Checks a newly stored retained message, because its topic's deletion may have overtaken the response. */
     void stored(String topic, Retained.Entry entry) {
         if (isDeleted(topic, entry)) {
             isDue = true;
@@ -42,7 +44,7 @@ final class RetainedCleaner {
         return context.topicIds().isDeleted(TopicName.of(topic).topic(), entry.topicId(), entry.position());
     }
 
-    /** To be called each second. */
+    /** Call once per second. */
     void sweep() {
         if (!isDue || isStoring) {
             return;

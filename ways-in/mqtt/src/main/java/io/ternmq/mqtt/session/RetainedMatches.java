@@ -3,9 +3,9 @@ package io.ternmq.mqtt.session;
 import java.util.List;
 import java.util.Objects;
 
-/** The retained messages that one subscription has yet to get, in a compact form. Event loop only. */
+/** The retained messages still to be delivered to one subscription, in a compact form. Event loop only. */
 final class RetainedMatches {
-    /** What one match takes on the heap. */
+    /** The heap size of one match. */
     static final int MATCH_BYTES = Long.BYTES + Integer.BYTES;
 
     private final SessionRows.Options options;
@@ -13,7 +13,11 @@ final class RetainedMatches {
     private final int[] topicIds;
     private int next;
 
-    /** @param topics each has a retained message now; what is published later reaches the subscription as usual */
+    /**
+     * Takes a snapshot of the matches.
+     *
+     * @param topics topics that currently have a retained message; later messages reach the subscription as usual
+     */
     RetainedMatches(Retained retained, List<String> topics, SessionRows.Options options) {
         this.options = options;
         this.positions = new long[topics.size()];
@@ -33,7 +37,7 @@ final class RetainedMatches {
         return next == positions.length;
     }
 
-    /** Removes up to that many. */
+    /** Removes and returns up to {@code countMax} deliveries. */
     Delivery[] take(int countMax) {
         Delivery[] portion = new Delivery[Math.min(countMax, positions.length - next)];
         for (int i = 0; i < portion.length; i++, next++) {
@@ -42,7 +46,7 @@ final class RetainedMatches {
         return portion;
     }
 
-    /** @return the same until it is discarded */
+    /** Returns the heap size, which stays constant as matches are removed. */
     int heapBytes() {
         return MATCH_BYTES * positions.length;
     }

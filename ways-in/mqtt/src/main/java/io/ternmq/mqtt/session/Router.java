@@ -19,14 +19,15 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * Finds out who gets a message. Clients that are connected and would lose their session with the connection get it at once; for the others it is noted in
- * the queues of their sessions first. Those notes are stored together with how far was read: after a crash each message is noted once.
+ * Routes messages to matching sessions. QoS 0 messages and those for non-persistent sessions are delivered directly;
+ * the others are first appended as references to the session queues. References are stored atomically with the read
+ * position, so a crash does not queue a message twice.
  */
 final class Router implements Arrivals {
-    /** After this much, in deliveries and bodies, clients are written to and read from before routing continues. */
+    /** After routing this many bytes of deliveries and payloads, the router yields to client I/O. */
     private static final long TURN_BYTES_MAX = 1024 * 1024;
 
-    /** What a note takes on the heap until it is stored. */
+    /** The heap size of a reference until it is stored. */
     private static final int NOTE_HEAP_BYTES = 512;
 
     private static final long NOTES_BYTES_MAX = 2 * 1024 * 1024;
@@ -45,7 +46,7 @@ final class Router implements Arrivals {
         this.subscriptions = subscriptions;
     }
 
-    /** What the filters of one session come to for one message. */
+    /** The combined options of one session's filters that match a message. */
     private static final class Match {
         private int qos;
         private boolean isRetainAsPublished;
@@ -69,7 +70,7 @@ final class Router implements Arrivals {
         }
     }
 
-    /** A message that is to be noted in a session's queue. */
+    /** A message reference to append to a session's queue. */
     private record Note(Session session, Delivery delivery, Publication message) {}
 
     @Override
@@ -152,14 +153,17 @@ final class Router implements Arrivals {
         return matches;
     }
 
-    /** Keeps queues free of what {@link Outbox} would not deliver, and of what was sent before a right was granted. */
+    /**
+     * Keeps out of the queues messages that {@link Outbox} would not deliver, and those sent before a permission was
+     * granted.
+     */
     private boolean isPermitted(Session session, String topic) {
         return session.principal().mayReceiveAlone(topic);
     }
 
     /**
-     * One message can have more notes than a command holds. Then they are stored in parts, and the offset with the last
-     * one; a crash in between queues that message twice for some sessions, and loses nothing.
+     * One message can have more references than fit in a command. They are then stored in parts, with the offset in
+     * the last one. A crash in between queues that message twice for some sessions but loses nothing.
      */
     private void store(Source from, Publication last, List<Note> all, int begin, Runnable next) {
         Bundle bundle = access.sending().bundle();
@@ -181,7 +185,7 @@ final class Router implements Arrivals {
                 for (int i = 0; i < notes.size(); i++) {
                     Note note = notes.get(i);
                     long offset = stored.get(i).queueOffset();
-                    if (offset >= 0) { // else the session has ended meanwhile
+                    if (offset >= 0) { // Otherwise the session ended in the meantime.
                         note.session.stored(note.delivery.at(offset));
                         touched.add(note.session);
                         cache(note);
@@ -202,7 +206,7 @@ final class Router implements Arrivals {
 
             @Override
             public void unknown(String detail) {
-                // the log has failed: the next start goes on from what it has
+                // The log has failed. The next start recovers from its contents.
             }
         });
     }

@@ -9,7 +9,10 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** The state of one client id. A persistent session that is offline holds as little as possible. Event loop only. */
+/**
+ * The session state of one client id. An offline persistent session holds as little memory as possible. Event loop
+ * only.
+ */
 public final class Session {
     private static final long SECOND_MS = 1_000;
     private static final int PACKET_ID_HEAP_BYTES = 56;
@@ -29,24 +32,25 @@ public final class Session {
     private int arriving;
 
     /**
+     * Creates the session.
+     *
      * @param owner the {@linkplain Principal#identity() identity} of its user; empty without a login
-     * @param expiryS for how many seconds it outlives its connection
-     * @param backlog its queue; null unless it is persistent
+     * @param expiryS the Session Expiry Interval in seconds
+     * @param backlog its queue; null unless the session is persistent
      */
     Session(SessionContext context, String clientId, String owner, long expiryS, @Nullable Backlog backlog) {
         this.context = context;
         this.clientId = clientId;
-        this.owner = owner.intern(); // a fleet of devices often shares one user
+        this.owner = owner.intern(); // A fleet of devices often shares one user.
         this.expiryS = expiryS;
         this.backlog = backlog;
     }
 
-    /** @return the client id */
     public String clientId() {
         return clientId;
     }
 
-    /** @return whether it is persistent: it outlives its connection and a restart of the server */
+    /** Returns whether the session survives disconnects and server restarts. */
     public boolean isKept() {
         return backlog != null;
     }
@@ -55,7 +59,9 @@ public final class Session {
         return owner;
     }
 
-    /** A session without an owner, or with a bare name from an earlier version, is bound to the user that resumes it. */
+    /**
+     * Binds the session to the user that resumes it, if it had no owner or only a bare name from an earlier version.
+     */
     void bindTo(Principal user) {
         if (!user.identity().isEmpty()) {
             owner = user.identity().intern();
@@ -72,17 +78,17 @@ public final class Session {
         return outbox == null ? null : outbox.peer();
     }
 
-    /** @return whether its client is connected by that connection */
+    /** Returns whether this is the session's current connection. */
     public boolean isOf(Peer connection) {
         return peer() == connection;
     }
 
-    /** Its client connects: until that is stored, the session does not end. */
+    /** Prevents the session from expiring while a CONNECT is being stored. */
     void arrives() {
         arriving++;
     }
 
-    /** The client is connected, or could not be. */
+    /** Called once the CONNECT has succeeded or failed. */
     void arrived() {
         arriving--;
     }
@@ -141,7 +147,7 @@ public final class Session {
         }
     }
 
-    /** The client wants it to be kept for so many seconds. */
+    /** Sets the Session Expiry Interval in seconds. */
     void expireAfter(long newExpiryS) {
         expiryS = newExpiryS;
     }
@@ -150,34 +156,35 @@ public final class Session {
         return outbox == null && arriving == 0 && nowMs >= endsMs;
     }
 
-    /** @return for how many seconds it outlives its connection */
     public long expiryS() {
         return expiryS;
     }
 
-    /** @return the connected client or, while it is offline, the owner; with today's rights */
+    /** Returns the connected client or, while it is offline, the owner, with current permissions. */
     Principal principal() {
         return outbox == null
                 ? context.access().broker().authorizer().restore(owner)
                 : outbox.peer().principal();
     }
 
-    /** @return its subscriptions, by filter */
+    /** Returns the subscriptions by filter. */
     Map<String, Subscriber> subscribers() {
         return subscribers;
     }
 
-    /** @return whether it has a subscription that is not shared */
+    /** Returns whether it has a non-shared subscription. */
     public boolean hasPlainSubscription() {
         return subscribers.values().stream().anyMatch(subscriber -> !subscriber.isShared());
     }
 
-    /** @return whether it has any subscription */
     public boolean hasSubscription() {
         return !subscribers.isEmpty();
     }
 
-    /** A connected client consumes from a shared subscription's group; while it is offline the other members get all. */
+    /**
+     * Joins a shared subscription's group while the client is connected. When it is offline, the other members get all
+     * messages.
+     */
     void share(Subscriber subscriber) {
         unshare(subscriber.options().filter());
         if (subscriber.isShared() && outbox != null) {
@@ -206,7 +213,7 @@ public final class Session {
         return new SessionRows.Row(rowExpiryS, owner, backlog == null ? "" : backlog.topic(), options);
     }
 
-    /** @return the packet ids of stored QoS 2 messages that the client has not released; not to be changed */
+    /** Returns the packet ids of stored QoS 2 messages that await PUBREL. The set must not be modified. */
     Set<Integer> received() {
         return received;
     }
@@ -216,19 +223,19 @@ public final class Session {
         received.add(packetId);
     }
 
-    /** @return whether the packet id was known */
+    /** Returns whether the packet id was present. */
     boolean removeReceived(int packetId) {
         boolean isKnown = !received.isEmpty() && received.remove(packetId);
         received = received.isEmpty() ? Set.of() : received;
         return isKnown;
     }
 
-    /** @return the heap estimate of the packet ids and offsets that it tracks one by one */
+    /** Returns the estimated heap size of the individually tracked packet ids and offsets. */
     long trackedBytes() {
         return (long) PACKET_ID_HEAP_BYTES * received.size() + (backlog == null ? 0 : backlog.flightBytes());
     }
 
-    /** @return the client's QoS 2 messages that are being stored */
+    /** Returns the client's QoS 2 messages that are being stored. */
     UnderWay storing() {
         if (storing == null) {
             storing = new UnderWay();
@@ -236,7 +243,7 @@ public final class Session {
         return storing;
     }
 
-    /** Queues a message that is not in the session's queue. */
+    /** Queues an in-memory delivery, bypassing the session's queue. */
     void deliver(Delivery delivery, long nowMs) {
         Outbox to = outbox;
         if (to == null) {
@@ -250,7 +257,7 @@ public final class Session {
         }
     }
 
-    /** A message is in the session's queue now. */
+    /** Called once a delivery has been appended to the session's queue. */
     void stored(Delivery delivery) {
         if (backlog != null) {
             backlog.stored(delivery);
@@ -264,7 +271,7 @@ public final class Session {
         }
     }
 
-    /** @return the bytes charged for its queued and unacknowledged deliveries */
+    /** Returns the bytes charged for queued and unacknowledged deliveries. */
     public long deliveryBytes() {
         return outbox == null ? 0 : outbox.chargedBytes();
     }
@@ -278,19 +285,19 @@ public final class Session {
         return outbox != null && outbox.shed(beforeMs);
     }
 
-    /** The client has finished with a message, or rejects it. */
+    /** Handles a PUBACK, or a PUBREC with an error code. */
     public void acknowledged(int packetId) {
         if (outbox != null) {
             outbox.acknowledged(packetId);
         }
     }
 
-    /** The client has received a message (QoS 2). @return false when there is none of that packet id */
+    /** Handles a PUBREC. Returns false if the packet id is not in flight. */
     public boolean received(int packetId) {
         return outbox != null && outbox.received(packetId);
     }
 
-    /** The client has finished with a message that it had received. */
+    /** Handles a PUBCOMP. */
     public void completed(int packetId) {
         if (outbox != null) {
             outbox.completed(packetId);

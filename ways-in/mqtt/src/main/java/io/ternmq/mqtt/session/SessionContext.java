@@ -7,14 +7,14 @@ import io.ternmq.mqtt.memory.DeliveryMemory;
 import io.ternmq.mqtt.memory.PublicationCache;
 
 /**
- * What all sessions share.
+ * The services shared by all sessions.
  *
- * @param access the broker
- * @param limits of each session
- * @param rows stores sessions
- * @param memory charges what is held for subscribers
- * @param cache has the bodies of messages being delivered
- * @param feeds bring shared subscriptions the messages of other shards
+ * @param access the broker context
+ * @param limits the session limits
+ * @param rows persists sessions
+ * @param memory accounts for the memory held for subscribers
+ * @param cache holds the messages being delivered
+ * @param feeds bridge peer shards to shared subscriptions
  * @param topicIds detects messages of deleted topics
  */
 record SessionContext(

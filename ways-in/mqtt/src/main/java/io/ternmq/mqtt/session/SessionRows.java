@@ -13,13 +13,13 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What of sessions is kept as settings, beside their queues:
+ * Persists session state, apart from the queues, as settings:
  * <pre>
- *   session/CLIENT        how long it is kept, who its user is, which topic is its queue, its subscriptions
- *   flight/CLIENT         how far the client has come in the queue
- *   received/ID/QUEUE     the client of the session with that queue has published a message with that packet id, and not released it (QoS 2)
- *   retained/TOPIC        the log position of the retained message, and the id of its topic
- *   legacy-topic-id       the highest topic id at the upgrade from a version that stored none, see {@link TopicIds}
+ *   session/CLIENT        expiry, owner, queue topic and subscriptions
+ *   flight/CLIENT         the client's progress in its queue
+ *   received/ID/QUEUE     an unreleased QoS 2 packet id published by the session with that queue
+ *   retained/TOPIC        the retained message's log position and topic id
+ *   legacy-topic-id       the highest topic id at the upgrade from a version without ids, see {@link TopicIds}
  * </pre>
  */
 final class SessionRows {
@@ -41,24 +41,24 @@ final class SessionRows {
     }
 
     /**
-     * A session as it is kept.
+     * A persisted session.
      *
-     * @param expiryS for how many seconds after its connection
-     * @param user the identity of its owner, or a bare name as earlier versions stored it; empty without a login
-     * @param queue the topic that its messages are noted in
+     * @param expiryS the Session Expiry Interval in seconds
+     * @param user the owner's identity, or a bare name from an earlier version; empty without a login
+     * @param queue the topic that holds its message references
      */
     record Row(long expiryS, String user, String queue, List<Options> subscriptions) {}
 
     /**
-     * A subscription as its client asked for it.
+     * A subscription and its MQTT options.
      *
-     * @param qos 0 to 2: better than that it does not get messages
-     * @param isNoLocal whether it does not get its own messages
-     * @param isRetainAsPublished whether it hears with each message whether that is kept
-     * @param identifier that comes with its messages; 0 for none
+     * @param qos the maximum QoS, 0 to 2
+     * @param isNoLocal the No Local option
+     * @param isRetainAsPublished the Retain As Published option
+     * @param identifier the Subscription Identifier; 0 for none
      */
     record Options(String filter, int qos, boolean isNoLocal, boolean isRetainAsPublished, int identifier) {
-        /** Of lines with blanks between the fields; a filter has no line breaks. */
+        /** Formats one line of space-separated fields. Filters cannot contain line breaks. */
         String text() {
             return "sub " + qos + " " + isNoLocal + " " + isRetainAsPublished + " " + identifier + " " + filter;
         }
@@ -74,12 +74,12 @@ final class SessionRows {
         }
     }
 
-    /** @return an upper bound of what the shard charges for that much more text in a row, or for a new row of it */
+    /** Returns an upper bound of the memory that the shard charges for this text, as a new row or added to one. */
     static long heapBytesMax(String text) {
         return ROW_HEAP_BYTES + (long) HEAP_BYTES_PER_STORED_BYTE * ByteBufUtil.utf8Bytes(text);
     }
 
-    /** Hands over all rows of a kind, by what follows the kind in their keys. */
+    /** Visits all rows with the given key prefix, passing the rest of the key and the value. */
     void forEach(String kind, BiConsumer<String, String> row) {
         catalog.settings().forEach((key, value) -> {
             if (key.namespace().equals(SettingKey.MQTT) && key.key().startsWith(kind)) {
@@ -118,7 +118,11 @@ final class SessionRows {
         return catalog.setting(key(FLIGHT + clientId));
     }
 
-    /** @param queue of the session: no other one ever has it, so that what is stored late for one that has ended harms nobody */
+    /**
+     * Records an unreleased packet id.
+     *
+     * @param queue the session's queue, whose name is never reused, so a late write for an ended session is harmless
+     */
     void putReceived(Bundle bundle, String queue, int packetId) {
         Bundle unused = bundle.put(key(RECEIVED + packetId + "/" + queue), "1");
     }
@@ -134,7 +138,11 @@ final class SessionRows {
         received.forEach(packetId -> removeReceived(bundle, queue, packetId));
     }
 
-    /** @param stored gets the entry when the bundle is applied, on the shard thread */
+    /**
+     * Records a retained message.
+     *
+     * @param stored receives the entry on the shard thread when the batch is applied
+     */
     void putRetained(Bundle bundle, String topic, EncodedMessage message, Consumer<Retained.Entry> stored) {
         Bundle unused =
                 bundle.putComputed(key(RETAINED + topic), TopicName.of(topic).topic(), home -> {
@@ -144,12 +152,15 @@ final class SessionRows {
                 });
     }
 
-    /** Adds changes that are skipped if another message was retained for the topic meanwhile. */
+    /** Adds changes that are skipped if the topic's retained message was replaced in the meantime. */
     void ifStillRetained(Bundle bundle, String topic, Retained.Entry entry, Bundle changes) {
         Bundle unused = bundle.ifUnchanged(key(RETAINED + topic), entry.text(), changes);
     }
 
-    /** @return the highest topic id that data without an id can belong to; added to the bundle if it is not stored yet */
+    /**
+     * Returns the highest topic id that data without an id can belong to, and adds it to the batch if it is not stored
+     * yet.
+     */
     int legacyTopicIdMax(Bundle bundle) {
         String stored = catalog.setting(key(LEGACY_TOPIC_ID));
         if (stored != null) {

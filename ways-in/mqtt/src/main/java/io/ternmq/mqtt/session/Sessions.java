@@ -20,20 +20,20 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** All sessions: those of connected clients, and those of clients that want to come back. In MQTT's event loop. */
+/** The registry of all MQTT sessions, connected and offline. Confined to the MQTT event loop. */
 public final class Sessions {
     private static final String QUEUE_PREFIX = "TERN_MQTT_SESSION_";
     private static final int HEX = 16;
 
-    /** Each is a command, and after a restart all sessions expire in the same second. */
+    /** Ending a session takes one command, and after a restart all sessions expire in the same second. */
     private static final int ENDED_PER_SWEEP_MAX = 1_000;
 
     private static final long WAIT_FOR_DRAIN_MS = 5;
 
-    /** A persistent session that is offline, without its subscriptions and stored rows. */
+    /** The heap estimate of an offline persistent session, excluding its subscriptions and stored rows. */
     private static final int SESSION_HEAP_BYTES = 500;
 
-    /** Its queue and its second row, which the shard charges once they are stored. */
+    /** The heap estimate of a session's queue and progress row, which the shard charges once they are stored. */
     private static final int QUEUE_HEAP_BYTES = 1_000;
 
     private final Access access;
@@ -51,7 +51,7 @@ public final class Sessions {
     private int keptCount;
     private long lastQueue;
 
-    /** Finds again what the log has of sessions. */
+    /** Recovers the persistent sessions and retained messages from the log. */
     public Sessions(Access access, SessionLimits limits) {
         this.access = access;
         this.limits = limits;
@@ -67,7 +67,7 @@ public final class Sessions {
                 new PublicationCache(access, memory, limits.memoryBytesMax()),
                 new SharedFeeds(access),
                 new TopicIds(access.broker().catalog(), rows.legacyTopicIdMax(upgrade)));
-        store(upgrade, new Later<>("the topic ids of earlier sessions"));
+        store(upgrade, new Later<>("the legacy topic id"));
         this.subscriptions = new Subscriptions(account);
         this.retained = new Retained(account);
         this.cleaner = new RetainedCleaner(context, retained);
@@ -100,7 +100,7 @@ public final class Sessions {
                 session.addReceived(packetId);
             }
         });
-        store(leftovers, new Later<>("what sessions have left"));
+        store(leftovers, new Later<>("the cleanup of orphaned packet ids"));
     }
 
     private void restore(String clientId, String text) {
@@ -129,7 +129,7 @@ public final class Sessions {
     private Session keep(String clientId, String user, long expiryS, String queue, Flight flight, long end) {
         Topic stored = access.broker().catalog().topic(queue);
         Backlog backlog = new Backlog(
-                context, clientId, stored == null ? queue : stored.name(), flight, end); // shares the string
+                context, clientId, stored == null ? queue : stored.name(), flight, end); // Reuses the catalog's name string to save memory.
         Session session = new Session(context, clientId, user, expiryS, backlog);
         sessions.put(clientId, session);
         keptCount++;
@@ -142,33 +142,32 @@ public final class Sessions {
     }
 
     /**
-     * A client that connects.
+     * The parameters of a CONNECT.
      *
-     * @param clientId what it calls itself
-     * @param user that has logged in
-     * @param isNew whether it wants nothing of an earlier session
-     * @param expiryS for how many seconds after this connection the session shall be kept; 0 not at all
-     * @param inFlightMax so many messages it wants to work on at once
-     * @param peer its connection
+     * @param clientId the client id
+     * @param user the authenticated user
+     * @param isNew the Clean Start flag
+     * @param expiryS the Session Expiry Interval in seconds; 0 for a non-persistent session
+     * @param inFlightMax the client's Receive Maximum
+     * @param peer the client's connection
      */
     public record Arrival(String clientId, Principal user, boolean isNew, long expiryS, int inFlightMax, Peer peer) {}
 
     /**
-     * A client is connected.
+     * The result of a CONNECT.
      *
-     * @param session its own
-     * @param wasThere whether there is something of an earlier connection
+     * @param session the client's session
+     * @param wasThere the Session Present flag
      */
     public record Connected(Session session, boolean wasThere) {}
 
-    /** @return for how many seconds a session is kept at most */
     public long expirySMax() {
         return limits.expirySMax();
     }
 
     /**
-     * Resumes the client's session, or begins one, and ends an earlier connection with the same client id. A client id is
-     * rejected while its session belongs to another user.
+     * Resumes or creates the client's session, and closes an earlier connection with the same client id. Rejects a
+     * client id whose session belongs to another user.
      */
     public void connect(Arrival arrival, Answer<Connected> answer) {
         Session known = sessions.get(arrival.clientId());
@@ -193,7 +192,7 @@ public final class Sessions {
         }
         if (before != null) {
             before.end(Peer.End.TAKEN_OVER);
-            known = sessions.get(arrival.clientId()); // it may have ended with its connection
+            known = sessions.get(arrival.clientId()); // The session may have ended with its connection.
         }
         Bundle bundle = access.sending().bundle();
         boolean replacesKept = known != null && known.isKept();
@@ -241,7 +240,7 @@ public final class Sessions {
                 found.arrived();
                 if (!wasThere && has(found) && found.peer() == null) {
                     endNow(found);
-                } // its queue was not created
+                } // The session's queue was not created.
                 answer.refused(why);
             }
 
@@ -253,7 +252,7 @@ public final class Sessions {
         }));
     }
 
-    /** Without a login on either side there is no user to bind to. */
+    /** Ownership is not enforced if either side has no login. */
     private static boolean isOwner(Principal user, Session session) {
         return session.owner().isEmpty() || user.identity().isEmpty() || user.hasIdentity(session.owner());
     }
@@ -266,13 +265,15 @@ public final class Sessions {
         Peer before = session.peer();
         session.connected(arrival.peer(), expiryS, arrival.inFlightMax());
         if (before != null) {
-            before.end(Peer.End.TAKEN_OVER); // only now, or the session might end with it
+            before.end(Peer.End.TAKEN_OVER); // Only after attaching the new connection, or the session might end with the old one.
         }
         session.discardWill();
         answer.done(new Connected(session, wasThere));
     }
 
-    /** A message that the client published with QoS 2 is stored. Where the session has ended meanwhile, nobody will release its packet id. */
+    /**
+     * Records the packet id of a stored QoS 2 message, or removes it if the session has ended and no PUBREL will come.
+     */
     void received(Session session, int packetId) {
         Backlog backlog = session.backlog();
         if (sessions.get(session.clientId()) == session) {
@@ -280,11 +281,14 @@ public final class Sessions {
         } else if (backlog != null) {
             Bundle bundle = access.sending().bundle();
             rows.removeReceived(bundle, backlog.topic(), packetId);
-            store(bundle, new Later<>("the end of a session"));
+            store(bundle, new Later<>("the cleanup of an ended session"));
         }
     }
 
-    /** Reserves room for a new persistent session or retained topic. @return why there is none; null when there is */
+    /**
+     * Reserves capacity for a new persistent session or retained message. Returns null on success, or else the
+     * rejection.
+     */
     private @Nullable RefusedException reserve(Charge reserved, long bytes) {
         if (keptCount + retained.count() >= limits.rowsMax()) {
             return new RefusedException(
@@ -294,7 +298,7 @@ public final class Sessions {
         return reserved.tryAdd(bytes) ? null : RefusedException.overBudget(context.account(), MemoryUse.METADATA);
     }
 
-    /** @return a name that no session had before, so that what comes late for an earlier one goes nowhere */
+    /** Returns a never-used queue name, so that late writes for an earlier session have no effect. */
     private String newQueue() {
         lastQueue = Math.max(lastQueue + 1, access.nowMs() * HEX);
         return QUEUE_PREFIX + Long.toString(lastQueue, Character.MAX_RADIX);
@@ -312,7 +316,7 @@ public final class Sessions {
         session.end();
     }
 
-    /** Undoes a subscription that is no longer in its session. */
+    /** Unregisters a subscription that was removed from its session. */
     void leave(Subscriber subscriber) {
         subscriptions.remove(subscriber);
         if (subscriber.isShared()) {
@@ -323,12 +327,12 @@ public final class Sessions {
         }
     }
 
-    /** @return whether the session has not ended */
+    /** Returns whether the session has not ended. */
     boolean has(Session session) {
         return sessions.get(session.clientId()) == session;
     }
 
-    /** Adds the session as it is now to the bundle, if it is persistent and has not ended. */
+    /** Adds the session's current state to the batch, if it is persistent and has not ended. */
     void putRow(Session session, Bundle bundle) {
         if (session.isKept() && has(session)) {
             rows.putSession(bundle, session.clientId(), session.row(session.expiryS()));
@@ -343,7 +347,6 @@ public final class Sessions {
         }
     }
 
-    /** The client's connection has ended. */
     public void disconnected(Session session, Peer peer) {
         if (session.isOf(peer)) {
             session.disconnected(access.nowMs());
@@ -357,13 +360,13 @@ public final class Sessions {
         }
     }
 
-    /** The client says for how many seconds it wants its session to be kept. */
+    /** Applies the Session Expiry Interval from a DISCONNECT. */
     public void expireAfter(Session session, long expiryS) {
         if (session.isKept()) {
             session.expireAfter(Math.min(expiryS, limits.expirySMax()));
             Bundle bundle = access.sending().bundle();
             putRow(session, bundle);
-            store(bundle, new Later<>("the end of a session"));
+            store(bundle, new Later<>("the session expiry interval"));
         }
     }
 
@@ -373,7 +376,7 @@ public final class Sessions {
         store(bundle, new Later<>("the end of a session"));
     }
 
-    /** Ends sessions whose time is over, and notes how far clients have come. To be called each second. */
+    /** Ends expired sessions and persists the clients' progress. Call once per second. */
     public void sweep() {
         long nowMs = access.nowMs();
         long keptBytes = 0;
@@ -398,17 +401,14 @@ public final class Sessions {
         context.cache().clear();
     }
 
-    /** The server stops. */
     public void close() {
         followers.close();
     }
 
-    /** @return what is held for subscribers */
     public DeliveryMemory memory() {
         return context.memory();
     }
 
-    /** @return the bodies of messages being delivered */
     public PublicationCache cache() {
         return context.cache();
     }
@@ -425,12 +425,10 @@ public final class Sessions {
         return subscriptions;
     }
 
-    /** @return what is kept of messages for those who come later */
     Retained retained() {
         return retained;
     }
 
-    /** A retained message is stored. */
     void retain(String topic, Retained.Entry entry) {
         retained.put(topic, entry);
         cleaner.stored(topic, entry);
@@ -440,7 +438,7 @@ public final class Sessions {
         return rows;
     }
 
-    /** Reserves room for a retained message of the topic. @return why there is none; null when there is */
+    /** Reserves capacity for the topic's retained message. Returns null on success, or else the rejection. */
     @Nullable
     RefusedException reserveRetained(String topic, Charge reserved) {
         return retained.has(topic)
@@ -448,7 +446,7 @@ public final class Sessions {
                 : reserve(reserved, Retained.heapBytes(topic) + SessionRows.heapBytesMax(topic));
     }
 
-    /** @return how many sessions there are, of clients that are connected or may come back */
+    /** Returns the number of sessions, connected or offline. */
     public int count() {
         return sessions.size();
     }

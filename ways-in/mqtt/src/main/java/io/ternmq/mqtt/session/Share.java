@@ -28,11 +28,11 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * What one client takes of messages that it shares with others: a member of a consumer group, which takes by lease. Others get what it does not finish
- * with before its connection ends. In MQTT's event loop, but for the reading.
+ * One client's membership in a shared subscription: a consumer group member that receives by lease. Messages that are
+ * unacknowledged when it disconnects go to other members. Runs on the MQTT event loop, except for the reads.
  */
 final class Share implements TakeGathering {
-    /** So many messages it has at once; the others of the group get the rest. */
+    /** Maximum leased messages per member. */
     private static final int HELD_MAX = 32;
 
     private static final int BYTES_MAX = 1024 * 1024;
@@ -69,7 +69,10 @@ final class Share implements TakeGathering {
         feed.join();
     }
 
-    /** The group's start was stored with its first subscription; partitions created since then are read from their beginning. */
+    /**
+     * The group's start offsets were stored with its first subscription. Partitions created since then are read from
+     * the beginning.
+     */
     void begin() {
         renewMembership();
         take();
@@ -146,7 +149,7 @@ final class Share implements TakeGathering {
                     new long[] {lease.offset()},
                     popTimeMs);
             Publication message = Publication.of(record);
-            boolean unused = batch.add(message); // otherwise it is read again when its turn comes
+            boolean unused = batch.add(message); // If it does not fit, it is read again at delivery time.
             gathered.add(Delivery.ofShared(message, context.topicIds().of(message), options, new Held(handle)));
             bytes += lease.length();
             return TakenSink.Answer.TAKEN;
@@ -216,7 +219,7 @@ final class Share implements TakeGathering {
         take();
     }
 
-    /** Should it be lost, the group gets the message once more. */
+    /** Ignores failures: the message is then redelivered. */
     private static final class Settled implements Answer<ChangedLease> {
         @Override
         public void done(ChangedLease result) {}
@@ -228,7 +231,7 @@ final class Share implements TakeGathering {
         public void unknown(String detail) {}
     }
 
-    /** The topic may come yet. */
+    /** Retries, because the topic may be created later. */
     @Override
     public void refused(RefusedException why) {
         drop();
@@ -242,7 +245,7 @@ final class Share implements TakeGathering {
         refused(RefusedException.busy());
     }
 
-    /** The client does not want it any more, or has gone. */
+    /** Leaves the group, on unsubscribe or disconnect. */
     void end() {
         if (!isOver) {
             isOver = true;

@@ -3,9 +3,7 @@ package io.ternmq.mqtt.session;
 import io.ternmq.mqtt.topic.SharedFilter;
 import io.ternmq.mqtt.topic.TopicFilter;
 
-/**
- * A filter of a session. Compared by identity: the tree of filters has one for each.
- */
+/** One subscription of a session. Compared by identity in the filter tree. */
 final class Subscriber {
     private final Session session;
 
@@ -20,7 +18,6 @@ final class Subscriber {
         return options.filter().startsWith(SharedFilter.PREFIX);
     }
 
-    /** @return whether its messages go to one of those who have it, and not to each */
     boolean isShared() {
         return isShared(options);
     }

@@ -33,7 +33,7 @@ public final class Subscribing {
     private static final int NOTES_PER_BUNDLE = 512;
     private static final int NOTE_HEAP_BYTES = 512;
 
-    /** A new group, its retry topic and its offsets in a topic of usual size. */
+    /** The heap estimate of a new group, its retry topic and its offsets in a typical topic. */
     private static final int GROUP_HEAP_BYTES = 4_096;
 
     private static final int OFFSET_HEAP_BYTES = 16;
@@ -42,7 +42,6 @@ public final class Subscribing {
     private final Access access;
     private final Sessions sessions;
 
-    /** @param sessions of the clients that subscribe */
     public Subscribing(Sessions sessions) {
         this.context = sessions.context();
         this.access = context.access();
@@ -50,9 +49,9 @@ public final class Subscribing {
     }
 
     /**
-     * Adds or replaces subscriptions. Every message published after the answer reaches them.
+     * Adds or replaces subscriptions. They receive every message published after the callback completes.
      *
-     * @param answer has, for each filter in order, why it exceeds a limit; an empty text where it was granted
+     * @param answer receives one string per filter: empty if granted, or else the limit that was exceeded
      */
     public void subscribe(Session session, List<Wanted> all, Answer<List<String>> answer) {
         subscribe(session, all, answer, WAITS_MAX);
@@ -71,7 +70,7 @@ public final class Subscribing {
         }
     }
 
-    /** When many clients subscribe at once, those that do not fit wait for the others' retained messages to drain. */
+    /** When many clients subscribe at once, those whose retained messages do not fit wait for the others' to drain. */
     private boolean hasRoomForRetained(List<Wanted> all) {
         long count = all.stream()
                         .anyMatch(wanted ->
@@ -82,7 +81,7 @@ public final class Subscribing {
         return context.account().hasRoom(MemoryUse.DELIVERIES, Math.min(bytesMax, count * RetainedMatches.MATCH_BYTES));
     }
 
-    /** Removes subscriptions. The answer says for each filter, in order, whether it was there. */
+    /** Removes subscriptions. The result says, for each filter in order, whether it existed. */
     public void unsubscribe(Session session, List<String> filters, Answer<List<Boolean>> answer) {
         List<Boolean> known = new ArrayList<>();
         for (String filter : filters) {
@@ -97,10 +96,10 @@ public final class Subscribing {
         sessions.store(bundle, answer.after(stored -> answer.done(known)));
     }
 
-    /** The topics of the retained messages that have yet to be queued for a subscription. */
+    /** The topics whose retained messages are still to be queued for a subscription. */
     private record Matches(Iterator<String> topics, SessionRows.Options options) {}
 
-    /** One SUBSCRIBE packet, until it is answered. */
+    /** The state of one SUBSCRIBE packet until its response. */
     private final class Request implements Answer<Bundle> {
         private final Session session;
         private final Answer<List<String>> answer;
@@ -123,7 +122,7 @@ public final class Subscribing {
 
         void start(List<Wanted> all) {
             for (Wanted wanted : all) {
-                if (!sessions.has(session)) { // it was too slow for its retained messages
+                if (!sessions.has(session)) { // The client was too slow for its retained messages and was disconnected.
                     unknown("the session has ended");
                     return;
                 }
@@ -131,7 +130,7 @@ public final class Subscribing {
                     add(wanted);
                     rejections.add("");
                 } catch (RefusedException why) {
-                    rejections.add(why.detail().intern()); // one packet can have thousands of the same
+                    rejections.add(why.detail().intern()); // One packet can produce thousands of identical strings.
                 }
             }
             sessions.store(groups, after(stored -> storeSession()));
@@ -198,7 +197,10 @@ public final class Subscribing {
                     : GROUP_HEAP_BYTES + (long) OFFSET_HEAP_BYTES * (topic == null ? 0 : topic.queueCount());
         }
 
-        /** While the group has members, a partition without an offset is newer than they are, and is owed to them whole. */
+        /**
+         * Starts the group at the end only if it has no members. Otherwise a partition without an offset is newer than
+         * the members and must be read from the beginning.
+         */
         private void startGroup(Subscriber subscriber) {
             SharedFilter filter = SharedFilter.of(subscriber.options().filter());
             shared.put(subscriber.options().filter(), subscriber);
@@ -256,12 +258,14 @@ public final class Subscribing {
                                 addNotes(bundle, notes);
                             },
                             after(stored -> {
-                                added.clear(); // they are stored, and stay whatever happens next
+                                added.clear(); // The subscriptions are persisted and must no longer be rolled back.
                                 notesStored(notes);
                             }));
         }
 
-        /** Looks the positions up again, so that a later part never brings a message that was replaced meanwhile. */
+        /**
+         * Looks up the positions again, so that a later batch never queues a retained message that has been replaced.
+         */
         private void addNotes(Bundle bundle, Map<Delivery, EncodedMessage> notes) {
             String queue = Objects.requireNonNull(session.backlog()).topic();
             while (notes.size() < NOTES_PER_BUNDLE && !queuedMatches.isEmpty()) {
@@ -318,7 +322,7 @@ public final class Subscribing {
             answer.done(rejections);
         }
 
-        /** The subscriptions were not stored, so they must not stay in memory either. */
+        /** Rolls back the subscriptions, because they were not persisted. */
         @Override
         public void refused(RefusedException why) {
             for (Subscriber subscriber : added) {

@@ -10,16 +10,16 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * The subscriptions of all sessions, with their memory. Those of persistent sessions are charged as stored metadata,
- * since a restart brings them back. Event loop only.
+ * The subscriptions of all sessions, with memory accounting. Those of persistent sessions are charged as stored
+ * metadata, because they survive a restart. Event loop only.
  */
 final class Subscriptions {
     private static final int SUBSCRIPTION_BYTES = 200;
 
-    /** Its group member, and the feed from other shards. */
+    /** The heap estimate of a shared subscription's group member and cross-shard bridge. */
     private static final int SHARED_BYTES = 1_500;
 
-    /** The entries that count the filters of one first level. */
+    /** The heap estimate of the entries that count the filters of one first level. */
     private static final int FIRST_LEVEL_BYTES = 100;
 
     private final Kind persistent;
@@ -50,7 +50,7 @@ final class Subscriptions {
         return session.isKept() ? MemoryUse.METADATA : MemoryUse.SUBSCRIPTIONS;
     }
 
-    /** @return an upper bound of what adding it charges */
+    /** Returns an upper bound of the memory charged for adding the subscription. */
     static long heapBytesMax(Subscriber subscriber) {
         return ownBytes(subscriber) + FilterTree.heapBytesMax(subscriber.filter());
     }
@@ -84,12 +84,12 @@ final class Subscriptions {
         kind.changed(-ownBytes(subscriber));
     }
 
-    /** @return whether any session, connected or not, has a shared subscription of that group */
+    /** Returns whether any session, connected or not, has a shared subscription of the group. */
     boolean hasMembers(String group) {
         return sharedCounts.containsKey(group);
     }
 
-    /** Passes each subscription that matches the topic and is not shared to the consumer. */
+    /** Passes each matching non-shared subscription to the consumer. */
     void match(String topic, Consumer<Subscriber> found) {
         persistent.tree.match(topic, found);
         transitory.tree.match(topic, found);

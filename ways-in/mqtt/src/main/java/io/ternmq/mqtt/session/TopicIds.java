@@ -6,8 +6,9 @@ import io.ternmq.mqtt.message.Place;
 import io.ternmq.mqtt.message.Publication;
 
 /**
- * Distinguishes a topic from a deleted one of the same name. A topic's id is the number of its first queue in the first
- * shard; these numbers rise and are never reused. Deliveries and retained messages carry the id of their topic.
+ * Distinguishes a topic from a deleted one with the same name. A topic's id is the number of its first queue in the
+ * metadata shard; these numbers increase and are never reused. Deliveries and retained messages carry their topic's
+ * id.
  */
 final class TopicIds {
     /** Stored by a version without topic ids. */
@@ -21,7 +22,11 @@ final class TopicIds {
     private final Catalog catalog;
     private final int legacyMax;
 
-    /** @param legacyMax the highest id that data without an id can belong to */
+    /**
+     * Creates the lookup.
+     *
+     * @param legacyMax the highest id that data without an id can belong to
+     */
     TopicIds(Catalog catalog, int legacyMax) {
         this.catalog = catalog;
         this.legacyMax = legacyMax;
@@ -31,12 +36,11 @@ final class TopicIds {
         return topic.queueNo(0);
     }
 
-    /** @return the highest id of the existing topics */
     static int max(Catalog catalog) {
         return catalog.topics().stream().mapToInt(TopicIds::of).max().orElse(DELETED);
     }
 
-    /** @return the id for a message that has just been read from its topic */
+    /** Returns the topic id for a message that has just been read. */
     int of(Publication message) {
         Topic topic = catalog.topic(message.queueTopic());
         if (topic != null) {
@@ -45,13 +49,13 @@ final class TopicIds {
         return Place.shard(message.place()) == 0 ? DELETED : UNTRACKED;
     }
 
-    /** @return whether the topic of the message at that place was deleted, even if its name is in use again */
+    /** Returns whether the message's topic was deleted, even if its name has been reused. */
     boolean isDeleted(String topicName, int id, long place) {
         Topic topic = catalog.topic(topicName);
         if (topic == null) {
             return id != UNTRACKED && (id != LEGACY || Place.shard(place) == 0);
         }
-        // A topic of another shard can reach the first shard later than the upgrade, without having been deleted.
+        // A peer shard's topic can reach the metadata shard after the upgrade without having been deleted.
         return id == LEGACY ? Place.shard(place) == 0 && of(topic) > legacyMax : of(topic) > id;
     }
 }

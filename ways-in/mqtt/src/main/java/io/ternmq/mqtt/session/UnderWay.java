@@ -10,13 +10,16 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Messages of one client with QoS 2 that are being stored. If it loses its connection meanwhile, it sends them again by the next one: they are not stored
- * twice, and both connections hear what became of them. In MQTT's event loop.
+ * One client's QoS 2 messages that are being stored. If the client reconnects and resends one in the meantime, it is
+ * stored once and both connections get the result. Confined to the MQTT event loop.
  */
 final class UnderWay {
     private final Map<Integer, List<Answer<Boolean>>> waiting = new HashMap<>();
 
-    /** @return hears what becomes of the message, for all who ask; null when it is being stored already */
+    /**
+     * Returns a callback that completes all waiters for this packet id, or null if the message is already being
+     * stored.
+     */
     @Nullable
     Answer<Boolean> begin(int packetId, Answer<Boolean> answer) {
         List<Answer<Boolean>> known = waiting.get(packetId);

@@ -1,24 +1,23 @@
 package io.ternmq.mqtt.session;
 
 /**
- * A subscription that a client asks for.
+ * A requested subscription.
  *
- * @param filter which topics; has no problem
- * @param qos 0 to 2: better than that it does not want messages
- * @param isNoLocal whether it does not want its own messages
- * @param isRetainAsPublished whether it wants to hear with each message whether that is kept
- * @param kept when it wants messages that were kept
- * @param identifier that shall come with its messages; 0 for none
+ * @param filter a valid topic filter
+ * @param qos the maximum QoS, 0 to 2
+ * @param isNoLocal the No Local option
+ * @param isRetainAsPublished the Retain As Published option
+ * @param kept the Retain Handling option
+ * @param identifier the Subscription Identifier; 0 for none
  */
 public record Wanted(
         String filter, int qos, boolean isNoLocal, boolean isRetainAsPublished, Kept kept, int identifier) {
-    /** When a client wants messages that were kept for those who come later. */
+    /** When retained messages are sent to a subscriber. */
     public enum Kept {
-        /** With each request. */
+        /** On every SUBSCRIBE. */
         ALWAYS,
-        /** When it did not have that filter before. */
+        /** Only if the subscription is new. */
         WHEN_NEW,
-        /** Never. */
         NEVER
     }
 

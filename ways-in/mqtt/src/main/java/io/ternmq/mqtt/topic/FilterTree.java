@@ -9,10 +9,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the subscriptions whose filters match a topic. It is a tree of levels, so matching takes time by the levels of
- * the topic and not by the number of filters. One thread.
+ * A trie of topic filters. Matching time depends on the topic's depth, not on the number of filters. Not thread-safe.
  *
- * @param <T> the subscriptions
+ * @param <T> the subscription type
  */
 public final class FilterTree<T> {
     private static final int NODE_BYTES = 180;
@@ -20,7 +19,7 @@ public final class FilterTree<T> {
     private final Node<T> root = new Node<>();
     private long heapBytes;
 
-    /** Most nodes have no children or one value at most, so the collections are created on demand. */
+    /** Most nodes have no children or at most one value, so the collections are created on demand. */
     private static final class Node<T> {
         private Map<String, Node<T>> children = Map.of();
         private Set<T> values = Set.of();
@@ -43,7 +42,7 @@ public final class FilterTree<T> {
         }
     }
 
-    /** @return an upper bound of what adding the filter adds to {@link #heapBytes} */
+    /** Returns an upper bound of the growth of {@link #heapBytes} from adding the filter. */
     public static long heapBytesMax(TopicFilter filter) {
         return filter.levels().stream().mapToLong(FilterTree::nodeBytes).sum();
     }
@@ -52,12 +51,11 @@ public final class FilterTree<T> {
         return NODE_BYTES + (long) Character.BYTES * level.length();
     }
 
-    /** @return the heap estimate of all nodes, in bytes */
     public long heapBytes() {
         return heapBytes;
     }
 
-    /** Adds a subscription; nothing happens when it is there. */
+    /** Adds a subscription unless it is already present. */
     public void add(TopicFilter filter, T value) {
         Node<T> node = root;
         for (String level : filter.levels()) {
@@ -73,12 +71,12 @@ public final class FilterTree<T> {
         node.add(value);
     }
 
-    /** Removes a subscription; nothing happens when it is not there. */
+    /** Removes a subscription if it is present. */
     public void remove(TopicFilter filter, T value) {
         remove(root, filter.levels(), value);
     }
 
-    /** @return whether nothing is left below the node */
+    /** Returns whether the node is now empty. */
     private boolean remove(Node<T> node, List<String> levels, T value) {
         if (levels.isEmpty()) {
             node.remove(value);
@@ -92,7 +90,6 @@ public final class FilterTree<T> {
         return node.values.isEmpty() && node.children.isEmpty();
     }
 
-    /** @return whether there are no subscriptions */
     public boolean isEmpty() {
         return root.children.isEmpty();
     }

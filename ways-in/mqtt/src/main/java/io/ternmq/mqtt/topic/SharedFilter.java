@@ -4,19 +4,19 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The filter of clients that share their messages, as they write it: {@code $share/NAME/FILTER}. They are a consumer group, which is named by both, since
- * clients that share by the same name but another filter are others.
+ * A shared subscription filter, {@code $share/NAME/FILTER}. Its subscribers form a consumer group named after both
+ * parts, because the same name with another filter is a different subscription.
  *
- * @param group the consumer group: {@code NAME|FILTER}, with {@code |} for each slash, and what a group's name cannot have as in a URL
- * @param filter which messages
+ * @param group the consumer group: {@code NAME|FILTER}, with {@code |} for each slash and other illegal characters
+ *     percent-encoded
+ * @param filter the topic filter
  */
 public record SharedFilter(String group, TopicFilter filter) {
-    /** So it begins. */
     public static final String PREFIX = "$share/";
 
     private static final int GROUP_CHARS_MAX = 200;
 
-    /** @return the filter; it has no {@link #problem} */
+    /** Parses a filter that was validated with {@link #problem}. */
     public static SharedFilter of(String text) {
         int slash = text.indexOf(TopicName.SEPARATOR, PREFIX.length());
         String filter = text.substring(slash + 1);
@@ -32,7 +32,7 @@ public record SharedFilter(String group, TopicFilter filter) {
         return new SharedFilter(group.toString(), TopicFilter.of(filter));
     }
 
-    /** @return why that is no such filter; null when it is one */
+    /** Returns an error message if the filter is invalid, or else null. */
     public static @Nullable String problem(String text) {
         int slash = text.indexOf(TopicName.SEPARATOR, PREFIX.length());
         boolean isNamed = slash > PREFIX.length()
@@ -44,7 +44,7 @@ public record SharedFilter(String group, TopicFilter filter) {
         String problem = TopicFilter.problem(filter);
         if (problem == null && TopicFilter.of(filter).queueTopic() == null) {
             return "filter: '" + text
-                    + "' (expected: no wildcard in the first level of the topic, where messages are shared)";
+                    + "' (expected: no wildcard in the first level of a shared subscription's filter)";
         }
         return problem;
     }

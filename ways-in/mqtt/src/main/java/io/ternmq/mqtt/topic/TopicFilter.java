@@ -4,26 +4,24 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which topics a subscription is for: {@code +} stands for any one level, {@code #} at the end for all that follow.
+ * An MQTT topic filter: {@code +} matches one level, and a trailing {@code #} matches all remaining levels.
  *
  * @param levels the parts between the slashes
  */
 public record TopicFilter(List<String> levels) {
-    /** Any one level. */
     static final String ONE = "+";
 
-    /** All levels from here on, also none. */
+    /** Matches zero or more remaining levels. */
     static final String ALL = "#";
 
-    /** Only the server has topics that begin so; no wildcard at the beginning matches them. */
+    /** The prefix of system topics, which a leading wildcard does not match. */
     static final char OWN = '$';
 
-    /** Keeps a copy. */
     public TopicFilter {
         levels = List.copyOf(levels);
     }
 
-    /** @return the filter; it has no {@link #problem} */
+    /** Parses a filter that was validated with {@link #problem}. */
     public static TopicFilter of(String filter) {
         return new TopicFilter(split(filter));
     }
@@ -32,7 +30,7 @@ public record TopicFilter(List<String> levels) {
         return List.of(name.split("/", -1));
     }
 
-    /** @return why that is no filter; null when it is one */
+    /** Returns an error message if the filter is invalid, or else null. */
     public static @Nullable String problem(String filter) {
         List<String> levels = split(filter);
         boolean isSound = !filter.isEmpty() && filter.chars().noneMatch(Character::isISOControl);
@@ -50,18 +48,17 @@ public record TopicFilter(List<String> levels) {
                 : null;
     }
 
-    /** @return whether it has no wildcards, and so matches one topic */
+    /** Returns whether the filter has no wildcards. */
     public boolean isExact() {
         return !levels.contains(ONE) && !levels.contains(ALL);
     }
 
-    /** @return the queue's topic that it is for; null when it may be for any */
+    /** Returns the broker topic that the filter selects, or null if it starts with a wildcard. */
     public @Nullable String queueTopic() {
         String first = levels.get(0);
         return first.equals(ONE) || first.equals(ALL) ? null : TopicName.encode(first);
     }
 
-    /** @return whether a topic of that name is meant */
     public boolean matches(String topic) {
         boolean isOwn = !topic.isEmpty() && topic.charAt(0) == OWN;
         if (isOwn && queueTopic() == null) {

@@ -9,46 +9,45 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where the messages of an MQTT topic are: its first level is the queue's topic, the rest their tag. So {@code sensors/7/temp} is the topic
- * {@code sensors} with the tag {@code 7/temp}.
+ * Maps an MQTT topic name to a broker topic (the first level) and a tag (the rest). For example,
+ * {@code sensors/7/temp} is the topic {@code sensors} with the tag {@code 7/temp}.
  *
- * <p>Queues' topics have fewer characters to choose from than MQTT's. What they cannot have is written as in a URL: {@code home.kitchen/light} is
- * in the topic {@code home%2Ekitchen}. An empty first level is {@code %}.
+ * <p>Characters that broker topics do not allow are percent-encoded: {@code home.kitchen/light} is in the topic
+ * {@code home%2Ekitchen}. An empty first level becomes {@code %}.
  *
- * @param topic the queue's topic
- * @param tag the messages' tag; null when the name has one level only
+ * @param topic the broker topic
+ * @param tag the tag; null if the name has only one level
  */
 public record TopicName(String topic, @Nullable String tag) {
-    /** A name has so many levels at most; a filter, too. */
+    /** Maximum levels of a topic name or filter. */
     public static final int LEVELS_MAX = 128;
 
-    /** Stands between the levels of a name. */
     public static final char SEPARATOR = '/';
 
     private static final String EMPTY = "%";
     private static final int HEX_DIGITS = 2;
     private static final int HEX = 16;
 
-    /** @return where messages of that topic go */
+    /** Maps an MQTT topic name to a broker topic and tag. */
     public static TopicName of(String name) {
         int end = name.indexOf(SEPARATOR);
         String rest = end < 0 ? "" : name.substring(end + 1);
         return new TopicName(encode(end < 0 ? name : name.substring(0, end)), rest.isEmpty() ? null : rest);
     }
 
-    /** @return the MQTT topic of messages that lie there; the tag does not count where no MQTT topic can have it */
+    /** Returns the MQTT topic name for a broker topic and tag. A tag that is invalid in MQTT is ignored. */
     public static String of(String topic, @Nullable String tag) {
         String first = decode(topic);
         return tag == null || problem(tag) != null ? first : first + SEPARATOR + tag;
     }
 
-    /** @return the name as clients know it, unless its last level is empty */
+    /** Returns the MQTT topic name, without a trailing empty level. */
     @Override
     public String toString() {
         return of(topic, tag);
     }
 
-    /** @return why nobody can publish to a topic of that name; null when they can */
+    /** Returns an error message if the name is invalid for publishing, or else null. */
     public static @Nullable String problem(String name) {
         if (name.isEmpty()) {
             return "topic: '' (expected: at least one character)";
@@ -64,12 +63,12 @@ public record TopicName(String topic, @Nullable String tag) {
         return levels > LEVELS_MAX ? "topic: " + levels + " levels (expected: at most " + LEVELS_MAX + ")" : null;
     }
 
-    /** @return the text without what could change a line of a log */
+    /** Replaces control characters, to prevent log injection. */
     static String printable(String text) {
         return text.replaceAll("\\p{Cntrl}", "?");
     }
 
-    /** @return whether applications may use that topic of the queue by MQTT: neither the server's own, nor retries or dead letters */
+    /** Returns whether MQTT clients may use the broker topic, which excludes system, retry and dead-letter topics. */
     public static boolean isForApplications(String topic) {
         return !Names.isOwnTopic(topic) && !Names.isRetryTopic(topic) && !Names.isDeadLetterTopic(topic);
     }
@@ -91,7 +90,7 @@ public record TopicName(String topic, @Nullable String tag) {
         return name.toString();
     }
 
-    /** A percent sign that would be read as the beginning of something else is written as one. */
+    /** Returns whether a literal percent sign would be misread on decoding and must be encoded itself. */
     private static boolean looksEncoded(String level, byte[] bytes, int i) {
         return level.length() == 1 || encodedAt(bytes, i) >= 0;
     }
@@ -122,7 +121,7 @@ public record TopicName(String topic, @Nullable String tag) {
         }
     }
 
-    /** @return the byte that is written there as a percent sign and two digits; -1 when there is none that has to be */
+    /** Returns the byte encoded as %XX at the index, or -1 if there is none or that byte needs no encoding. */
     private static int encodedAt(byte[] bytes, int i) {
         if (i + HEX_DIGITS >= bytes.length) {
             return -1;

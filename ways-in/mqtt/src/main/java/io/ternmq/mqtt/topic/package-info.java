@@ -1,4 +1,4 @@
-/** Names of MQTT's topics: how they are those of queues, which filters match them, and who has which filter. */
+/** MQTT topic names and filters: their mapping to broker topics, and subscription matching. */
 @NullMarked
 package io.ternmq.mqtt.topic;
 

@@ -21,15 +21,15 @@ import java.util.function.Function;
 import org.agrona.concurrent.EpochClock;
 
 /**
- * The broker as handlers see it. Thread-safe.
+ * The broker services that remoting handlers use. Thread-safe.
  *
- * @param broker what all ways in share
- * @param identity what clients know it by
- * @param creation what comes into being because a client used it
- * @param sending takes messages of producers
- * @param receiving gives messages to consumers
- * @param assignments share queues out among consumers
- * @param management answers operators
+ * @param broker the broker, shared by all protocol adapters
+ * @param identity the broker's names and address as clients see them
+ * @param creation the auto-creation rules for topics and groups
+ * @param sending the produce service
+ * @param receiving the fetch service
+ * @param assignments assigns queues to consumers
+ * @param management executes admin requests
  */
 public record BrokerAccess(
         Broker broker,
@@ -39,7 +39,6 @@ public record BrokerAccess(
         Receiving receiving,
         Assignments assignments,
         Management management) {
-    /** @return access to the broker under that identity */
     public static BrokerAccess of(Broker broker, BrokerIdentity identity, CreationRules creation) {
         SendTerms terms = new SendTerms(identity.storeHost(), identity.clusterName(), creation.topics());
         ConsumerRules rules = new ConsumerRules(broker, creation);
@@ -53,42 +52,42 @@ public record BrokerAccess(
                 new Management(broker, terms, identity.brokerName()));
     }
 
-    /** @return who is there */
     public Membership membership() {
         return broker.membership();
     }
 
-    /** @return counts what goes in and out */
     public Traffic traffic() {
         return broker.traffic();
     }
 
-    /** @return the time */
     public EpochClock clock() {
         return broker.clock();
     }
 
-    /** @return the committed topics, groups and settings */
+    /** Returns the committed topics, groups and settings. */
     public Catalog catalog() {
         return broker.catalog();
     }
 
-    /** @return a queue of this broker as clients name it */
+    /** Returns the client-facing name of one of this broker's queues. */
     public QueueName queue(String topic, int queueId) {
         return new QueueName(topic, identity.brokerName(), queueId);
     }
 
-    /** Asks the broker, and goes on with what it says in the event loop of the exchange; a refusal is answered. */
+    /**
+     * Runs an admin request and passes its result to {@code next} on the exchange's event loop. A rejection is sent as
+     * an error response.
+     */
     public <T> void manage(Exchange exchange, Function<Desk, T> request, Consumer<T> next) {
         management.ask(exchange.connection(), request, new ExchangeAnswer<>(exchange, next));
     }
 
-    /** Asks the broker, and answers with what it says. */
+    /** Runs an admin query and responds with its result as JSON. */
     public void show(Exchange exchange, Function<Desk, JsonBody> request) {
         manage(exchange, desk -> request.apply(desk).toBytes(), exchange::succeed);
     }
 
-    /** Has something changed, and answers when it is durable. */
+    /** Runs an admin update and responds once it is durable. */
     public void change(Exchange exchange, Consumer<Desk> request) {
         manage(
                 exchange,

@@ -3,11 +3,11 @@ package io.ternmq.remoting.access;
 import io.ternmq.protocol.message.HostAddress;
 
 /**
- * What clients know a broker by.
+ * A broker's names and address as clients see them.
  *
- * @param clusterName the cluster it belongs to
- * @param brokerName its name; to clients, each shard is a broker
- * @param address host and port that clients are told, as text
- * @param storeHost the same as an address, for records and message ids
+ * @param clusterName the cluster name
+ * @param brokerName the broker name; clients see each shard as a broker
+ * @param address the advertised host:port
+ * @param storeHost the same address in binary form, for records and message ids
  */
 public record BrokerIdentity(String clusterName, String brokerName, String address, HostAddress storeHost) {}

@@ -5,9 +5,9 @@ import io.ternmq.log.RecordSink;
 import io.ternmq.remoting.connection.ClientConnection;
 import org.agrona.DirectBuffer;
 
-/** Gathers records as they are read, to be sent as they are. For one thread. */
+/** Collects raw records as they are read, to send them unchanged. Not thread-safe. */
 public final class RecordBuffer implements RecordSink {
-    /** More is not gathered for one answer, unless the first record alone is larger. */
+    /** Maximum size of one response, unless the first record alone is larger. */
     public static final int BYTES_MAX = 512 * 1024;
 
     private static final int INITIAL_BYTES_MIN = 1024;
@@ -16,8 +16,10 @@ public final class RecordBuffer implements RecordSink {
     private int lastIndex;
 
     /**
-     * @param connection to which the records will be sent
-     * @param bytesExpected how long the records will be together, as far as it is known
+     * Allocates the buffer.
+     *
+     * @param connection the connection that will send the records
+     * @param bytesExpected the estimated total size of the records
      */
     public RecordBuffer(ClientConnection connection, int bytesExpected) {
         this.bytes = connection.allocate(Math.max(INITIAL_BYTES_MIN, Math.min(bytesExpected, BYTES_MAX)));
@@ -35,12 +37,12 @@ public final class RecordBuffer implements RecordSink {
         return true;
     }
 
-    /** Changes a field of the record that was gathered last: in the copy. */
+    /** Overwrites a field in the buffered copy of the last record. */
     public void setInt(int field, int value) {
         bytes.setInt(lastIndex + field, value);
     }
 
-    /** @return what was gathered; the caller releases it */
+    /** Returns the collected records. The caller must release the buffer. */
     public ByteBuf take() {
         return bytes;
     }

@@ -1,6 +1,6 @@
 /**
- * What handlers share: the way to the shard, to the readers, and back to the client with what they said. Start at
- * {@link io.ternmq.remoting.access.BrokerAccess}.
+ * The context shared by request handlers: access to the broker and its readers, and delivery of results to the client.
+ * Start at {@link io.ternmq.remoting.access.BrokerAccess}.
  */
 @NullMarked
 package io.ternmq.remoting.access;

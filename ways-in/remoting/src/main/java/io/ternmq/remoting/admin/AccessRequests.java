@@ -16,21 +16,18 @@ import io.ternmq.remoting.connection.Exchange;
 import java.util.List;
 import java.util.Objects;
 
-/** Users and access lists, as RocketMQ's tools know them. Passwords are taken in and never told. */
+/** Handles RocketMQ's user and ACL requests. Passwords are accepted but never returned. */
 public final class AccessRequests {
     private final BrokerAccess access;
 
-    /** @param access the broker that has the users */
     public AccessRequests(BrokerAccess access) {
         this.access = access;
     }
 
-    /** Makes a user. */
     public void createUser(Exchange exchange, RemotingFrame request) {
         putUser(exchange, request, Topics.Mode.CREATE);
     }
 
-    /** Changes a user. */
     public void updateUser(Exchange exchange, RemotingFrame request) {
         putUser(exchange, request, Topics.Mode.CHANGE);
     }
@@ -43,7 +40,6 @@ public final class AccessRequests {
         });
     }
 
-    /** Deletes a user. */
     public void deleteUser(Exchange exchange, RemotingFrame request) {
         String name = request.getRequired("username");
         access.change(exchange, desk -> {
@@ -51,13 +47,12 @@ public final class AccessRequests {
         });
     }
 
-    /** Shows a user. */
     public void showUser(Exchange exchange, RemotingFrame request) {
         String name = request.getRequired("username");
         access.show(exchange, desk -> UserRow.of(desk.accounts().get(name)));
     }
 
-    /** Shows the users whose names contain a text. */
+    /** Lists the users whose names contain the filter text. */
     public void showUsers(Exchange exchange, RemotingFrame request) {
         String text = text(request, "filter");
         access.show(
@@ -68,7 +63,7 @@ public final class AccessRequests {
                         .toList()));
     }
 
-    /** Gives a user rights; on the same topics or groups, instead of those that he has. */
+    /** Grants permissions to a user, replacing existing ones on the same topics or groups. */
     public void putList(Exchange exchange, RemotingFrame request) {
         String name = AccessListBody.user(request.getRequired("subject"));
         List<Grant> grants = AccessListBody.parse(request.body());
@@ -83,7 +78,7 @@ public final class AccessRequests {
         });
     }
 
-    /** Takes rights away: on some topics or groups, or all. */
+    /** Revokes a user's permissions on one resource, or all of them if no resource is given. */
     public void deleteList(Exchange exchange, RemotingFrame request) {
         String name = AccessListBody.user(request.getRequired("subject"));
         String resource = text(request, "resource");
@@ -99,13 +94,12 @@ public final class AccessRequests {
         });
     }
 
-    /** Shows the rights of a user. */
     public void showList(Exchange exchange, RemotingFrame request) {
         String name = AccessListBody.user(request.getRequired("subject"));
         access.show(exchange, desk -> AccessListBody.of(desk.accounts().get(name)));
     }
 
-    /** Shows the rights of the users whose names contain a text, and who have some on what contains another. */
+    /** Lists the ACLs that match both the subject filter and the resource filter (substring match). */
     public void showLists(Exchange exchange, RemotingFrame request) {
         String subject = text(request, "subjectFilter");
         String resource = text(request, "resourceFilter");

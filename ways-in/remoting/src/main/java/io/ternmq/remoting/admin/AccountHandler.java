@@ -26,13 +26,13 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Users, their rights and tokens. The request, TernMQ's own, has the field action, most have name, and what a user shall be stands in the body,
- * as properties stand in messages. The answer has the users or tokens that it is about as JSON; what is secret is in none, but for a new token.
+ * Handles the TernMQ-specific request for users, permissions and tokens. The header has an {@code action} and usually
+ * a {@code name}; the body has the user's attributes, encoded like message properties. The response lists the affected
+ * users or tokens as JSON and contains no secret except a newly created token.
  */
 public final class AccountHandler implements RequestHandler {
     private final BrokerAccess access;
 
-    /** @param access the broker that has the users */
     public AccountHandler(BrokerAccess access) {
         this.access = access;
     }

@@ -5,11 +5,14 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The notation in which clients change attributes: {@code +name=value} sets one, {@code -name} takes one away. */
+/**
+ * Parses and applies RocketMQ's attribute change notation: {@code +name=value} sets an attribute, {@code -name}
+ * removes it.
+ */
 final class Attributes {
     private Attributes() {}
 
-    /** @return names with their signs, and values; of a text with commas between */
+    /** Parses a comma-separated list of changes. The keys of the result keep their sign. */
     static Map<String, String> parse(@Nullable String text) {
         Map<String, String> changes = new HashMap<>();
         if (text == null || text.isBlank()) {
@@ -28,7 +31,7 @@ final class Attributes {
         return changes;
     }
 
-    /** @return what is set after the changes; a name without a sign is set */
+    /** Returns the attributes with the changes applied. A name without a sign is set. */
     static Map<String, String> change(Map<String, String> current, Map<String, String> changes) {
         Map<String, String> changed = new TreeMap<>(current);
         changes.forEach((name, value) -> {

@@ -17,12 +17,12 @@ import java.util.TreeMap;
 import java.util.function.ToDoubleFunction;
 
 /**
- * How the broker is doing, under the names and in the forms of RocketMQ's broker. rocketmq-exporter reads nothing of a broker that
- * leaves out one of them.
+ * Broker runtime statistics with RocketMQ's names and formats. rocketmq-exporter ignores a broker if any of them is
+ * missing.
  */
 final class BrokerFigures {
     private static final long SECOND_MS = 1_000;
-    /** What of the time of sends is told, as RocketMQ has it: the bound in milliseconds, and what it is called. */
+    /** RocketMQ's send latency buckets: upper bound in milliseconds, and label. */
     private static final List<Map.Entry<Long, String>> SEND_TIMES = List.of(
             Map.entry(0L, "<=0ms"),
             Map.entry(10L, "0~10ms"),
@@ -47,7 +47,11 @@ final class BrokerFigures {
         this.startedMs = startedMs;
     }
 
-    /** @param oldestMs when the oldest message was stored that is kept; @return figures by name */
+    /**
+     * Returns the statistics by name.
+     *
+     * @param oldestMs the store time of the oldest retained message
+     */
     static Map<String, String> of(BrokerAccess access, long startedMs, long oldestMs) {
         BrokerFigures figures = new BrokerFigures(access, startedMs);
         figures.putBroker(oldestMs);
@@ -61,7 +65,7 @@ final class BrokerFigures {
 
     private void putBroker(long oldestMs) {
         ShardFigures shard = access.broker().figures();
-        table.put("product", "TernMQ"); // clients ask before they use what RocketMQ does not have
+        table.put("product", "TernMQ"); // Clients check this before using TernMQ extensions.
         table.put("brokerVersion", RemotingVersion.V5_5_0);
         table.put("brokerVersionDesc", "V5_5_0");
         table.put("brokerActive", shard.stoppedReason() == null);
@@ -79,10 +83,10 @@ final class BrokerFigures {
     private void putTraffic(Traffic traffic) {
         table.put("putTps", rates(traffic, Rates::sent));
         table.put("getTransferredTps", rates(traffic, Rates::given));
-        table.put("getTransferedTps", rates(traffic, Rates::given)); // as older tools spell it
+        table.put("getTransferedTps", rates(traffic, Rates::given)); // The spelling that older tools use.
         table.put("getFoundTps", rates(traffic, Rates::answers));
         table.put("getTotalTps", rates(traffic, Rates::answers));
-        table.put("getMissTps", rates(traffic, rates -> 0)); // consumers wait until there is something to read
+        table.put("getMissTps", rates(traffic, rates -> 0)); // Pulls are long-polled, so they never miss.
         Moment midnight = traffic.past().atMidnight();
         Moment midnightBefore = traffic.past().atMidnightBefore();
         table.put("msgPutTotalTodayNow", traffic.sentCount());
@@ -109,7 +113,7 @@ final class BrokerFigures {
         table.put("putLatency999", String.format(Locale.ROOT, "%.2f", sends.quantileMs(0.999)));
     }
 
-    /** Over the last ten seconds, minute and ten minutes. */
+    /** Formats the rates over the last 10 seconds, 1 minute and 10 minutes. */
     private static String rates(Traffic traffic, ToDoubleFunction<Rates> what) {
         return String.format(
                 Locale.ROOT,
@@ -126,7 +130,7 @@ final class BrokerFigures {
                 "Total : " + gib(disk.totalBytes()) + ", Free : " + gib(disk.usableBytes()) + ".");
         table.put("commitLogDiskRatio", disk.usedRatio());
         table.put("consumeQueueDiskRatio", disk.usedRatio());
-        table.put("remainHowManyDataToFlush", "0 B"); // what readers see is written
+        table.put("remainHowManyDataToFlush", "0 B"); // Everything visible to readers is already written.
     }
 
     private static String gib(long bytes) {
@@ -156,7 +160,7 @@ final class BrokerFigures {
                 "timerReadBehind",
                 "timerOffsetBehind",
                 "timerCongestNum")) {
-            table.put(name, 0); // nothing of the kind here, but tools want them
+            table.put(name, 0); // Not applicable to TernMQ, but tools require these keys.
         }
     }
 }

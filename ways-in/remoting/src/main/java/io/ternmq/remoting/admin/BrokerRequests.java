@@ -15,20 +15,18 @@ import io.ternmq.remoting.connection.Exchange;
 import java.nio.charset.StandardCharsets;
 import java.util.function.ToLongFunction;
 
-/** The broker itself: how it is doing, how it is set, and what it is told. */
+/** Handles broker-level requests: statistics, configuration, key-value settings and write permission. */
 public final class BrokerRequests {
     private static final char TOPIC_END = '@';
 
     private final BrokerAccess access;
     private final long startedMs;
 
-    /** @param access the broker */
     public BrokerRequests(BrokerAccess access) {
         this.access = access;
         this.startedMs = access.clock().time();
     }
 
-    /** Shows how it is doing, under the names that RocketMQ's tools ask for. */
     public void figures(Exchange exchange, RemotingFrame request) {
         access.manage(
                 exchange,
@@ -36,7 +34,6 @@ public final class BrokerRequests {
                 oldestMs -> exchange.succeed(JsonObject.of("table", BrokerFigures.of(access, startedMs, oldestMs))));
     }
 
-    /** Shows how it is set. */
     public void settings(Exchange exchange, RemotingFrame request) {
         BrokerIdentity identity = access.identity();
         String settings = "autoCreateSubscriptionGroup=" + access.creation().groups() + "\n"
@@ -50,7 +47,7 @@ public final class BrokerRequests {
         exchange.end(Unpooled.wrappedBuffer(settings.getBytes(StandardCharsets.UTF_8)));
     }
 
-    /** Shows what topics and groups sent and were given lately, under the names that RocketMQ's tools ask for. */
+    /** Returns the recent throughput of a topic, group or the broker, by RocketMQ's statistics names. */
     public void traffic(Exchange exchange, RemotingFrame request) {
         String name = request.getRequired("statsName");
         String key = request.getRequired("statsKey");
@@ -63,7 +60,7 @@ public final class BrokerRequests {
             default -> null;
         };
         if (figures == null) {
-            exchange.answer(ResponseCode.SYSTEM_ERROR, "no figures are kept under the name '" + name + "'");
+            exchange.answer(ResponseCode.SYSTEM_ERROR, "unknown statistics name '" + name + "'");
             return;
         }
         ToLongFunction<Flow> unit = name.endsWith("_SIZE") ? Flow::bytes : Flow::messages;
@@ -86,7 +83,6 @@ public final class BrokerRequests {
                 .with("tps", flow.messages() == 0 ? 0.0 : flow.messagesPerSecond() * sum / flow.messages());
     }
 
-    /** Keeps a key-value setting of a client. */
     public void putValue(Exchange exchange, RemotingFrame request) {
         SettingKey key = key(request);
         String value = request.getRequired("value");
@@ -95,7 +91,6 @@ public final class BrokerRequests {
         });
     }
 
-    /** Takes a key-value setting away, if there is one. */
     public void deleteValue(Exchange exchange, RemotingFrame request) {
         SettingKey key = key(request);
         access.change(exchange, desk -> {
@@ -103,7 +98,6 @@ public final class BrokerRequests {
         });
     }
 
-    /** Tells a key-value setting. */
     public void value(Exchange exchange, RemotingFrame request) {
         SettingKey key = key(request);
         access.manage(exchange, desk -> desk.keyValues().get(key), value -> {
@@ -120,7 +114,6 @@ public final class BrokerRequests {
         return new SettingKey(request.getRequired("namespace"), request.getRequired("key"));
     }
 
-    /** Lists the key-value settings of a namespace. */
     public void values(Exchange exchange, RemotingFrame request) {
         String namespace = request.getRequired("namespace");
         access.manage(exchange, desk -> desk.keyValues().in(namespace), found -> {
@@ -132,12 +125,12 @@ public final class BrokerRequests {
         });
     }
 
-    /** Takes the permission to write out of all routes, so that an operator can let the server run dry. */
+    /** Removes the write permission from all routes so that an operator can drain the server. */
     public void closeForWriting(Exchange exchange, RemotingFrame request) {
         writing(exchange, request, access.broker().writes()::close, "wipeTopicCount");
     }
 
-    /** Puts the permission to write into all routes again. */
+    /** Restores the write permission in all routes. */
     public void openForWriting(Exchange exchange, RemotingFrame request) {
         writing(exchange, request, access.broker().writes()::open, "addTopicCount");
     }

@@ -30,23 +30,19 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** What operators ask consumers, passed on to them, and the consumers' answers back as they are. */
+/** Forwards admin requests to consumers and relays their responses unchanged. */
 public final class ConsumerRequests {
-    private static final String NO_ANSWER = "the consumer did not answer in time";
+    private static final String NO_ANSWER = "the consumer did not respond in time";
 
     private final BrokerAccess access;
     private final MessageRequests messages;
 
-    /**
-     * @param access the members
-     * @param messages find what a consumer is to try
-     */
     public ConsumerRequests(BrokerAccess access, MessageRequests messages) {
         this.access = access;
         this.messages = messages;
     }
 
-    /** Asks a consumer how it is, or has it try a message. */
+    /** Requests a consumer's running info, or makes it consume a message directly. */
     public void ask(Exchange exchange, RemotingFrame request) {
         String group = request.getRequired("consumerGroup");
         Member member = member(group, request.get("clientId"));
@@ -57,7 +53,7 @@ public final class ConsumerRequests {
         } else {
             exchange.answer(
                     ResponseCode.SYSTEM_ERROR,
-                    "the consumer '" + request.get("clientId") + "' of the group '" + group + "' is not there");
+                    "the consumer '" + request.get("clientId") + "' of the group '" + group + "' is not online");
         }
     }
 
@@ -66,7 +62,7 @@ public final class ConsumerRequests {
         for (int i = 0; i < request.fieldCount(); i++) {
             fields.put(request.fieldName(i), request.fieldValue(i));
         }
-        fields.keySet().removeAll(SignedContent.OWN_FIELDS); // they prove who asks, which is not the consumer's to know
+        fields.keySet().removeAll(SignedContent.OWN_FIELDS); // These are the caller's credentials, which the consumer must not see.
         String messageId = request.get("msgId");
         int code = request.code();
         if (code == RequestCode.CONSUME_MESSAGE_DIRECTLY && messageId != null) {
@@ -81,7 +77,7 @@ public final class ConsumerRequests {
         }
     }
 
-    /** A consumer of another protocol: what it is asked and answers is translated. */
+    /** Translates the request and response for a consumer that uses another protocol. */
     private void ask(Exchange exchange, RemotingFrame request, Member member, AskedConsumer consumer) {
         String messageId = request.get("msgId");
         if (request.code() == RequestCode.CONSUME_MESSAGE_DIRECTLY && messageId != null) {
@@ -103,7 +99,7 @@ public final class ConsumerRequests {
                             ? null
                             : JsonObject.of("properties", properties).with("jstack", stack)));
         } else {
-            exchange.answer(ResponseCode.REQUEST_CODE_NOT_SUPPORTED, "a gRPC client cannot be asked that");
+            exchange.answer(ResponseCode.REQUEST_CODE_NOT_SUPPORTED, "this request is not supported for gRPC clients");
         }
     }
 
@@ -115,7 +111,7 @@ public final class ConsumerRequests {
                 .with("spentTimeMills", 0);
     }
 
-    /** Any thread. */
+    /** Callable from any thread. */
     private static void answer(Exchange exchange, @Nullable JsonBody body) {
         exchange.replies().run(() -> {
             if (body == null) {
@@ -174,7 +170,7 @@ public final class ConsumerRequests {
         };
     }
 
-    /** Asks the members of a group how far each has come, and gathers what they say. */
+    /** Queries the members of a group for their offsets and aggregates the responses. */
     public void positions(Exchange exchange, RemotingFrame request) {
         String topic = request.getRequired("topic");
         String name = request.getRequired("group");
@@ -187,7 +183,7 @@ public final class ConsumerRequests {
                                 onlyClient.isEmpty() || member.clientId().equals(onlyClient))
                         .toList();
         if (asked.isEmpty()) {
-            exchange.answer(ResponseCode.SYSTEM_ERROR, "no consumer of the group '" + name + "' is there");
+            exchange.answer(ResponseCode.SYSTEM_ERROR, "no consumer of the group '" + name + "' is online");
             return;
         }
         ClientCall call = new ClientCall(
@@ -202,7 +198,7 @@ public final class ConsumerRequests {
         }
     }
 
-    /** Waits until every member has said something or nothing. Thread-safe: members are in several event loops. */
+    /** Responds once every member has replied or failed. Thread-safe, because members are on different event loops. */
     private static final class Positions {
         private final Exchange exchange;
         private final Map<String, JsonBody> tables = new TreeMap<>();

@@ -19,30 +19,31 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
 
-/** Groups of consumers and producers, as operators make, change, show and delete them, and who belongs to them. */
+/** Handles admin requests for consumer and producer groups and their members. */
 public final class GroupRequests {
-    /** The version of a table, as RocketMQ's brokers exchange it among themselves; clients want the field, not the value. */
+    /**
+     * A placeholder for the table version that RocketMQ brokers exchange. Clients require the field but ignore its
+     * value.
+     */
     static final JsonBody NO_VERSION =
             JsonObject.of("counter", 0).with("stateVersion", 0).with("timestamp", 0);
 
     private final BrokerAccess access;
 
-    /** @param access the broker that has the groups */
     public GroupRequests(BrokerAccess access) {
         this.access = access;
     }
 
-    /** Makes or changes a group. */
+    /** Creates or updates a group. */
     public void put(Exchange exchange, RemotingFrame request) {
         put(exchange, List.of(GroupRow.parse(request.body())));
     }
 
-    /** Makes or changes several groups. */
     public void putAll(Exchange exchange, RemotingFrame request) {
         put(exchange, GroupRow.parseList(request.body()));
     }
 
-    /** One after the other: the first that is refused is the answer. */
+    /** Applies the rows in order; the first rejection becomes the response. */
     private void put(Exchange exchange, List<GroupRow> rows) {
         access.change(
                 exchange,
@@ -67,7 +68,7 @@ public final class GroupRequests {
                 row.retryPolicy() == null ? retryPolicy : row.retryPolicy());
     }
 
-    /** Deletes a group, if there is one. */
+    /** Deletes a group if it exists. */
     public void delete(Exchange exchange, RemotingFrame request) {
         String group = request.getRequired("groupName");
         boolean withProgress = request.getBoolean("cleanOffset", request.getBoolean("removeOffset", false));
@@ -76,13 +77,11 @@ public final class GroupRequests {
         });
     }
 
-    /** Shows the settings of a group. */
     public void show(Exchange exchange, RemotingFrame request) {
         String group = request.getRequired("group");
         access.show(exchange, desk -> GroupRow.of(desk.groups().config(group)));
     }
 
-    /** Shows the settings of all groups. */
     public void showAll(Exchange exchange, RemotingFrame request) {
         access.show(exchange, desk -> {
             Map<String, JsonBody> groups = new LinkedHashMap<>();
@@ -109,7 +108,6 @@ public final class GroupRequests {
                         .with("topicList", new TreeSet<>(desk.consumption().topics(group))));
     }
 
-    /** Shows what a group subscribes to in a topic. */
     public void subscription(Exchange exchange, RemotingFrame request) {
         String group = request.getRequired("group");
         String topic = request.getRequired("topic");
@@ -120,13 +118,13 @@ public final class GroupRequests {
                 .with("topic", topic));
     }
 
-    /** Lists the client ids of a group's consumers, who share its queues among themselves. */
+    /** Lists the client ids of a group's consumers, for client-side rebalancing. */
     public void consumerIds(Exchange exchange, RemotingFrame request) {
         String name = request.getRequired("consumerGroup");
         exchange.connection().principal().toSeeGroup(name);
         ConsumerGroupView group = access.membership().consumers(name);
         if (group == null) {
-            exchange.answer(ResponseCode.SYSTEM_ERROR, "no consumer of the group '" + name + "' is there");
+            exchange.answer(ResponseCode.SYSTEM_ERROR, "no consumer of the group '" + name + "' is online");
             return;
         }
         exchange.succeed(JsonObject.of(
@@ -138,13 +136,12 @@ public final class GroupRequests {
                         .toList()));
     }
 
-    /** Shows a consumer group with its members and subscriptions. */
     public void consumers(Exchange exchange, RemotingFrame request) {
         String name = request.getRequired("consumerGroup");
         exchange.connection().principal().toSeeGroup(name);
         ConsumerGroupView group = access.membership().consumers(name);
         if (group == null) {
-            exchange.answer(ResponseCode.CONSUMER_NOT_ONLINE, "no consumer of the group '" + name + "' is there");
+            exchange.answer(ResponseCode.CONSUMER_NOT_ONLINE, "no consumer of the group '" + name + "' is online");
             return;
         }
         Map<String, JsonBody> subscriptions = new LinkedHashMap<>();
@@ -156,12 +153,11 @@ public final class GroupRequests {
                 .with("subscriptionTable", subscriptions));
     }
 
-    /** Shows the members of a producer group. */
     public void producers(Exchange exchange, RemotingFrame request) {
         String name = request.getRequired("producerGroup");
         List<Member> members = access.membership().producers(name);
         if (members.isEmpty()) {
-            exchange.answer(ResponseCode.SYSTEM_ERROR, "no producer of the group '" + name + "' is there");
+            exchange.answer(ResponseCode.SYSTEM_ERROR, "no producer of the group '" + name + "' is online");
         } else {
             exchange.succeed(JsonObject.of("connectionSet", connections(members)));
         }
@@ -176,7 +172,6 @@ public final class GroupRequests {
                 .toList();
     }
 
-    /** Shows the members of all producer groups. */
     public void allProducers(Exchange exchange, RemotingFrame request) {
         long nowMs = access.clock().time();
         Map<String, List<JsonObject>> groups = new LinkedHashMap<>();

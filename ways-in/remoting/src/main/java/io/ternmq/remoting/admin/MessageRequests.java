@@ -20,9 +20,9 @@ import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
 
-/** Messages, found and shown as they lie in the log. */
+/** Handles message queries. Messages are returned in their log record format. */
 public final class MessageRequests {
-    /** What clients since 5.5 call the tag among the things to look for. */
+    /** The index type that clients since 5.5 send for a query by tag. */
     private static final String BY_TAG = "T";
 
     private static final int FOUND_MAX = 64;
@@ -32,12 +32,11 @@ public final class MessageRequests {
 
     private final BrokerAccess access;
 
-    /** @param access the broker that has the messages */
     public MessageRequests(BrokerAccess access) {
         this.access = access;
     }
 
-    /** Finds the messages of a topic that have a key or tag, newest first. */
+    /** Finds a topic's messages by key or tag, newest first. */
     public void byKey(Exchange exchange, RemotingFrame request) {
         boolean unique = request.getBoolean("_UNIQUE_KEY_QUERY", false);
         KeyQuery query = new KeyQuery(
@@ -56,7 +55,7 @@ public final class MessageRequests {
                 (records, rest) -> {
                     if (!records.isReadable()) {
                         records.release();
-                        exchange.answer(ResponseCode.QUERY_NOT_FOUND, "no message has that key or tag in that time");
+                        exchange.answer(ResponseCode.QUERY_NOT_FOUND, "no message with that key or tag in the time range");
                         return;
                     }
                     exchange.begin(ResponseCode.SUCCESS, null)
@@ -68,7 +67,7 @@ public final class MessageRequests {
                 });
     }
 
-    /** Gives the message at a position of the log: the one that an id names. */
+    /** Returns the message at a log position, as encoded in an offset message id. */
     public void byPosition(Exchange exchange, RemotingFrame request) {
         byPosition(exchange, request.getLong("offset"), record -> {
             exchange.begin(ResponseCode.SUCCESS, null);
@@ -76,7 +75,10 @@ public final class MessageRequests {
         });
     }
 
-    /** Goes on with the record of that message, which is to be released; or answers that there is none. */
+    /**
+     * Passes the record at the position to {@code next}, which must release it. Sends an error response if there is
+     * none.
+     */
     void byPosition(Exchange exchange, long position, Consumer<ByteBuf> next) {
         gather(exchange, (desk, records) -> desk.messages().read(position, records) ? 1L : 0L, (record, found) -> {
             if (found > 0) {
@@ -88,7 +90,7 @@ public final class MessageRequests {
         });
     }
 
-    /** Shows the messages from a group's progress on, taken or not, without handing them out. */
+    /** Returns messages from the group's committed offset on, including in-flight ones, without delivering them. */
     public void peek(Exchange exchange, RemotingFrame request) {
         String group = request.getRequired("consumerGroup");
         String topic = request.getRequired("topic");
@@ -115,10 +117,10 @@ public final class MessageRequests {
                 });
     }
 
-    /** What was gathered, and a number that came with it. */
+    /** The records read, plus a request-specific number. */
     private record Gathered(ByteBuf records, long number) {}
 
-    /** Gathers records on a management thread; whoever goes on releases them. */
+    /** Reads records on an admin thread. {@code next} must release them. */
     private void gather(
             Exchange exchange, BiFunction<Desk, RecordBuffer, Long> reading, ObjLongConsumer<ByteBuf> next) {
         access.manage(
@@ -139,7 +141,9 @@ public final class MessageRequests {
                 gathered -> next.accept(gathered.records, gathered.number));
     }
 
-    /** Lists the timed messages that come next; TernMQ's own request. Its fields topic and id may be missing. */
+    /**
+     * Lists the next scheduled messages (a TernMQ extension). The {@code topic} and {@code id} fields are optional.
+     */
     public void timers(Exchange exchange, RemotingFrame request) {
         int count = request.getInt("count");
         String topic = Objects.requireNonNullElse(request.get("topic"), "");
@@ -154,7 +158,7 @@ public final class MessageRequests {
     private JsonBody timer(NextTimers.Waiting timer) {
         String handle = timer.isTimer()
                 ? new RecallHandle(access.identity().brokerName(), timer.key()).encode()
-                : null; // one with a delay level cannot be taken back
+                : null; // A message with a delay level cannot be recalled.
         return JsonObject.of("topic", timer.key().topic())
                 .with("id", timer.key().uniqueKey())
                 .with("dueMs", timer.key().dueMs())
@@ -163,7 +167,7 @@ public final class MessageRequests {
                 .with("recallHandle", handle);
     }
 
-    /** Shows how many timed messages of each topic wait. */
+    /** Returns the number of pending scheduled messages per topic. */
     public void timerCounts(Exchange exchange, RemotingFrame request) {
         long nowMs = access.clock().time();
         access.show(exchange, desk -> {

@@ -22,18 +22,17 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** How far groups have consumed, shown and changed. */
+/** Handles admin requests that query or change the offsets of consumer groups. */
 public final class ProgressRequests {
     private static final long TO_THE_END = -1;
 
     private final BrokerAccess access;
 
-    /** @param access the broker that keeps the progress, and the members, who are told of changes */
     public ProgressRequests(BrokerAccess access) {
         this.access = access;
     }
 
-    /** Shows how far a group has consumed, in the topics that the request names or in all. */
+    /** Returns a group's offsets in the requested topics, or in all its topics if none is given. */
     public void ofGroup(Exchange exchange, RemotingFrame request) {
         String group = request.getRequired("consumerGroup");
         List<String> asked = topicsAsked(request.get("topic"), request.get("topicList"));
@@ -53,7 +52,7 @@ public final class ProgressRequests {
         return topic == null || topic.isBlank() ? List.of() : List.of(topic);
     }
 
-    /** Shows how far all groups have consumed, topic by topic. */
+    /** Returns the offsets of all groups, per topic. */
     public void ofAllGroups(Exchange exchange, RemotingFrame request) {
         boolean orderedOnly = request.getBoolean("isOrder", false);
         access.show(exchange, desk -> {
@@ -95,7 +94,7 @@ public final class ProgressRequests {
                 .with("offsetTable", rows);
     }
 
-    /** Shows from when the messages of a topic are, and how far behind a group is in time. */
+    /** Returns the time range of each queue of a topic and the group's lag in time. */
     public void timeSpans(Exchange exchange, RemotingFrame request) {
         String topic = request.getRequired("topic");
         String group = request.getRequired("group");
@@ -117,7 +116,7 @@ public final class ProgressRequests {
         });
     }
 
-    /** Shows the committed offsets of all groups, by topic and group, and then by queue. */
+    /** Returns the committed offsets of all groups, keyed by topic@group and then by queue. */
     public void allOffsets(Exchange exchange, RemotingFrame request) {
         access.show(exchange, desk -> {
             Map<String, Map<Integer, Long>> offsets = new TreeMap<>();
@@ -134,7 +133,10 @@ public final class ProgressRequests {
         });
     }
 
-    /** Shows the smallest offset of all groups in each queue of a topic, where that is behind a group to compare with. */
+    /**
+     * Returns the minimum committed offset of all groups for each queue of a topic, or Long.MAX_VALUE where that is
+     * ahead of the comparison group.
+     */
     public void smallestOffsets(Exchange exchange, RemotingFrame request) {
         String topic = request.getRequired("topic");
         String compareGroup = request.get("compareGroup");
@@ -160,7 +162,7 @@ public final class ProgressRequests {
         });
     }
 
-    /** Has a group go on where another one is. */
+    /** Copies one group's offsets to another group. */
     public void copy(Exchange exchange, RemotingFrame request) {
         String from = request.getRequired("srcGroup");
         String to = request.getRequired("destGroup");
@@ -169,8 +171,8 @@ public final class ProgressRequests {
     }
 
     /**
-     * Has a group go on somewhere else: by time, or at an offset of one queue. The offsets are stored first; then members that are there are
-     * told, who would otherwise go on where they are.
+     * Resets a group's offsets to a timestamp, or one queue to an exact offset. Persists the offsets first, then
+     * notifies online members, which would otherwise keep their current positions.
      */
     public void reset(Exchange exchange, RemotingFrame request) {
         String topic = request.getRequired("topic");

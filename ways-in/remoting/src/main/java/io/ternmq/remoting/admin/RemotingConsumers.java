@@ -29,13 +29,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Asks and tells consumers of RocketMQ's remoting protocol what operators want, whichever way those come in. */
+/** Sends admin requests to remoting consumers, regardless of the protocol that the operator used. */
 public final class RemotingConsumers implements ConsumerCourier {
     private static final Logger LOG = LoggerFactory.getLogger(RemotingConsumers.class);
 
     private final String brokerName;
 
-    /** @param brokerName as clients know it */
     public RemotingConsumers(String brokerName) {
         this.brokerName = brokerName;
     }
@@ -88,7 +87,7 @@ public final class RemotingConsumers implements ConsumerCourier {
             return reader.apply(told.body());
         } catch (BodyFormatException e) {
             LOG.warn(
-                    "The consumer {} of {} cannot be understood: {}",
+                    "Malformed response from consumer {} of group {}: {}",
                     consumer.member().clientId(),
                     consumer.group(),
                     e.getMessage());

@@ -19,13 +19,13 @@ import java.util.concurrent.CompletableFuture;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Schedules. The request, TernMQ's own, has the field action, most have name, and what a schedule shall do stands in the body, as properties stand
- * in messages. The answer has all that it is about as JSON.
+ * Handles the TernMQ-specific request for schedules. The header has an {@code action} and usually a {@code name}; the
+ * body has the schedule's definition, encoded like message properties. The response lists the affected schedules as
+ * JSON.
  */
 public final class ScheduleHandler implements RequestHandler {
     private final BrokerAccess access;
 
-    /** @param access the broker that has the schedules */
     public ScheduleHandler(BrokerAccess access) {
         this.access = access;
     }
@@ -54,6 +54,6 @@ public final class ScheduleHandler implements RequestHandler {
         Throwable cause = failure.getCause() == null ? failure : failure.getCause();
         return cause instanceof RefusedException refused
                 ? refused
-                : new RefusedException(Refusal.FAILED, "schedules: the server failed, and its log says why");
+                : new RefusedException(Refusal.FAILED, "schedules: internal error, see the server log");
     }
 }

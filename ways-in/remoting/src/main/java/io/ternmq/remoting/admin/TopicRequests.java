@@ -21,19 +21,18 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Topics, as operators make, change, show and delete them. */
+/** Handles admin requests for topics. */
 public final class TopicRequests {
-    /** So many rows of an index are shown at once at most. */
+    /** Maximum number of index entries per response. */
     private static final int INDEX_ROWS_MAX = 1_024;
 
     private final BrokerAccess access;
 
-    /** @param access the broker that has the topics */
     public TopicRequests(BrokerAccess access) {
         this.access = access;
     }
 
-    /** Makes or changes a topic. */
+    /** Creates or updates a topic. */
     public void put(Exchange exchange, RemotingFrame request) {
         put(
                 exchange,
@@ -46,12 +45,11 @@ public final class TopicRequests {
                         Attributes.parse(request.get("attributes")))));
     }
 
-    /** Makes or changes several topics. */
     public void putAll(Exchange exchange, RemotingFrame request) {
         put(exchange, TopicRow.parseList(request.body()));
     }
 
-    /** One after the other: the first that is refused is the answer. */
+    /** Applies the rows in order; the first rejection becomes the response. */
     private void put(Exchange exchange, List<TopicRow> rows) {
         access.change(
                 exchange,
@@ -70,7 +68,7 @@ public final class TopicRequests {
                 }));
     }
 
-    /** Deletes a topic, if there is one. */
+    /** Deletes a topic if it exists. */
     public void delete(Exchange exchange, RemotingFrame request) {
         String topic = request.getRequired("topic");
         access.change(exchange, desk -> {
@@ -78,13 +76,11 @@ public final class TopicRequests {
         });
     }
 
-    /** Shows the settings of a topic. */
     public void show(Exchange exchange, RemotingFrame request) {
         String topic = request.getRequired("topic");
         access.show(exchange, desk -> TopicRow.of(desk.topics().config(topic)));
     }
 
-    /** Shows the settings of all topics. */
     public void showAll(Exchange exchange, RemotingFrame request) {
         access.show(exchange, desk -> {
             Map<String, JsonBody> topics = new LinkedHashMap<>();
@@ -97,7 +93,7 @@ public final class TopicRequests {
         });
     }
 
-    /** Shows what the queues of a topic hold. */
+    /** Returns the offset range of each queue of a topic. */
     public void stats(Exchange exchange, RemotingFrame request) {
         String topic = request.getRequired("topic");
         access.show(exchange, desk -> {
@@ -121,7 +117,9 @@ public final class TopicRequests {
         });
     }
 
-    /** Shows what the index knows of a queue's messages, without reading them, and which of them a group wants. */
+    /**
+     * Returns a queue's index entries without reading the messages, and whether each may match a group's subscription.
+     */
     public void index(Exchange exchange, RemotingFrame request) {
         String topic = request.getRequired("topic");
         int queueId = request.getInt("queueId");
@@ -137,7 +135,7 @@ public final class TopicRequests {
                 Objects.requireNonNullElse(request.get("consumerGroup"), "").trim();
         Subscription subscription = group.isEmpty() ? null : access.membership().subscription(group, topic);
         String note =
-                !group.isEmpty() && subscription == null ? "no consumer of the group '" + group + "' is there" : null;
+                !group.isEmpty() && subscription == null ? "no consumer of the group '" + group + "' is online" : null;
         access.show(exchange, desk -> {
             Messages.Indexed found = desk.messages().index(topic, queueId, from, count);
             return JsonObject.of("filterData", note)
@@ -155,7 +153,7 @@ public final class TopicRequests {
     private static JsonBody row(Messages.IndexedMessage message, @Nullable Subscription subscription) {
         boolean isThere = message.sizeBytes() > 0;
         return JsonObject.of("eval", isThere && subscription != null && subscription.mayWant(message.tagHash()))
-                .with("msg", isThere ? null : "no message is at this offset any more")
+                .with("msg", isThere ? null : "the message at this offset no longer exists")
                 .with("physicOffset", message.position())
                 .with("physicSize", message.sizeBytes())
                 .with("tagsCode", message.tagHash());

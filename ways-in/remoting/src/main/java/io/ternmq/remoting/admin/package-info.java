@@ -1,4 +1,4 @@
-/** What operators' tools ask for: making, changing, listing and deleting topics and groups, statistics, resets. */
+/** Admin requests: creating, updating, listing and deleting topics and groups, statistics and offset resets. */
 @NullMarked
 package io.ternmq.remoting.admin;
 

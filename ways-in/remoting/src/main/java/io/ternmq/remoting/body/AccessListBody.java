@@ -12,13 +12,13 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 
-/** What users may do, as RocketMQ's tools write it: {@code Topic:orders*} with the actions Pub and Sub. */
+/** A user's ACL in RocketMQ's format: resources such as {@code Topic:orders*} with actions such as Pub and Sub. */
 public final class AccessListBody {
     private static final String USER = "User:";
 
     private AccessListBody() {}
 
-    /** @return the user whom {@code User:name} means */
+    /** Returns the user name from a subject of the form {@code User:name}. */
     public static String user(String subject) {
         if (!subject.startsWith(USER)) {
             throw new BodyFormatException("subject: " + subject + " (expected: User:NAME)");
@@ -26,7 +26,6 @@ public final class AccessListBody {
         return subject.substring(USER.length());
     }
 
-    /** @return the grants of a request */
     public static List<Grant> parse(ByteBuf body) {
         List<Grant> grants = new ArrayList<>();
         Json.readObject(body, (name, value) -> {
@@ -56,13 +55,13 @@ public final class AccessListBody {
                 case "actions" -> actions.addAll(Json.readArray(value, JsonParser::getText));
                 case "sourceIps" -> {
                     if (!Json.readArray(value, JsonParser::getText).isEmpty()) {
-                        throw new BodyFormatException("sourceIps: some (expected: none, rights do not depend on them)");
+                        throw new BodyFormatException("sourceIps: not empty (expected: empty, permissions by source IP are not supported)");
                     }
                 }
                 case "decision" -> {
                     if (!value.getText().equalsIgnoreCase("Allow")) {
                         throw new BodyFormatException("decision: " + value.getText()
-                                + " (expected: Allow; what is not allowed is denied anyway)");
+                                + " (expected: Allow; anything not allowed is denied by default)");
                     }
                 }
                 default -> {}
@@ -72,7 +71,7 @@ public final class AccessListBody {
         return new Grant(subject.kind(), subject.pattern(), rights(subject.kind(), actions));
     }
 
-    /** @return the topics or groups that {@code Topic:orders*} or {@code Group:billing} means */
+    /** Parses a resource such as {@code Topic:orders*} or {@code Group:billing}. */
     public static Grant.Subject subject(String resource) {
         try {
             int colon = resource.indexOf(':');
@@ -81,8 +80,7 @@ public final class AccessListBody {
                             ? resource
                             : resource.substring(0, colon).toLowerCase(Locale.ROOT) + resource.substring(colon));
         } catch (IllegalArgumentException unknown) {
-            throw new BodyFormatException("resource: " + resource + " (expected: Topic:NAME or Group:NAME; * at its end"
-                    + " means all that begin so)");
+            throw new BodyFormatException("resource: " + resource + " (expected: Topic:NAME or Group:NAME; a trailing * matches by prefix)");
         }
     }
 
@@ -93,7 +91,7 @@ public final class AccessListBody {
                 case "pub" -> rights.add(Right.SEND);
                 case "sub" -> rights.add(Right.RECEIVE);
                 case "create", "update", "delete" -> rights.add(Right.MANAGE);
-                case "get", "list" -> {} // whoever may do anything with it may look at it
+                case "get", "list" -> {} // Implied by any other permission on the resource.
                 case "all" ->
                     rights.addAll(
                             kind == Grant.Kind.TOPIC
@@ -105,13 +103,12 @@ public final class AccessListBody {
             }
         }
         if (rights.isEmpty()) {
-            throw new BodyFormatException("actions: " + actions + " (expected: one of Pub, Sub, Create, Update, Delete,"
-                    + " All; the role reader looks at everything)");
+            throw new BodyFormatException("actions: " + actions + " (expected: one of Pub, Sub, Create, Update, Delete, All; use the role reader for " + "read-only access)");
         }
         return rights;
     }
 
-    /** @return what the user may do besides his type */
+    /** Returns the user's explicit grants, without those implied by the user type. */
     public static JsonBody of(AccountView user) {
         List<JsonObject> entries = user.grants().stream()
                 .map(grant -> JsonObject.of("resource", resource(grant))
@@ -128,7 +125,7 @@ public final class AccessListBody {
                 .with("policies", List.of(JsonObject.of("policyType", "Custom").with("entries", entries)));
     }
 
-    /** @return as the tools write it */
+    /** Formats the grant's resource in RocketMQ's notation. */
     public static String resource(Grant grant) {
         return (grant.kind() == Grant.Kind.TOPIC ? "Topic:" : "Group:") + grant.pattern();
     }

@@ -5,21 +5,20 @@ import io.netty.buffer.ByteBuf;
 import io.ternmq.broker.assignment.Assignments;
 import java.io.IOException;
 
-/** What clients send about the queues that consumers get. */
+/** Parses the request bodies for server-side queue assignment. */
 public final class AssignmentBodies {
     private AssignmentBodies() {}
 
     /**
-     * How the members of a group shall get a topic's messages.
+     * How a group consumes a topic.
      *
      * @param topic the topic
      * @param group the group
-     * @param mode a word of the client's
-     * @param sharedCount with how many other members a member shares its queues
+     * @param mode the request mode as sent by the client, PULL or POP
+     * @param sharedCount the number of other members that a member shares its queues with
      */
     public record Mode(String topic, String group, String mode, int sharedCount) {}
 
-    /** @return which queues a consumer asks for */
     public static Assignments.Question question(ByteBuf body) {
         Draft draft = Draft.read(body);
         if (draft.topic.isEmpty() || draft.group.isEmpty()) {
@@ -29,13 +28,11 @@ public final class AssignmentBodies {
         return new Assignments.Question(draft.topic, draft.group, draft.clientId, draft.strategy, draft.isBroadcasting);
     }
 
-    /** @return what an operator wants */
     public static Mode mode(ByteBuf body) {
         Draft draft = Draft.read(body);
         return new Mode(draft.topic, draft.group, draft.mode, draft.sharedCount);
     }
 
-    /** A body while it is parsed. */
     private static final class Draft {
         private String topic = "";
         private String group = "";

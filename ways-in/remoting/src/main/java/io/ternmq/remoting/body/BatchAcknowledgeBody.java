@@ -7,25 +7,24 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 
-/** Acknowledgements that a client has gathered. */
+/** Parses the body of a batch acknowledgement request. */
 public final class BatchAcknowledgeBody {
     private BatchAcknowledgeBody() {}
 
     /**
-     * What one request has got of one queue, and what of it is done.
+     * The acknowledged messages of one queue from one POP response.
      *
      * @param group the consumer group
-     * @param topic as the client names it
-     * @param mark tells a queue of the topic from one of the group's retry topic
-     * @param startOffset what the bits count from
+     * @param topic the topic name used by the client
+     * @param mark distinguishes a queue of the topic from a queue of the group's retry topic
+     * @param startOffset the offset of bit 0
      * @param queueId the queue
-     * @param popTimeMs when the messages were handed out
-     * @param offsets a bit for each message that is done; not to be changed
+     * @param popTimeMs when the messages were delivered
+     * @param offsets one bit per acknowledged message; must not be modified
      */
     public record Row(
             String group, String topic, char mark, long startOffset, int queueId, long popTimeMs, BitSet offsets) {}
 
-    /** @return the rows in the body of a request */
     public static List<Row> parse(ByteBuf body) {
         List<Row> rows = new ArrayList<>();
         Json.readObject(body, (name, value) -> {
@@ -47,7 +46,7 @@ public final class BatchAcknowledgeBody {
                 draft.group, draft.topic, draft.mark, draft.startOffset, draft.queueId, draft.popTimeMs, draft.offsets);
     }
 
-    /** A row while it is parsed; clients write the short names, and understand both. */
+    /** Accepts both short and long field names. Clients write the short ones. */
     private static final class Draft {
         private String group = "";
         private String topic = "";

@@ -1,6 +1,6 @@
 package io.ternmq.remoting.body;
 
-/** A client's body is not what its request asks for. The message says what was wrong and where. */
+/** Thrown if a body sent by a client is malformed. The message names the field and the problem. */
 public final class BodyFormatException extends RuntimeException {
     BodyFormatException(String message) {
         super(message);

@@ -7,27 +7,23 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** What a client wrote in its own dialect of JSON, which has objects as keys, so that no parser may read it as a whole. */
+/** Extracts parts of a client's non-standard JSON, which has objects as keys and so cannot be parsed as a whole. */
 public final class ClientText {
     private ClientText() {}
 
-    /** @return the table in what a member answered of how far it is, as it wrote it; an empty one when there is none */
+    /** Returns the raw offset table from a member's status response, or an empty object if it has none. */
     public static String tableOf(String memberAnswer) {
         return Objects.requireNonNullElse(cut(memberAnswer, "messageQueueTable"), "{}");
     }
 
-    /**
-     * Cuts a value out of a client's body without understanding it.
-     *
-     * @return the object or array that follows the field, its brackets included; null when the field is not there
-     */
+    /** Returns the field's object or array as raw text including its brackets, or null if the field is missing. */
     static @Nullable String cut(String body, String field) {
         int at = body.indexOf('"' + field + '"');
         int from = at < 0 ? -1 : opening(body, at);
         return from < 0 ? null : body.substring(from, closing(body, from, field) + 1);
     }
 
-    /** @return the text that follows the field, its quotes included; null when there is none */
+    /** Returns the field's string value including its quotes, or null if the field is missing. */
     static @Nullable String text(String body, String field) {
         Matcher text = Pattern.compile('"' + field + "\"\\s*:\\s*\"").matcher(body);
         if (!text.find()) {
@@ -43,7 +39,7 @@ public final class ClientText {
         return null;
     }
 
-    /** @param table whose keys are objects; @return key, value, key, value */
+    /** Splits a map whose keys are objects into alternating keys and values. */
     static List<String> keysAndValues(String table) {
         List<String> parts = new ArrayList<>();
         int from = opening(table, 1);
@@ -80,7 +76,7 @@ public final class ClientText {
                 return i;
             }
         }
-        throw new BodyFormatException("body: '" + field + "' does not end (expected: JSON)");
+        throw new BodyFormatException("body: '" + field + "' is not terminated (expected: JSON)");
     }
 
     private static boolean isOpening(char c) {

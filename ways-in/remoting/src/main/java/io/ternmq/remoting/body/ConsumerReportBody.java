@@ -20,13 +20,13 @@ import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** What consumers answer when operators ask them. */
+/** Parses consumers' responses to admin requests. */
 public final class ConsumerReportBody {
     private static final List<String> PLAIN_FIELDS = List.of("properties", "subscriptionSet", "statusTable");
 
     private ConsumerReportBody() {}
 
-    /** @return what the consumer says of itself; what it leaves out is empty */
+    /** Parses a consumer's running info. Missing parts are empty. */
     public static ConsumerReport report(ByteBuf body) {
         String text = body.toString(StandardCharsets.UTF_8);
         StringBuilder plain = new StringBuilder("{\"jstack\":")
@@ -50,7 +50,7 @@ public final class ConsumerReportBody {
         return new ConsumerReport(draft.settings, draft.wanted, held, draft.paces, draft.threads);
     }
 
-    /** @return what the consumer made of a message */
+    /** Parses the result of a consume-directly request. */
     public static ConsumerTrial trial(ByteBuf body) {
         Map<String, String> fields = fields(body.toString(StandardCharsets.UTF_8));
         String result = fields.getOrDefault("consumeResult", "");
@@ -89,7 +89,7 @@ public final class ConsumerReportBody {
         }
     }
 
-    /** @return the values of an object that are no objects themselves */
+    /** Returns the scalar fields of a JSON object. */
     private static Map<String, String> fields(String object) {
         Map<String, String> fields = new HashMap<>();
         read(object, (name, value) -> {
@@ -104,7 +104,6 @@ public final class ConsumerReportBody {
         Json.readObject(Unpooled.copiedBuffer(object, StandardCharsets.UTF_8), reader);
     }
 
-    /** A report while it is read. */
     private static final class Draft {
         private final Map<String, String> settings = new TreeMap<>();
         private final List<Wanted> wanted = new ArrayList<>();

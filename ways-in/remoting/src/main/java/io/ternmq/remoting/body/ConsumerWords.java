@@ -4,7 +4,9 @@ import io.ternmq.broker.member.ConsumerKind.Fetch;
 import io.ternmq.broker.member.ConsumerKind.Sharing;
 import io.ternmq.broker.member.ConsumerKind.Start;
 
-/** RocketMQ's words for how a group consumes. Clients in other languages send some of them as numbers. */
+/**
+ * Converts between a group's consume modes and RocketMQ's enum names. Non-Java clients send some of them as numbers.
+ */
 public final class ConsumerWords {
     private ConsumerWords() {}
 
@@ -16,7 +18,10 @@ public final class ConsumerWords {
         };
     }
 
-    /** @return what tools are told. They know two words: with the third, which 4.x lacks, they cannot say whether a message was consumed. */
+    /**
+     * Returns the consume type reported to admin tools. Never CONSUME_POP, which 4.x lacks: with it, tools cannot
+     * determine whether a message was consumed.
+     */
     public static String of(Fetch fetch) {
         return switch (fetch) {
             case PULL -> "CONSUME_ACTIVELY";
@@ -31,7 +36,6 @@ public final class ConsumerWords {
         };
     }
 
-    /** @return RocketMQ's word */
     public static String of(Sharing sharing) {
         return sharing.name();
     }
@@ -44,7 +48,6 @@ public final class ConsumerWords {
         };
     }
 
-    /** @return RocketMQ's word */
     public static String of(Start start) {
         return switch (start) {
             case LAST -> "CONSUME_FROM_LAST_OFFSET";

@@ -11,17 +11,17 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A consumer group's settings as clients write them.
+ * A consumer group's settings in RocketMQ's format.
  *
- * @param name the group's name
- * @param consumeEnabled whether its members get messages
- * @param broadcastEnabled whether they may consume in broadcasting mode
- * @param ordered whether it was declared to consume in order
- * @param retryQueues queues of its retry topic
- * @param retryMax how often a failed message is given again
- * @param notifyMembers whether members hear of changes at once
- * @param attributes declared attributes; in a request a name begins with '+' to set and with '-' to take away
- * @param retryPolicy how long a failed message waits; null in a request of a client that knows of no such thing
+ * @param name the group name
+ * @param consumeEnabled whether members receive messages
+ * @param broadcastEnabled whether members may use broadcasting mode
+ * @param ordered whether the group is declared as an ordered consumer
+ * @param retryQueues the number of queues of its retry topic
+ * @param retryMax the maximum number of retries of a failed message
+ * @param notifyMembers whether members are notified of membership changes
+ * @param attributes the attributes; in a request, a '+' prefix sets one and '-' removes it
+ * @param retryPolicy the retry backoff; null if the client does not support retry policies
  */
 public record GroupRow(
         String name,
@@ -35,7 +35,6 @@ public record GroupRow(
         @Nullable RetryPolicy retryPolicy) {
     private static final int RETRY_MAX_DEFAULT = 16;
 
-    /** @return a group as clients read it */
     public static JsonBody of(GroupConfig group) {
         return JsonObject.of("attributes", group.attributes())
                 .with("brokerId", 0)
@@ -53,14 +52,12 @@ public record GroupRow(
                 .with("whichBrokerWhenConsumeSlowly", 1);
     }
 
-    /** @return the group of a request that creates one */
     public static GroupRow parse(ByteBuf body) {
         Draft draft = new Draft();
         Json.readObject(body, draft::field);
         return draft.toRow();
     }
 
-    /** @return the groups of a request that creates several */
     public static List<GroupRow> parseList(ByteBuf body) {
         List<GroupRow> groups = new ArrayList<>();
         Json.readObject(body, (name, value) -> {
@@ -77,7 +74,6 @@ public record GroupRow(
         return draft.toRow();
     }
 
-    /** A row while it is parsed. */
     private static final class Draft {
         private String name = "";
         private boolean consumeEnabled = true;

@@ -10,18 +10,17 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a client says of itself every 30 seconds.
+ * The heartbeat that a client sends every 30 seconds.
  *
- * @param clientId the client's name for itself
- * @param fingerprint a hash of its subscriptions; 0 from clients that do not know it
- * @param abridged whether the subscriptions were left out because they have not changed
- * @param producerGroups the groups in which it produces
- * @param consumers the groups in which it consumes
+ * @param clientId the client id
+ * @param fingerprint a hash of the subscriptions; 0 if the client does not support it
+ * @param abridged whether the subscriptions are omitted because they are unchanged
+ * @param producerGroups the client's producer groups
+ * @param consumers the client's consumer groups
  */
 public record HeartbeatBody(
         String clientId, int fingerprint, boolean abridged, List<String> producerGroups, List<Consumer> consumers) {
 
-    /** @return the heartbeat in the body of a request */
     public static HeartbeatBody parse(ByteBuf body) {
         Draft draft = new Draft();
         Json.readObject(body, draft::field);
@@ -32,7 +31,9 @@ public record HeartbeatBody(
                 draft.clientId, draft.fingerprint, draft.abridged, draft.producerGroups, draft.consumers);
     }
 
-    /** @return the subscription that a consumer asks about before its first heartbeat; null where it names none */
+    /**
+     * Returns the subscription that a consumer wants validated before its first heartbeat, or null if there is none.
+     */
     public static @Nullable Subscription subscriptionOf(ByteBuf body) {
         Subscription[] found = {null};
         Json.readObject(body, (name, value) -> {
@@ -43,7 +44,7 @@ public record HeartbeatBody(
         return found[0];
     }
 
-    /** More than a connection may join are not even read: a body has room for hundreds of thousands. */
+    /** Stops parsing at the per-connection group limit, because a body can hold hundreds of thousands of groups. */
     private static <T> List<T> readGroups(JsonParser json, Json.ElementReader<T> reader) throws IOException {
         return Json.readArray(json, Membership.GROUPS_PER_CONNECTION_MAX, reader);
     }
@@ -61,9 +62,9 @@ public record HeartbeatBody(
     /**
      * One consumer group of the client.
      *
-     * @param group the group's name
-     * @param kind how it consumes
-     * @param subscriptions what it subscribes to
+     * @param group the group name
+     * @param kind the consume mode
+     * @param subscriptions the subscriptions
      */
     public record Consumer(String group, ConsumerKind kind, List<Subscription> subscriptions) {
         private static Consumer parse(JsonParser json, SubscriptionJson.Reader reader) throws IOException {
@@ -74,7 +75,6 @@ public record HeartbeatBody(
         }
     }
 
-    /** A heartbeat while it is parsed. */
     private static final class Draft {
         private String clientId = "";
         private int fingerprint;
@@ -95,7 +95,6 @@ public record HeartbeatBody(
         }
     }
 
-    /** A consumer group while it is parsed. */
     private static final class ConsumerDraft {
         private final SubscriptionJson.Reader reader;
         private String group = "";

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Jackson's streaming interface, with what the bodies here have in common. */
+/** Reads and writes bodies with Jackson's streaming API. */
 final class Json {
     private static final int NESTING_MAX = 16;
     private static final JsonFactory FACTORY = JsonFactory.builder()
@@ -47,7 +47,7 @@ final class Json {
         return text.toString();
     }
 
-    /** Reads one object out of the readable bytes and hands its fields to the reader. */
+    /** Parses one object from the readable bytes and passes its fields to the reader. */
     static void readObject(ByteBuf body, FieldReader reader) {
         try (InputStream bytes = new ByteBufInputStream(body.duplicate());
                 JsonParser json = FACTORY.createParser(bytes)) {
@@ -58,7 +58,7 @@ final class Json {
         }
     }
 
-    /** The parser stands at the start of an object; fields that the reader leaves are skipped. */
+    /** Reads the object at the parser's position. Fields that the reader does not consume are skipped. */
     static void readFields(JsonParser json, FieldReader reader) throws IOException {
         if (json.currentToken() != JsonToken.START_OBJECT) {
             throw new BodyFormatException("body: " + json.currentToken() + " (expected: a JSON object)");
@@ -75,12 +75,12 @@ final class Json {
         }
     }
 
-    /** The parser stands at the start of an array; each element is handed to the reader. */
+    /** Reads the array at the parser's position, passing each element to the reader. */
     static <T> List<T> readArray(JsonParser json, ElementReader<T> reader) throws IOException {
         return readArray(json, Integer.MAX_VALUE, reader);
     }
 
-    /** The same for an array that is refused where it has more elements than that. */
+    /** Reads the array at the parser's position; fails if it has more than {@code countMax} elements. */
     static <T> List<T> readArray(JsonParser json, int countMax, ElementReader<T> reader) throws IOException {
         if (json.currentToken() != JsonToken.START_ARRAY) {
             throw new BodyFormatException("body: " + json.currentToken() + " (expected: a JSON array)");
@@ -96,7 +96,7 @@ final class Json {
         return elements;
     }
 
-    /** The parser stands at the start of an object whose values are texts. */
+    /** Reads the object at the parser's position as a map of strings. */
     static Map<String, String> readTexts(JsonParser json) throws IOException {
         Map<String, String> texts = new TreeMap<>();
         readFields(json, (name, value) -> texts.put(name, value.getText()));
@@ -109,13 +109,13 @@ final class Json {
         return end < 0 ? message : message.substring(0, end);
     }
 
-    /** Takes a field of an object; the parser stands at its value and is left at the value's last token, or there. */
+    /** Reads one field. The parser is at the value's first token and must be left there or at its last token. */
     @FunctionalInterface
     interface FieldReader {
         void field(String name, JsonParser value) throws IOException;
     }
 
-    /** Takes an element of an array; the parser stands at its first token and is left at its last. */
+    /** Reads one array element. The parser is at its first token and must be left at its last. */
     @FunctionalInterface
     interface ElementReader<T> {
         T element(JsonParser json) throws IOException;

@@ -4,11 +4,7 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import java.io.IOException;
 import java.util.List;
 
-/**
- * A body that is a list.
- *
- * @param elements in order
- */
+/** A body that is a JSON array. */
 public record JsonArray(List<JsonBody> elements) implements JsonBody {
     @Override
     public void writeTo(JsonGenerator json) throws IOException {

@@ -8,18 +8,17 @@ import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An object that is sent to clients, with its fields in the order in which they were named. Values are texts, numbers, truths and other bodies,
- * and lists and maps of such.
+ * A JSON object for responses, with fields in insertion order. Values may be strings, numbers, booleans, other bodies,
+ * and lists or maps of these.
  */
 public final class JsonObject implements JsonBody {
     private final Map<String, Object> fields = new LinkedHashMap<>();
 
-    /** @return an object with that field */
     public static JsonObject of(String name, @Nullable Object value) {
         return new JsonObject().with(name, value);
     }
 
-    /** Adds a field, unless its value is null. @return this */
+    /** Adds a field unless its value is null, and returns this object. */
     public JsonObject with(String name, @Nullable Object value) {
         if (value != null) {
             fields.put(name, value);
@@ -62,8 +61,8 @@ public final class JsonObject implements JsonBody {
     }
 
     /**
-     * The dialect of RocketMQ's clients: {@code {{"brokerName":…}:…,…}}. Standard JSON has no such thing, and clients accept nothing else for
-     * maps from queues to something.
+     * Writes RocketMQ's non-standard form {@code {{"brokerName":…}:…,…}}, the only one that clients accept for maps
+     * keyed by queue.
      */
     private static void writeWithObjectsAsKeys(JsonGenerator json, Map<?, ?> map) throws IOException {
         StringJoiner text = new StringJoiner(",", "{", "}");

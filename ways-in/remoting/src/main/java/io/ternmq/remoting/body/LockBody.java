@@ -6,17 +6,10 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * A consumer's wish to lock queues, or to give them back.
- *
- * @param group its group
- * @param clientId the client's name for itself
- * @param queues the queues
- */
+/** The body of a request to lock or unlock queues. */
 public record LockBody(String group, String clientId, List<QueueName> queues) {
     private static final int CLIENT_ID_CHARS_MAX = 255;
 
-    /** @return the wish in the body of a request */
     public static LockBody parse(ByteBuf body) {
         Draft draft = new Draft();
         Json.readObject(body, draft::field);
@@ -31,7 +24,6 @@ public record LockBody(String group, String clientId, List<QueueName> queues) {
         return new LockBody(draft.group, draft.clientId, draft.queues);
     }
 
-    /** A wish while it is parsed. */
     private static final class Draft {
         private String group = "";
         private String clientId = "";

@@ -4,11 +4,11 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import java.io.IOException;
 
 /**
- * A queue as clients name it.
+ * A queue as clients identify it (RocketMQ's MessageQueue).
  *
- * @param topic the topic's name
- * @param brokerName which broker has it
- * @param queueId its number within the topic and broker
+ * @param topic the topic name
+ * @param brokerName the broker that hosts the queue
+ * @param queueId the queue's number within the topic and broker
  */
 public record QueueName(String topic, String brokerName, int queueId) implements JsonBody {
     @Override

@@ -6,7 +6,10 @@ import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A retry policy as clients write and read it. What is left out is as in RocketMQ: 5 s, doubled up to 2 h; the classic delays. */
+/**
+ * A retry policy in RocketMQ's JSON format. Omitted values use RocketMQ's defaults: 5 s doubling up to 2 h
+ * (exponential), or the classic delay levels (customized).
+ */
 final class RetryPolicyJson {
     private static final String EXPONENTIAL = "EXPONENTIAL";
     private static final String CUSTOMIZED = "CUSTOMIZED";
@@ -28,7 +31,11 @@ final class RetryPolicyJson {
                 .with("type", CUSTOMIZED);
     }
 
-    /** @throws BodyFormatException when there is no such policy */
+    /**
+     * Parses a policy.
+     *
+     * @throws BodyFormatException if the policy is invalid
+     */
     static RetryPolicy parse(JsonParser json) throws IOException {
         Draft draft = new Draft();
         try {
@@ -39,7 +46,6 @@ final class RetryPolicyJson {
         }
     }
 
-    /** A policy while it is parsed. */
     private static final class Draft {
         private String type = CUSTOMIZED;
         private RetryPolicy.@Nullable Exponential exponential;

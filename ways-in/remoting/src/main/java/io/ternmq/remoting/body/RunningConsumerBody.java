@@ -7,13 +7,13 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What a running consumer says of itself when it is asked. */
+/** Parses the subscriptions from a consumer's running info. */
 public final class RunningConsumerBody {
     private static final String SUBSCRIPTIONS = "subscriptionSet";
 
     private RunningConsumerBody() {}
 
-    /** @return what the consumer subscribes to, as it is now; empty when it does not say */
+    /** Returns the consumer's current subscriptions, or an empty list if it reports none. */
     public static List<Subscription> subscriptionsOf(ByteBuf body) {
         String set = ClientText.cut(body.toString(StandardCharsets.UTF_8), SUBSCRIPTIONS);
         List<Subscription> subscriptions = new ArrayList<>();

@@ -6,7 +6,7 @@ import io.ternmq.broker.member.Subscription;
 import java.io.IOException;
 import java.util.stream.IntStream;
 
-/** A subscription as clients write and read it. */
+/** A subscription in RocketMQ's JSON format. */
 public final class SubscriptionJson {
     private SubscriptionJson() {}
 
@@ -16,7 +16,7 @@ public final class SubscriptionJson {
         return Subscription.parse(draft.topic, draft.expressionType, draft.expression, draft.version);
     }
 
-    /** Reads the subscriptions of one body. More than a connection may make the server keep are not even read. */
+    /** Reads the subscriptions of one body, and stops once they exceed the per-connection memory limit. */
     static final class Reader implements Json.ElementReader<Subscription> {
         private static final long BYTES_MAX = MemberMemory.DEFAULT.connectionBytesMax();
         private long bytes;
@@ -33,7 +33,6 @@ public final class SubscriptionJson {
         }
     }
 
-    /** @return the subscription as clients read it */
     public static JsonBody of(Subscription subscription) {
         return JsonObject.of("classFilterMode", false)
                 .with("codeSet", IntStream.of(subscription.tagHashes()).boxed().toList())
@@ -44,7 +43,6 @@ public final class SubscriptionJson {
                 .with("topic", subscription.topic());
     }
 
-    /** A subscription while it is parsed. */
     private static final class Draft {
         private String topic = "";
         private String expressionType = "";

@@ -9,21 +9,20 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A topic's settings as clients write them.
+ * A topic's settings in RocketMQ's format.
  *
- * @param name the topic's name
- * @param readQueues how many queues consumers read
- * @param writeQueues how many queues producers write
- * @param permission permission bits
- * @param ordered whether it was declared as ordered
- * @param attributes declared attributes; in a request a name begins with '+' to set and with '-' to take away
+ * @param name the topic name
+ * @param readQueues the number of readable queues
+ * @param writeQueues the number of writable queues
+ * @param permission the permission bits
+ * @param ordered whether the topic is declared as ordered
+ * @param attributes the attributes; in a request, a '+' prefix sets one and '-' removes it
  */
 public record TopicRow(
         String name, int readQueues, int writeQueues, int permission, boolean ordered, Map<String, String> attributes) {
     private static final int QUEUES_DEFAULT = 16;
     private static final int PERMISSION_DEFAULT = 6;
 
-    /** @return a topic as clients read it */
     public static JsonBody of(TopicConfig topic) {
         return JsonObject.of("attributes", topic.attributes())
                 .with("order", topic.ordered())
@@ -35,7 +34,6 @@ public record TopicRow(
                 .with("writeQueueNums", topic.writeQueues());
     }
 
-    /** @return the topics of a request that creates several */
     public static List<TopicRow> parseList(ByteBuf body) {
         List<TopicRow> topics = new ArrayList<>();
         Json.readObject(body, (name, value) -> {
@@ -52,7 +50,6 @@ public record TopicRow(
         return draft.toRow();
     }
 
-    /** A row while it is parsed. */
     private static final class Draft {
         private String name = "";
         private int readQueues = QUEUES_DEFAULT;

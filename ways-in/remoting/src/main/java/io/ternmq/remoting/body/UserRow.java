@@ -7,11 +7,11 @@ import io.ternmq.broker.manage.AccountView;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A user as RocketMQ's tools write him. They know two types: Super, who may do everything, and Normal, who may do what access lists say.
+ * A user in RocketMQ's format, which has two types: Super (all permissions) and Normal (limited by ACLs).
  *
- * @param password with which his requests are signed; never answered
- * @param type null to leave it as it is
- * @param status null to leave it as it is
+ * @param password the secret that signs the user's requests; never returned
+ * @param type null to leave it unchanged
+ * @param status null to leave it unchanged
  */
 public record UserRow(
         @Nullable String password,
@@ -20,12 +20,11 @@ public record UserRow(
     private static final String SUPER = "Super";
     private static final String ENABLED = "enable";
 
-    /** @return the user of a request */
     public static UserRow parse(ByteBuf body) {
         @Nullable String[] found = new @Nullable String[3];
         Json.readObject(body, (name, value) -> {
             if (value.getText().isEmpty()) {
-                return; // the tools write what they were not told as nothing
+                return; // The tools send unset options as empty strings.
             }
             switch (name) {
                 case "password" -> found[0] = value.getText();
@@ -37,7 +36,6 @@ public record UserRow(
         return new UserRow(found[0], found[1], found[2]);
     }
 
-    /** @return what becomes of the user */
     public AccountChange change() {
         return new AccountChange(
                 type == null ? null : type.equalsIgnoreCase(SUPER) ? Role.ADMIN : Role.APPLICATION,
@@ -47,14 +45,13 @@ public record UserRow(
                 null);
     }
 
-    /** @return a user as the tools read him */
     public static JsonBody of(AccountView user) {
         return JsonObject.of("username", user.name())
                 .with("userStatus", user.enabled() ? ENABLED : "disable")
                 .with("userType", user.role() == Role.ADMIN ? SUPER : "Normal");
     }
 
-    /** Without what is secret. */
+    /** Omits the password. */
     @Override
     public String toString() {
         return "UserRow[type=" + type + ", status=" + status + "]";

@@ -1,10 +1,10 @@
 /**
- * The JSON bodies of the remoting protocol: what clients send and what they are answered, nothing else.
+ * The JSON request and response bodies of the remoting protocol.
  *
- * <p>A body writes itself ({@link io.ternmq.remoting.body.JsonBody}) or is a record that is parsed from bytes.
- * Parsing is lenient about fields it does not know and strict about everything else ({@link
- * io.ternmq.remoting.body.BodyFormatException}). RocketMQ's own clients use a dialect in which the key of a map may be
- * an object; {@link io.ternmq.remoting.body.JsonObject} speaks it.
+ * <p>A response body serializes itself ({@link io.ternmq.remoting.body.JsonBody}); a request body is parsed into a
+ * record. Parsing ignores unknown fields and is strict otherwise
+ * ({@link io.ternmq.remoting.body.BodyFormatException}). RocketMQ's clients use non-standard JSON in which a map key
+ * may be an object; {@link io.ternmq.remoting.body.JsonObject} can write it.
  */
 @NullMarked
 package io.ternmq.remoting.body;

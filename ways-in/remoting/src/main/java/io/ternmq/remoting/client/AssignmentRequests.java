@@ -9,18 +9,19 @@ import io.ternmq.remoting.body.QueueName;
 import io.ternmq.remoting.connection.Exchange;
 import io.ternmq.remoting.connection.ExchangeAnswer;
 
-/** Which queues consumers get that do not share them out among themselves. */
+/** Handles server-side queue assignment, for consumers that do not rebalance on the client. */
 public final class AssignmentRequests {
     private final BrokerAccess access;
     private final Assignments assignments;
 
-    /** @param access the topics, and who is there */
     public AssignmentRequests(BrokerAccess access) {
         this.access = access;
         this.assignments = access.assignments();
     }
 
-    /** Tells a consumer its queues, and how it gets their messages; nothing leaves everything as it is with the client. */
+    /**
+     * Returns a consumer's queues and request mode. An empty response makes the client keep its current assignment.
+     */
     public void queues(Exchange exchange, RemotingFrame request) {
         Assignments.Question asked = AssignmentBodies.question(request.body());
         exchange.succeed(assignments
@@ -40,7 +41,7 @@ public final class AssignmentRequests {
                 : new QueueName(topic, queue.brokerName(), queue.id());
     }
 
-    /** Notes how the members of a group get a topic's messages. */
+    /** Persists the mode in which a group consumes a topic. */
     public void mode(Exchange exchange, RemotingFrame request) {
         AssignmentBodies.Mode asked = AssignmentBodies.mode(request.body());
         assignments.set(

@@ -17,12 +17,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Notes that a client is there. Groups that nobody knew come into being first, each with its retry topic. */
+/** Registers a client from its heartbeat. Unknown groups are auto-created first, each with its retry topic. */
 public final class HeartbeatHandler implements RequestHandler {
     private final BrokerAccess access;
     private final GroupFounder founder;
 
-    /** @param access the members and the shard */
     public HeartbeatHandler(BrokerAccess access) {
         this.access = access;
         this.founder = new GroupFounder(access.broker(), access.creation());
@@ -43,7 +42,7 @@ public final class HeartbeatHandler implements RequestHandler {
         consumers.keySet().forEach(member.principal()::toReceive);
         if (mayJoin(exchange, consumers, heartbeat)) {
             founder.found(exchange.replies(), consumers.keySet(), () -> {
-                // asked again: the client's next heartbeats may have overtaken this one while its groups were made
+                // Check again: later heartbeats may have overtaken this one while its groups were being created.
                 if (mayJoin(exchange, consumers, heartbeat)) {
                     join(exchange, heartbeat, member);
                 }
@@ -51,7 +50,7 @@ public final class HeartbeatHandler implements RequestHandler {
         }
     }
 
-    /** Tells a consumer before it starts whether its subscription is understood. */
+    /** Validates a consumer's subscription before the consumer starts. */
     public void check(Exchange exchange, RemotingFrame request) {
         Subscription subscription = HeartbeatBody.subscriptionOf(request.body());
         String problem = subscription == null ? null : subscription.problem();
@@ -62,7 +61,7 @@ public final class HeartbeatHandler implements RequestHandler {
         }
     }
 
-    /** Answers the heartbeat where its client would take too much memory. */
+    /** Returns false and sends an error response if the client would exceed the membership limits. */
     private boolean mayJoin(Exchange exchange, Map<String, List<Subscription>> consumers, HeartbeatBody heartbeat) {
         String obstacle = access.membership()
                 .obstacle(exchange.connection(), heartbeat.clientId(), consumers, heartbeat.producerGroups());

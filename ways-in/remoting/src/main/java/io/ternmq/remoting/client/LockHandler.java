@@ -17,14 +17,13 @@ import io.ternmq.remoting.connection.ExchangeAnswer;
 import io.ternmq.remoting.connection.RequestHandler;
 import java.util.List;
 
-/** Locks queues for consumers that consume in order, and takes locks back. */
+/** Locks and unlocks queues for ordered consumers. */
 public final class LockHandler implements RequestHandler {
     private final BrokerAccess access;
     private final ConsumerRules rules;
     private final QueueLocking locking;
     private final String brokerName;
 
-    /** @param access knows the locks, and the broker's own name */
     public LockHandler(BrokerAccess access) {
         this.access = access;
         this.rules = new ConsumerRules(access.broker(), access.creation());

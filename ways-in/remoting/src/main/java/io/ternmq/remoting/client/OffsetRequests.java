@@ -13,18 +13,17 @@ import io.ternmq.remoting.connection.Exchange;
 import io.ternmq.remoting.connection.ExchangeAnswer;
 import java.util.function.Consumer;
 
-/** Where groups go on, and what queues hold, as consumers ask and say. */
+/** Handles consumers' requests for committed offsets and queue offsets. */
 public final class OffsetRequests {
     private static final String UPPER = "upper";
 
     private final Offsets offsets;
 
-    /** @param access the broker that keeps the offsets */
     public OffsetRequests(BrokerAccess access) {
         this.offsets = access.receiving().offsets();
     }
 
-    /** Takes note of where a group goes on. */
+    /** Commits a group's offset. */
     public void commit(Exchange exchange, RemotingFrame request) {
         CommittedOffset offset = new CommittedOffset(
                 request.getRequired("consumerGroup"),
@@ -35,9 +34,9 @@ public final class OffsetRequests {
     }
 
     /**
-     * Tells a consumer where its group goes on. A group that was never there begins with the first message while that is
-     * recent; otherwise the consumer decides. When the shard cannot be asked there is no answer: older clients take any error
-     * for 'no offset' and would skip messages, while after a time-out they ask again.
+     * Returns a group's committed offset. A group without one starts at offset 0 if the first message is recent;
+     * otherwise the consumer decides. If the shard rejects the query, no response is sent: older clients treat any
+     * error as 'no offset' and would skip messages, whereas they retry after a timeout.
      */
     public void committed(Exchange exchange, RemotingFrame request) {
         String group = request.getRequired("consumerGroup");
@@ -58,12 +57,12 @@ public final class OffsetRequests {
         offsets.committed(exchange.connection(), group, topic, queueId, new ExchangeAnswer<>(exchange, answer, false));
     }
 
-    /** Tells the first offset of a queue; 0 where there is no such queue, as in all of these. */
+    /** Returns a queue's first offset. Like the other offset queries, returns 0 for an unknown queue. */
     public void begin(Exchange exchange, RemotingFrame request) {
         answer(exchange, "offset", range(exchange, request).begin());
     }
 
-    /** Tells the offset that a queue's next message will get. */
+    /** Returns the offset that the queue's next message will get. */
     public void end(Exchange exchange, RemotingFrame request) {
         answer(exchange, "offset", range(exchange, request).end());
     }
@@ -78,8 +77,8 @@ public final class OffsetRequests {
     }
 
     /**
-     * Tells the offset of a time. The upper boundary is the last message of that time or before, the lower one the first of that time or
-     * behind.
+     * Looks up an offset by timestamp: the last message at or before it (upper boundary), or the first at or after it
+     * (lower boundary).
      */
     public void ofTime(Exchange exchange, RemotingFrame request) {
         boolean isUpper = UPPER.equalsIgnoreCase(request.get("boundaryType"));
@@ -97,7 +96,7 @@ public final class OffsetRequests {
                 () -> answer(exchange, "offset", 0));
     }
 
-    /** Tells when the first message of a queue was stored. */
+    /** Returns the store time of a queue's first message. */
     public void oldestTime(Exchange exchange, RemotingFrame request) {
         read(
                 exchange,

@@ -8,11 +8,10 @@ import io.ternmq.remoting.connection.Exchange;
 import io.ternmq.remoting.connection.RequestHandler;
 import io.ternmq.remoting.lease.LaneFields;
 
-/** Notes that a client leaves its groups, or a lane of one for a topic where it names a lane. */
+/** Removes a client from its groups or, if the request names a lane, from that lane of a group and topic. */
 public final class UnregisterHandler implements RequestHandler {
     private final BrokerAccess access;
 
-    /** @param access who is there, and the shard, which knows the lanes */
     public UnregisterHandler(BrokerAccess access) {
         this.access = access;
     }

@@ -1,4 +1,4 @@
-/** Clients telling that they are there, where their groups go on, and which queues they want. */
+/** Client heartbeats, consumer offsets, queue locks and queue assignment. */
 @NullMarked
 package io.ternmq.remoting.client;
 

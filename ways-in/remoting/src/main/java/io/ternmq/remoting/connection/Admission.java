@@ -7,9 +7,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/** What all connections together hold, against the limits. Thread-safe. */
+/** Enforces the limits on resources held by all connections together. Thread-safe. */
 public final class Admission {
-    /** One client that takes nothing leaves the others most of the memory for answers. */
+    /**
+     * One client may use a quarter of the response memory, so a client that does not read cannot starve the others.
+     */
     private static final int SHARES = 4;
 
     /** The heap estimate of an idle connection, with TLS. */
@@ -22,19 +24,24 @@ public final class Admission {
     private final MemoryLimit outbound;
     private final MemoryAccount memory;
 
-    /** @param memory is charged for each connection */
+    /**
+     * Creates the admission control.
+     *
+     * @param memory the account that is charged for each connection
+     */
     public Admission(ConnectionLimits limits, MemoryAccount memory) {
         this.memory = memory;
         this.limits = limits;
         this.outbound = new MemoryLimit(limits.outboundBytesMax(), Math.max(1, limits.outboundBytesMax() / SHARES));
     }
 
-    /** @return the bounds */
     public ConnectionLimits limits() {
         return limits;
     }
 
-    /** @return why no more connections are allowed; null when this one is, and counts until it is released */
+    /**
+     * Admits a connection, which counts until released. Returns null on success, or else the reason for the rejection.
+     */
     @Nullable
     String admitConnection() {
         if (connections.incrementAndGet() > limits.connectionsMax()) {
@@ -53,7 +60,7 @@ public final class Admission {
         connections.decrementAndGet();
     }
 
-    /** @return whether a request of so many bytes is allowed; then they count until they are released */
+    /** Returns whether a request of this size is admitted. If so, its bytes count until released. */
     boolean admitRequest(long bytes) {
         if (bytesInFlight.addAndGet(bytes) > limits.bytesInFlightMax()) {
             bytesInFlight.addAndGet(-bytes);
@@ -66,22 +73,21 @@ public final class Admission {
         bytesInFlight.addAndGet(-bytes);
     }
 
-    /** The unfinished frame of a connection has grown or shrunk. @return whether all together are within the limit */
+    /** Records a change in size of a connection's incomplete frame. Returns whether the total is within the limit. */
     boolean unparsedChanged(long byBytes) {
         return unparsedBytes.addAndGet(byBytes) <= limits.unparsedBytesMax();
     }
 
-    /** @return what bounds records that clients have not taken */
+    /** Returns the limit on records that clients have not read yet. */
     public MemoryLimit outbound() {
         return outbound;
     }
 
-    /** @return open connections */
     public int connections() {
         return connections.get();
     }
 
-    /** @return bytes of requests that are not answered */
+    /** Returns the total size of the in-flight requests. */
     public long bytesInFlight() {
         return bytesInFlight.get();
     }

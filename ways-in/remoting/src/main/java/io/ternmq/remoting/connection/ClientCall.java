@@ -4,9 +4,9 @@ import io.ternmq.protocol.remoting.RemotingFrame;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** A request that the server makes to a client. Immutable. */
+/** A server-to-client request. Immutable. */
 public final class ClientCall {
-    /** How long a client may take to answer. */
+    /** The timeout for the client's response. */
     public static final long ANSWER_MS_MAX = 5_000;
 
     private final int code;
@@ -14,9 +14,11 @@ public final class ClientCall {
     private final byte[] body;
 
     /**
+     * Creates a request.
+     *
      * @param code one of {@link io.ternmq.protocol.remoting.RequestCode}
-     * @param fields names and values
-     * @param body may be empty; not to be changed afterwards
+     * @param fields the header fields
+     * @param body may be empty; must not be modified afterwards
      */
     public ClientCall(int code, Map<String, String> fields, byte[] body) {
         this.code = code;
@@ -36,10 +38,14 @@ public final class ClientCall {
         return body;
     }
 
-    /** Hears how a call ended, once, in the event loop of the called client. */
+    /** Called once with the result of a call, on the event loop of the client's connection. */
     @FunctionalInterface
     public interface Outcome {
-        /** @param answer valid until this returns; null when the client did not answer in time, or has gone */
+        /**
+         * Receives the response.
+         *
+         * @param answer valid until this method returns; null on timeout or disconnect
+         */
         void ended(@Nullable RemotingFrame answer);
     }
 }

@@ -30,18 +30,19 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client's connection. Event-loop thread only, but for what {@link Connection} promises and {@link #call}.
+ * A client's connection. Confined to its event loop, except for {@link #call} and the thread-safe methods of
+ * {@link Connection}.
  *
- * <p>Small answers gather in one buffer, which is written when the loop has nothing more to answer for the moment. The
- * connection is not read while too many of its requests are under way or too much waits to be written to it.
+ * <p>Small responses are coalesced in one buffer, which is flushed when the loop has no more responses ready. For
+ * back-pressure, reading pauses while too many requests are in flight or too many bytes await writing.
  */
-@SuppressWarnings("FutureReturnValueIgnored") // a write or close that fails shows as the end of the connection
+@SuppressWarnings("FutureReturnValueIgnored") // A failed write or close surfaces as a closed connection.
 public final class ClientConnection implements Connection, Client {
     private static final int BUFFER_BYTES = 4 * 1024;
     private static final int BUFFER_BYTES_MAX = 32 * 1024;
     private static final int COPIED_BYTES_MAX = 2 * 1024;
 
-    /** What a call takes besides its body, while it waits. */
+    /** The memory overhead of a queued call, excluding its body. */
     private static final int CALL_BYTES = 1024;
 
     private final Channel channel;
@@ -64,9 +65,9 @@ public final class ClientConnection implements Connection, Client {
     /** Empty until the first heartbeat. */
     private volatile String id = "";
 
-    /** Groups whose members have changed since the client was told. */
+    /** Groups with membership changes that the client has not been notified of. */
     private final Set<String> changedGroups = ConcurrentHashMap.newKeySet();
-    /** What came with the bytes that were read last, while too much was sent or too little taken. */
+    /** Frames that were already decoded when the client was throttled or the channel became unwritable. */
     private final Queue<RemotingFrame> slowed = new ArrayDeque<>();
 
     private @Nullable Future<?> sendPause;
@@ -74,7 +75,11 @@ public final class ClientConnection implements Connection, Client {
     private long silentMs;
     private long stalledMs;
 
-    /** @param receiver takes the client's frames in */
+    /**
+     * Creates the connection.
+     *
+     * @param receiver processes the client's frames
+     */
     ClientConnection(
             Channel channel, LoopContext loop, HostAddress peer, BiConsumer<ClientConnection, RemotingFrame> receiver) {
         this.receiver = receiver;
@@ -86,7 +91,7 @@ public final class ClientConnection implements Connection, Client {
         this.outbound = loop.admission().outbound().newShare();
     }
 
-    /** @return the client's side of the connection */
+    /** Returns the client's address. */
     public HostAddress peer() {
         return peer;
     }
@@ -101,12 +106,12 @@ public final class ClientConnection implements Connection, Client {
         return channel.isActive();
     }
 
-    /** @return for buffers that will be written to this connection */
+    /** Allocates a buffer to be written to this connection. */
     public ByteBuf allocate(int bytes) {
         return channel.alloc().directBuffer(bytes);
     }
 
-    /** What waits does not count as a request in flight. */
+    /** A long poll does not count as an in-flight request. */
     @Override
     public boolean beginWaiting() {
         if (waitingPulls >= loop.admission().limits().waitingPullsMax()) {
@@ -124,7 +129,7 @@ public final class ClientConnection implements Connection, Client {
         requestsInFlight++;
     }
 
-    /** Runs it now if the client reads its answers, else as soon as it does; never once the client has gone. */
+    /** Runs the work now or as soon as the channel is writable; never after the client has disconnected. */
     public void whenWritable(Completion work) {
         if (isWritable()) {
             work.finish();
@@ -133,7 +138,7 @@ public final class ClientConnection implements Connection, Client {
         }
     }
 
-    /** @return whether the client reads its answers: what waits for that would run now */
+    /** Returns whether the channel is writable and no work is queued for it. */
     public boolean isWritable() {
         return channel.isWritable() && untilWritable.isEmpty();
     }
@@ -148,7 +153,7 @@ public final class ClientConnection implements Connection, Client {
         Future<?> unused = schedule(work::finish, delayMs);
     }
 
-    /** Takes a frame in, after those that wait because the client sends too fast, or does not read its answers. */
+    /** Processes a frame in order, after any frames deferred by throttling or an unwritable channel. */
     void inTurn(RemotingFrame frame) {
         if (sendPause == null && slowed.isEmpty() && channel.isWritable()) {
             receiver.accept(this, frame);
@@ -158,7 +163,9 @@ public final class ClientConnection implements Connection, Client {
         }
     }
 
-    /** Where they come too fast, it is not read until that is made up for, and at most for {@link ConnectionLimits#sendPauseMsMax}. */
+    /**
+     * Throttles a client that sends too fast by pausing reads, for at most {@link ConnectionLimits#sendPauseMsMax}.
+     */
     @Override
     public void sent(int messages, long bytes, long nowMs) {
         Throttle sending = throttles.sending();
@@ -175,29 +182,28 @@ public final class ClientConnection implements Connection, Client {
         }
     }
 
-    /** @return whether all clients together take what is read for them; where not, more should not be read */
+    /** Returns whether outbound memory is available. If not, no more records should be read for this client. */
     public boolean hasRoomOutbound() {
         return outbound.hasRoom();
     }
 
-    /** @return nothing: clients name themselves to their groups only */
     @Override
     public String id() {
         return id;
     }
 
-    /** @return who made the request that was read last; the next one may be another's */
+    /** Returns the principal of the latest request. Each request may have a different one. */
     @Override
     public Principal principal() {
         return principal;
     }
 
-    /** Who makes the request that is dispatched now. Event loop. */
+    /** Sets the principal of the request being dispatched. Event loop only. */
     void isNow(Principal newPrincipal) {
         principal = newPrincipal;
     }
 
-    /** The client said what it calls itself. Event loop. */
+    /** Sets the client id reported by the client. Event loop only. */
     public void callsItself(String newId) {
         id = newId;
     }
@@ -239,7 +245,7 @@ public final class ClientConnection implements Connection, Client {
 
     @Override
     public void membersChanged(String group) {
-        if (changedGroups.add(group)) { // else it will be told soon: thousands may come or go at once
+        if (changedGroups.add(group)) { // Otherwise a notification is already pending. Thousands of members may join or leave at once.
             execute(this::tellChanges);
         }
     }
@@ -260,7 +266,7 @@ public final class ClientConnection implements Connection, Client {
         channel.close();
     }
 
-    /** Any thread: asks the client; the outcome is told in this connection's event loop. */
+    /** Sends a request to the client from any thread. The listener runs on this connection's event loop. */
     public void call(ClientCall call, ClientCall.Outcome outcome) {
         execute(() -> {
             int opaque = calls.nextOpaque();
@@ -274,15 +280,15 @@ public final class ClientConnection implements Connection, Client {
         });
     }
 
-    /** Any thread: tells the client something that it does not answer. */
+    /** Sends a one-way request to the client from any thread. */
     public void tell(ClientCall call) {
         tell(call, () -> {});
     }
 
     /**
-     * Any thread: tells the client something that it does not answer.
+     * Sends a one-way request to the client from any thread.
      *
-     * @param told run in the event loop once the call no longer waits for it
+     * @param told runs on the event loop once the request has been written, queued or dropped
      */
     public void tell(ClientCall call, Runnable told) {
         execute(() -> {
@@ -301,7 +307,7 @@ public final class ClientConnection implements Connection, Client {
         return loop;
     }
 
-    /** A request begins, for which so many bytes are held. */
+    /** Counts a new in-flight request that holds the given number of bytes. */
     void asked(int heldBytes) {
         requestBytes += heldBytes;
         requestsInFlight++;
@@ -310,7 +316,6 @@ public final class ClientConnection implements Connection, Client {
         }
     }
 
-    /** A request has its answer. */
     void answered(int heldBytes) {
         if (!gone) {
             requestBytes -= heldBytes;
@@ -328,7 +333,7 @@ public final class ClientConnection implements Connection, Client {
         heardOf = true;
     }
 
-    /** Ends what the encoder has begun and takes the body over. */
+    /** Completes the frame begun in the encoder and takes ownership of the body. */
     void write(RemotingFrameEncoder encoder, ByteBuf body) {
         ByteBuf out = buffer;
         if (out == null) {
@@ -372,7 +377,7 @@ public final class ClientConnection implements Connection, Client {
         }
     }
 
-    /** Ends the connection when the client is silent or leaves its answers unread. */
+    /** Closes the connection if the client is idle or has stopped reading responses. */
     void sweep(long passedMs) {
         silentMs = heardOf || waitingPulls > 0 ? 0 : silentMs + passedMs;
         heardOf = false;
@@ -383,7 +388,10 @@ public final class ClientConnection implements Connection, Client {
         }
     }
 
-    /** What its requests held counts no more: some will never be answered, as those that waited until the client reads. */
+    /**
+     * Releases the memory of all in-flight requests here, because some never complete, such as those waiting for
+     * writability.
+     */
     void closed() {
         gone = true;
         loop.admission().releaseRequest(requestBytes);
@@ -399,7 +407,7 @@ public final class ClientConnection implements Connection, Client {
         }
     }
 
-    /** Writes it as soon as the client reads. @return false when too much waits for that already */
+    /** Writes the call once the channel is writable. Returns false if too much is already queued. */
     private boolean sendSoon(ClientCall call, Supplier<RemotingFrameEncoder> begin) {
         int waitingBytes = CALL_BYTES + call.body().length;
         if (!outbound.tryHold(waitingBytes)) {
@@ -427,11 +435,11 @@ public final class ClientConnection implements Connection, Client {
         return loop.loop().schedule(() -> run(step), delayMs, TimeUnit.MILLISECONDS);
     }
 
-    /** Runs a task of the event loop. One that fails ends the connection, as a frame does that cannot be taken in. */
+    /** Runs an event loop task. A failure closes the connection, as it does when processing a frame. */
     private void run(Runnable step) {
         try {
             step.run();
-        } catch (Throwable e) { // the top of a task: the loop would keep it to itself
+        } catch (Throwable e) { // Top of the task: the event loop would swallow the exception.
             channel.pipeline().fireExceptionCaught(e);
         } finally {
             loop.settle();
@@ -483,7 +491,7 @@ public final class ClientConnection implements Connection, Client {
         }
     }
 
-    /** Half of the limit must be free again, so that reading does not stop and go for each request. */
+    /** Waits until half of the limit is free, so that reading does not toggle on every request. */
     private void resumeReading() {
         if (readPaused
                 && sendPause == null

@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The end of a connection's pipeline: takes frames in, watches the limits, and tells when the client has gone. */
-@SuppressWarnings("FutureReturnValueIgnored") // a write or close that fails shows as the end of the connection
+/** The last handler of a connection's pipeline: receives frames, enforces limits and reports disconnects. */
+@SuppressWarnings("FutureReturnValueIgnored") // A failed write or close surfaces as a closed connection.
 public final class ConnectionHandler extends ChannelInboundHandlerAdapter {
     private static final Logger LOG = LoggerFactory.getLogger(ConnectionHandler.class);
 
@@ -33,8 +33,10 @@ public final class ConnectionHandler extends ChannelInboundHandlerAdapter {
     private long unparsedBytes;
 
     /**
-     * @param loop the event loop of the channel
-     * @param decoder stands before this handler in the pipeline
+     * Creates the handler.
+     *
+     * @param loop the channel's event loop
+     * @param decoder the decoder that precedes this handler in the pipeline
      */
     public ConnectionHandler(
             LoopContext loop, RemotingFrameDecoder decoder, Membership membership, RateLimitedLog complaints) {
@@ -49,7 +51,7 @@ public final class ConnectionHandler extends ChannelInboundHandlerAdapter {
         HostAddress peer = HostAddress.of((InetSocketAddress) ctx.channel().remoteAddress());
         String obstacle = loop.admission().admitConnection();
         if (obstacle != null) {
-            complaints.warn("too many connections", "Refused " + peer + ": " + obstacle);
+            complaints.warn("too many connections", "Rejected connection from " + peer + ": " + obstacle);
             ctx.close();
             return;
         }
@@ -66,7 +68,7 @@ public final class ConnectionHandler extends ChannelInboundHandlerAdapter {
             connection.closed();
             membership.connectionLost(connection);
             connection = null;
-            loop.settleSoon(); // the last bytes of a client that went at once may have been a request
+            loop.settleSoon(); // The last bytes before an abrupt disconnect may have contained a request.
         }
     }
 
@@ -90,9 +92,9 @@ public final class ConnectionHandler extends ChannelInboundHandlerAdapter {
             unparsedBytes = unparsedNow;
             if (!admitted) {
                 complaints.warn(
-                        "unfinished frames",
-                        "Closed " + connection.remoteAddress()
-                                + ": the unfinished frames of all connections are too long together (expected: at most "
+                        "incomplete frames",
+                        "Closed connection from " + connection.remoteAddress()
+                                + ": the total size of incomplete frames is too large (expected: at most "
                                 + loop.admission().limits().unparsedBytesMax() + " bytes)");
                 ctx.close();
             }
@@ -111,13 +113,13 @@ public final class ConnectionHandler extends ChannelInboundHandlerAdapter {
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
         if (cause instanceof MalformedFrameException) {
-            complaints.warn("garbage", "Closed " + ctx.channel().remoteAddress() + ": " + cause.getMessage());
+            complaints.warn("garbage", "Closed connection from " + ctx.channel().remoteAddress() + ": " + cause.getMessage());
         } else if (cause instanceof DecoderException && cause.getCause() instanceof SSLException handshake) {
-            complaints.warn("TLS", "Closed " + ctx.channel().remoteAddress() + ": " + handshake.getMessage());
+            complaints.warn("TLS", "Closed connection from " + ctx.channel().remoteAddress() + ": " + handshake.getMessage());
         } else if (cause instanceof IOException) {
-            LOG.debug("{} has gone: {}", ctx.channel().remoteAddress(), cause.getMessage());
+            LOG.debug("{} disconnected: {}", ctx.channel().remoteAddress(), cause.getMessage());
         } else {
-            LOG.warn("Closed {}", ctx.channel().remoteAddress(), cause);
+            LOG.warn("Closed connection from {} after an unexpected error", ctx.channel().remoteAddress(), cause);
         }
         ctx.close();
     }
@@ -143,9 +145,9 @@ public final class ConnectionHandler extends ChannelInboundHandlerAdapter {
         } else {
             complaints.warn(
                     "busy",
-                    "Answered 'busy': requests under way hold more than "
+                    "Rejected a request as busy: in-flight requests exceed "
                             + loop.admission().limits().bytesInFlightMax() + " bytes");
-            exchange.answer(ResponseCode.SYSTEM_BUSY, "the server holds too many requests, try again later");
+            exchange.answer(ResponseCode.SYSTEM_BUSY, "too many requests in flight, try again later");
         }
     }
 }

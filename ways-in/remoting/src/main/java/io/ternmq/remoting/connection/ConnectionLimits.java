@@ -4,21 +4,22 @@ import io.ternmq.broker.catalog.Rate;
 import io.ternmq.protocol.remoting.WireLimits;
 
 /**
- * Every bound of the connections, in one place.
+ * The limits of remoting connections.
  *
- * @param wire bounds of one frame; what breaks them ends its connection before anything is allocated
- * @param connectionsMax open connections; more are refused
- * @param requestsInFlightMax requests of one connection that are not answered; above it the connection is not read
- * @param waitingPullsMax pulls of one connection that wait for messages; more are answered at once
- * @param bytesInFlightMax bytes of all bodies that are not answered; above it requests with a body are answered 'busy'
- * @param unparsedBytesMax bytes of all unfinished frames; above it the connection that sent the last of them ends
- * @param outboundBytesMax bytes of all records that are written but not taken by their clients; above it pulls are
- *     answered 'busy'
- * @param writeHighBytes bytes waiting to be written to one connection; above it the connection is not read
- * @param writeLowBytes below it the connection is read again
- * @param stalledMs how long a client may leave its answers unread before its connection ends
- * @param idleMs how long a client may be silent before its connection ends
- * @param sends how fast one connection may send; above it the connection is not read for a while
+ * @param wire the limits of one frame; a violation closes the connection before any allocation
+ * @param connectionsMax the maximum number of connections; more are rejected
+ * @param requestsInFlightMax the in-flight requests per connection at which reading pauses
+ * @param waitingPullsMax the maximum long polls per connection; further pulls return immediately
+ * @param bytesInFlightMax the maximum total size of in-flight request bodies; above it, requests with a body are
+ *     rejected as busy
+ * @param unparsedBytesMax the maximum total size of incomplete frames; the connection that exceeds it is closed
+ * @param outboundBytesMax the maximum total size of records that clients have not read yet; above it, pulls are
+ *     rejected as busy
+ * @param writeHighBytes the write buffer high water mark, above which reading pauses
+ * @param writeLowBytes the write buffer low water mark, below which reading resumes
+ * @param stalledMs how long a client may leave responses unread before it is disconnected
+ * @param idleMs how long a client may be idle before it is disconnected
+ * @param sends the send rate limit per connection, enforced by pausing reads
  */
 public record ConnectionLimits(
         WireLimits wire,
@@ -33,16 +34,18 @@ public record ConnectionLimits(
         long stalledMs,
         long idleMs,
         Rate sends) {
-    /** A frame that is longer than {@link WireLimits} say, up to this, is answered that it is too large; beyond it its connection ends. */
+    /**
+     * A frame that exceeds {@link WireLimits} gets a 'too large' response up to this size. A larger one closes the
+     * connection.
+     */
     public static final int FRAME_BYTES_READ_MAX = 16 * 1024 * 1024;
 
-    /** So long at most a connection is not read because it has sent too fast. */
+    /** The longest read pause for a connection that exceeds its send rate. */
     static final long SEND_PAUSE_MS_MAX = 10_000;
 
     private static final int KIB = 1024;
     private static final int MIB = 1024 * KIB;
 
-    /** What holds where nothing else is set. */
     public static final ConnectionLimits DEFAULT = new ConnectionLimits(
             WireLimits.DEFAULT,
             4096,
@@ -57,7 +60,6 @@ public record ConnectionLimits(
             120_000,
             Rate.UNLIMITED);
 
-    /** Checks each bound; the message names it, its value and what was expected. */
     public ConnectionLimits {
         checkAtLeast("connectionsMax", connectionsMax, 1);
         checkAtLeast("requestsInFlightMax", requestsInFlightMax, 1);
@@ -71,7 +73,7 @@ public record ConnectionLimits(
         checkAtLeast("writeHighBytes", writeHighBytes, writeLowBytes);
     }
 
-    /** @return how long a connection that has sent too fast is not read at most; never so long that it would count as silent */
+    /** Returns the longest read pause for a throttled connection, short enough not to trigger the idle timeout. */
     long sendPauseMsMax() {
         return Math.min(SEND_PAUSE_MS_MAX, Math.max(1, idleMs / 2));
     }

@@ -15,7 +15,7 @@ import org.agrona.collections.Int2ObjectHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Hands each request to the handler of its code. Belongs to one event loop. */
+/** Dispatches each request to the handler for its code. Confined to one event loop. */
 public final class Dispatcher {
     private static final Logger LOG = LoggerFactory.getLogger(Dispatcher.class);
 
@@ -23,28 +23,25 @@ public final class Dispatcher {
     private final RateLimitedLog complaints;
     private final Signatures signatures;
 
-    /**
-     * @param handlers by request code
-     * @param authentication says who clients are
-     */
     public Dispatcher(Map<Integer, RequestHandler> handlers, Authentication authentication, RateLimitedLog complaints) {
         this.signatures = new Signatures(authentication);
         this.handlers.putAll(handlers);
         this.complaints = complaints;
     }
 
-    /** Notes that somebody may not do what he asks; push consumers ask again each second. */
+    /** Logs authentication and authorization failures, rate-limited because push consumers retry every second. */
     void refused(ClientConnection connection, RefusedException why) {
         if (why.refusal() == Refusal.NOT_PERMITTED || why.refusal() == Refusal.UNAUTHENTICATED) {
             complaints.warn(
                     why.refusal().name(),
-                    "Refused " + connection.remoteAddress() + " (" + connection.id() + "): " + why.detail());
+                    "Rejected request from " + connection.remoteAddress() + " (" + connection.id() + "): " + why.detail());
         }
     }
 
     /**
-     * Says who makes a request. Who is not known learns by the route of a topic where the server is, and nothing else: only then its client
-     * asks for something whose refusal it tells to people.
+     * Authenticates a request. An unauthenticated client may only look up a route, which reveals just the server's
+     * address. Clients do not report a rejected route lookup to the user, but they do report the rejection of the next
+     * request.
      */
     private Principal principal(ClientConnection connection, RemotingFrame request) {
         boolean isRoute = request.code() == RequestCode.GET_ROUTEINFO_BY_TOPIC;
@@ -62,7 +59,7 @@ public final class Dispatcher {
         }
     }
 
-    /** Has the request answered, whatever happens. */
+    /** Dispatches the request and turns any failure into an error response. */
     void dispatch(Exchange exchange, RemotingFrame request) {
         try {
             exchange.connection().isNow(principal(exchange.connection(), request));
@@ -75,7 +72,7 @@ public final class Dispatcher {
             String remark = "request code " + request.code() + " is not supported";
             complaints.warn(
                     "code " + request.code(),
-                    remark + ", asked by " + exchange.connection().remoteAddress());
+                    remark + ", sent by " + exchange.connection().remoteAddress());
             exchange.answer(ResponseCode.REQUEST_CODE_NOT_SUPPORTED, remark);
             return;
         }
@@ -86,7 +83,7 @@ public final class Dispatcher {
         } catch (RefusedException why) {
             exchange.refuse(why);
         } catch (RuntimeException e) {
-            LOG.error("Request {} of {} failed", request, exchange.connection().remoteAddress(), e);
+            LOG.error("Request {} from {} failed", request, exchange.connection().remoteAddress(), e);
             exchange.answerIfOpen(ResponseCode.SYSTEM_ERROR, "internal error: " + e);
         }
     }

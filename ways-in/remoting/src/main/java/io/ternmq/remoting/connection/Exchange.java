@@ -12,11 +12,11 @@ import io.ternmq.remoting.body.JsonBody;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One request and its answer. Until it is answered it counts against the connection's limits. Its answer is written in
- * the event loop of its connection; to get there from another thread use {@link #replies}.
+ * One request and its response. Counts against the connection's limits until completed. The response must be written
+ * on the connection's event loop; other threads get there through {@link #replies}.
  *
- * <p>Answers with fields: {@code exchange.begin(SUCCESS, null).field(…)}, then {@link #end()}. Requests that want no
- * answer are ended in the same way; nothing is written then.
+ * <p>To respond with header fields, call {@code exchange.begin(SUCCESS, null).field(…)} and then {@link #end()}.
+ * One-way requests are completed in the same way, but nothing is written.
  */
 public final class Exchange {
     private final ClientConnection connection;
@@ -36,36 +36,33 @@ public final class Exchange {
         this.heldBytes = heldBytes;
     }
 
-    /** @return whose request it is */
     public ClientConnection connection() {
         return connection;
     }
 
-    /** @return the way to the connection's event loop */
+    /** Returns the queue through which other threads reach the connection's event loop. */
     public LoopReplies replies() {
         return connection.loop().replies();
     }
 
-    /** @return the request's code */
     public int code() {
         return code;
     }
 
-    /** Begins the answer; nothing else may be answered in this loop until it is ended. */
+    /** Begins the response. The encoder is shared, so no other response may begin on this loop until this one ends. */
     public RemotingFrameEncoder begin(int responseCode, @Nullable String remark) {
         return connection.loop().encoder().beginResponse(format, opaque, responseCode, remark);
     }
 
-    /** Ends an answer without a body. */
     public void end() {
         end(Unpooled.EMPTY_BUFFER);
     }
 
-    /** Ends an answer with a body, which is released when it was written. */
+    /** Ends the response with a body, which is released once written. */
     public void end(ByteBuf body) {
         if (!open) {
             body.release();
-            throw new IllegalStateException("request " + code + " is answered twice");
+            throw new IllegalStateException("request " + code + " already has a response");
         }
         open = false;
         try {
@@ -75,50 +72,46 @@ public final class Exchange {
                 connection.write(connection.loop().encoder(), body);
             }
         } finally {
-            connection.answered(heldBytes); // also when the answer could not be written: what it held is free
+            connection.answered(heldBytes); // Release the request's memory even if the write failed.
         }
     }
 
-    /** Ends without an answer: for questions where clients take an error for something worse than a time-out. */
+    /** Completes without a response, for requests where clients handle an error worse than a timeout. */
     public void leaveUnanswered() {
         open = false;
         connection.answered(heldBytes);
     }
 
-    /** Answers with a code and a reason, without fields and body. */
+    /** Responds with only a code and a remark. */
     public void answer(int responseCode, @Nullable String remark) {
         begin(responseCode, remark);
         end();
     }
 
-    /** Answers that the request is not served, and why. */
     public void refuse(RefusedException why) {
         connection.loop().dispatcher().refused(connection, why);
         answer(Refusals.code(why.refusal()), why.detail());
     }
 
-    /** Answers that all is well, and nothing else. */
     public void succeed() {
         answer(ResponseCode.SUCCESS, null);
     }
 
-    /** Answers that all is well, with a body. */
     public void succeed(JsonBody body) {
         succeed(body.toBytes());
     }
 
-    /** Answers that all is well, with a body. */
     public void succeed(byte[] body) {
         begin(ResponseCode.SUCCESS, null);
         end(Unpooled.wrappedBuffer(body));
     }
 
-    /** Answers that something went wrong here, which is in the log; unless it was answered before that. */
+    /** Responds with an internal error, unless a response was already sent. The cause must have been logged. */
     public void fail() {
         answerIfOpen(ResponseCode.SYSTEM_ERROR, "internal error");
     }
 
-    /** Like {@link #answer}, if it was not answered before. */
+    /** Like {@link #answer}, but does nothing if a response was already sent. */
     void answerIfOpen(int responseCode, String remark) {
         if (open) {
             answer(responseCode, remark);

@@ -5,14 +5,14 @@ import io.ternmq.broker.request.Answer;
 import java.util.function.Consumer;
 
 /**
- * Answers an exchange: refusals with their code, and what was done as the handler says.
+ * A callback that completes an exchange with the handler's response or an error code.
  *
- * @param done writes the answer
- * @param refusalIsAnswered whether the client is told of a refusal
- * @param <T> what was done
+ * @param done writes the success response
+ * @param refusalIsAnswered whether a rejection is sent to the client; if false, there is no response
+ * @param <T> the result type
  */
 public record ExchangeAnswer<T>(Exchange exchange, Consumer<T> done, boolean refusalIsAnswered) implements Answer<T> {
-    /** Tells of refusals. */
+    /** Creates a callback that sends rejections to the client. */
     public ExchangeAnswer(Exchange exchange, Consumer<T> done) {
         this(exchange, done, true);
     }

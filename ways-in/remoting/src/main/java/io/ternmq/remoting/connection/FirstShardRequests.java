@@ -23,8 +23,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * Answers what only the first shard of a cluster can: there itself, and in another shard by handing the request on as it is, signature included,
- * and the answer back. Each such request has a connection of its own: operators make few.
+ * Handles requests that only the metadata shard can serve. Other shards forward the request unchanged, including its
+ * signature, and relay the response. Each forwarded request opens a new connection, because these admin requests are
+ * rare.
  */
 public final class FirstShardRequests implements RequestHandler {
     private static final int CONNECT_MS_MAX = 2_000;
@@ -35,9 +36,11 @@ public final class FirstShardRequests implements RequestHandler {
     private final RequestHandler own;
 
     /**
-     * @param first the first shard; empty where this is the one
-     * @param tls encrypts what is handed on; empty for plain text
-     * @param own answers in the first shard
+     * Creates the handler.
+     *
+     * @param first supplies the metadata shard; empty if this is the metadata shard
+     * @param tls supplies the TLS context for forwarding; empty for plaintext
+     * @param own the handler to use on the metadata shard
      */
     public FirstShardRequests(
             Supplier<Optional<OtherShard>> first, Supplier<Optional<SslContext>> tls, RequestHandler own) {
@@ -101,12 +104,12 @@ public final class FirstShardRequests implements RequestHandler {
     private static void silent(Exchange exchange, String address) {
         exchange.answerIfOpen(
                 ResponseCode.SYSTEM_BUSY,
-                "the first shard of the cluster does not answer at " + address
-                        + ", and no other one can answer this; try again in a moment");
+                "the metadata shard does not respond at " + address
+                        + ", and no other shard can serve this request; try again later");
         exchange.connection().loop().settleSoon();
     }
 
-    /** Waits for the one answer. */
+    /** Relays the single response to the client. */
     private static final class Answer extends ChannelInboundHandlerAdapter {
         private final Exchange exchange;
         private final String address;

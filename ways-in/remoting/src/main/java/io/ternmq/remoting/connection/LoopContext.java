@@ -17,7 +17,7 @@ import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One event loop with what its connections share. Event-loop thread only, but for {@link #replies}. */
+/** An event loop and the state shared by its connections. Confined to that loop, except for {@link #replies}. */
 public final class LoopContext {
     private static final Logger LOG = LoggerFactory.getLogger(LoopContext.class);
     private static final long SWEEP_MS = 1_000;
@@ -32,9 +32,12 @@ public final class LoopContext {
     private boolean isOver;
 
     /**
-     * @param admission what all loops share
-     * @param dispatcher with handlers of this loop's own
-     * @param shard makes the way to the shard, given what has to be done each time before the shard works
+     * Creates the context.
+     *
+     * @param admission the limits shared by all loops
+     * @param dispatcher the dispatcher with this loop's handlers
+     * @param shard creates the loop's link to the shard, given the flush action to run before the shard processes
+     *     commands
      */
     public LoopContext(
             EventLoop loop, Admission admission, Dispatcher dispatcher, Function<Runnable, ClientLoop> shard) {
@@ -44,22 +47,25 @@ public final class LoopContext {
         this.shard = shard.apply(this::flush);
     }
 
-    /** Starts looking for silent and stalled connections. */
+    /** Starts the periodic check for idle and stalled connections. */
     public void start() {
         Future<?> unused = loop.scheduleWithFixedDelay(this::sweep, SWEEP_MS, SWEEP_MS, TimeUnit.MILLISECONDS);
     }
 
-    /** Any other thread: {@link #hangUp}, and returns once the connections are closed. */
+    /** Like {@link #hangUp}, but blocks until the connections are closed. Must not be called on the event loop. */
     public void closeConnections() {
         loop.submit(this::endConnections).awaitUninterruptibly();
     }
 
-    /** Any thread: closes every connection of the loop, before the loop does what it is given from now on, and those that still come. */
+    /**
+     * Closes all current and future connections of this loop, ahead of any task submitted later. Callable from any
+     * thread.
+     */
     public void hangUp() {
         try {
             loop.execute(this::endConnections);
         } catch (RejectedExecutionException e) {
-            LOG.debug("The loop has ended, and its connections before it");
+            LOG.debug("The event loop has already stopped and closed its connections");
         }
     }
 
@@ -68,12 +74,12 @@ public final class LoopContext {
         List.copyOf(connections).forEach(ClientConnection::close);
     }
 
-    /** @return the way back into this loop for other threads */
+    /** Returns the queue through which other threads reach this loop. */
     public LoopReplies replies() {
         return shard.replies();
     }
 
-    /** @return whether the shard takes the command; it works on it when the loop settles */
+    /** Returns whether the shard accepted the command. It is processed in {@link #settle}. */
     boolean submit(Command command) {
         return shard.submit(command);
     }
@@ -105,22 +111,25 @@ public final class LoopContext {
         connections.remove(connection);
     }
 
-    /** The connection has answers that are not written yet; {@link #flush} will. */
+    /** Registers a connection for the next {@link #flush}. */
     void hasUnflushed(ClientConnection connection) {
         unflushed.add(connection);
     }
 
-    /** Settles once the loop has read from every connection that has something to read: all of it is one batch. */
+    /**
+     * Schedules {@link #settle} for after the loop has read all ready connections, so that their commands form one
+     * batch.
+     */
     void settleSoon() {
         shard.workSoon();
     }
 
-    /** Writes what was answered since the last time, and has the shard work on what was asked of it. */
+    /** Flushes pending responses and lets the shard process the submitted commands. */
     void settle() {
         shard.work();
     }
 
-    /** May be called again from within: a write can make room for more. */
+    /** Reentrant: a write can make a channel writable and trigger more responses. */
     private void flush() {
         for (ClientConnection next = unflushed.poll(); next != null; next = unflushed.poll()) {
             next.flush();

@@ -4,7 +4,7 @@ import io.ternmq.protocol.remoting.RemotingFrame;
 import java.util.List;
 import org.agrona.collections.Int2ObjectHashMap;
 
-/** The calls to one client that it has not answered. Event-loop thread only. */
+/** The server-to-client requests of one connection that await a response. Confined to the event loop. */
 final class PendingCalls {
     private static final int COUNT_MAX = 256;
 
@@ -15,7 +15,7 @@ final class PendingCalls {
         return ++lastOpaque & Integer.MAX_VALUE;
     }
 
-    /** @return whether there is room to wait for one more */
+    /** Registers a call. Returns false if too many are pending. */
     boolean expect(int opaque, ClientCall.Outcome outcome) {
         if (outcomes.size() >= COUNT_MAX) {
             return false;
@@ -24,7 +24,7 @@ final class PendingCalls {
         return true;
     }
 
-    /** An answer to no call, or to one that was given up, is ignored. */
+    /** Completes a call. A response to an unknown or timed-out call is ignored. */
     void answered(RemotingFrame answer) {
         ClientCall.Outcome outcome = outcomes.remove(answer.opaque());
         if (outcome != null) {

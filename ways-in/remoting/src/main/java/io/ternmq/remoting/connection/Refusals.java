@@ -3,11 +3,11 @@ package io.ternmq.remoting.connection;
 import io.ternmq.broker.command.Refusal;
 import io.ternmq.protocol.remoting.ResponseCode;
 
-/** The answer that clients know for each refusal. */
+/** Maps the broker's error codes to RocketMQ response codes. */
 public final class Refusals {
     private Refusals() {}
 
-    /** @return one of {@link ResponseCode} */
+    /** Returns one of {@link ResponseCode}. */
     public static int code(Refusal refusal) {
         return switch (refusal) {
             case UNKNOWN_TOPIC -> ResponseCode.TOPIC_NOT_EXIST;

@@ -2,14 +2,14 @@ package io.ternmq.remoting.connection;
 
 import io.ternmq.protocol.remoting.RemotingFrame;
 
-/** Answers the requests of some codes. Belongs to one event loop, so it may keep what it reuses. */
+/** Handles the requests of one or more codes. Confined to one event loop, so it may reuse mutable state. */
 @FunctionalInterface
 public interface RequestHandler {
     /**
-     * Answers now, or later by whoever got the exchange.
+     * Handles a request, synchronously or asynchronously.
      *
-     * @param exchange to be answered exactly once
-     * @param request its body is released when this returns; whoever needs it longer retains it
+     * @param exchange must be completed exactly once
+     * @param request its body is released when this method returns; retain it to use it later
      */
     void handle(Exchange exchange, RemotingFrame request);
 }

@@ -8,7 +8,7 @@ import io.ternmq.protocol.remoting.SignedContent;
 import java.util.Base64;
 import org.jspecify.annotations.Nullable;
 
-/** Finds out who makes a request, by the signature that each has by itself. Belongs to one event loop. */
+/** Authenticates each request by its signature. Confined to one event loop. */
 final class Signatures {
     private static final byte[] NONE = new byte[0];
 
@@ -19,7 +19,10 @@ final class Signatures {
         this.authentication = authentication;
     }
 
-    /** @return who makes the request; a stranger where it is not signed. Refuses a wrong signature */
+    /**
+     * Returns the request's principal, which is unauthenticated if the request is unsigned. Rejects an invalid
+     * signature.
+     */
     Principal signer(ClientConnection connection, RemotingFrame request) {
         if (!authentication.isRequired()) {
             return Principal.ANONYMOUS;
@@ -45,7 +48,7 @@ final class Signatures {
         try {
             return signature == null ? NONE : Base64.getDecoder().decode(signature);
         } catch (IllegalArgumentException e) {
-            return NONE; // it is as wrong as any other
+            return NONE; // Treated like any other invalid signature.
         }
     }
 }

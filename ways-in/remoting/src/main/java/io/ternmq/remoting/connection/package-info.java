@@ -1,15 +1,14 @@
 /**
- * Connections: bytes to requests, answers to bytes, and every limit in between. Knows no request by name.
- *
+ * Connection handling: decodes requests, encodes responses and enforces limits, independently of request types.
  * <pre>
- *   socket → frame decoder → ConnectionHandler → Dispatcher → RequestHandler ──► shard, readers
- *   socket ← ClientConnection (one buffer, one flush) ← Exchange.reply ◄── CommittedReplies (one task a loop and batch)
+ *   socket → frame decoder → RemotingConnectionHandler → Dispatcher → handler ──► shard, readers
+ *   socket ← RemotingConnection (one buffer, one flush) ← Exchange ◄── replies (one task per loop and batch)
  * </pre>
  *
- * <p>A connection and everything that hangs on it belongs to one event loop ({@link
- * io.ternmq.remoting.connection.LoopContext}); other threads reach it by {@link
- * io.ternmq.broker.request.LoopReplies} or by running a task in that loop. Start at {@link
- * io.ternmq.remoting.connection.ClientConnection}.
+ * <p>A connection and all its state are confined to one event loop
+ * ({@link io.ternmq.remoting.connection.LoopContext}). Other threads reach it through
+ * {@link io.ternmq.broker.request.LoopReplies} or by submitting a task to that loop. Start at
+ * {@link io.ternmq.remoting.connection.ClientConnection}.
  */
 @NullMarked
 package io.ternmq.remoting.connection;

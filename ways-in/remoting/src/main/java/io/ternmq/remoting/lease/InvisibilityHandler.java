@@ -12,12 +12,12 @@ import io.ternmq.remoting.connection.ExchangeAnswer;
 import io.ternmq.remoting.connection.RequestHandler;
 
 /**
- * Gives a lease another deadline: to go on working, or to have the message retried then. TernMQ's own client says which of the two it wants,
- * and how many retries; and which messages it gives back without having begun them. RocketMQ's clients, which name the broker, only ask for
- * retries.
+ * Changes a lease's deadline, either to extend processing or to schedule a retry. TernMQ's client specifies which,
+ * plus the retry limit, and marks messages that it returns unprocessed. RocketMQ's clients, recognized by the broker
+ * name field, use this request only for retries.
  */
 public final class InvisibilityHandler implements RequestHandler {
-    /** At once, or nearly so. */
+    /** Practically immediate. */
     private static final long INVISIBLE_MS_MIN = 1;
 
     private static final String NOT_BEGUN = "notBegun";
@@ -27,7 +27,6 @@ public final class InvisibilityHandler implements RequestHandler {
     private final BrokerAccess access;
     private final Settling settling;
 
-    /** @param access the shard that has the leases */
     public InvisibilityHandler(BrokerAccess access) {
         this.access = access;
         this.settling = access.receiving().settling();
@@ -52,7 +51,10 @@ public final class InvisibilityHandler implements RequestHandler {
         }
     }
 
-    /** Official clients name the broker where a message failed, and ours say how often it may be tried; who does neither goes on working. */
+    /**
+     * Detects a retry by the broker name (RocketMQ's clients) or the retry limit (TernMQ's client). A request with
+     * neither extends the lease.
+     */
     private static Settlement settlement(RemotingFrame request, long invisibleMs) {
         if (request.getBoolean(NOT_BEGUN, false)) {
             return new Settlement.PutBack(invisibleMs);
@@ -63,7 +65,7 @@ public final class InvisibilityHandler implements RequestHandler {
                 : new Settlement.Extended(invisibleMs);
     }
 
-    /** What was put back has no new handle. */
+    /** A message that was returned unprocessed gets no new receipt handle. */
     private static void answer(Exchange exchange, LeaseNamed named, long invisibleMs, ChangedLease changed) {
         if (changed.answer() != LeaseAnswer.DONE || changed.popTimeMs() == 0) {
             LeaseEndHandler.answer(exchange, changed.answer());

@@ -6,15 +6,15 @@ import io.ternmq.remoting.connection.ClientConnection;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a request says of which lane its sender is. Official clients know no lanes: a field that only TernMQ's own sends. A
- * member is known by its connection: {@link io.ternmq.remoting.client.UnregisterHandler} ends its seat, a lost connection does not.
+ * Reads a consumer's lane from a request field that only TernMQ's client sends. A lane member is identified by its
+ * connection. {@link io.ternmq.remoting.client.UnregisterHandler} ends the membership; a lost connection does not.
  */
 public final class LaneFields {
     private static final String LANE = "lane";
 
     private LaneFields() {}
 
-    /** @return what is wrong with the lane that is named, or null */
+    /** Returns an error message if the request's lane is invalid, or else null. */
     public static @Nullable String problem(RemotingFrame request) {
         String lane = request.get(LANE);
         return lane == null || lane.length() <= LaneMember.LANE_CHARS_MAX
@@ -22,7 +22,10 @@ public final class LaneFields {
                 : LANE + ": " + lane.length() + " characters (expected: at most " + LaneMember.LANE_CHARS_MAX + ")";
     }
 
-    /** @return its sender in the lane that it names, or the base; after {@link #problem} found none */
+    /**
+     * Returns the sender as a member of the request's lane, or of the base lane if none is given. Validate with
+     * {@link #problem} first.
+     */
     public static LaneMember member(RemotingFrame request, ClientConnection connection) {
         String lane = request.get(LANE);
         return lane == null || lane.isEmpty() ? LaneMember.BASE : new LaneMember(lane, connection.remoteAddress());

@@ -15,15 +15,14 @@ import io.ternmq.remoting.connection.ExchangeAnswer;
 import io.ternmq.remoting.connection.RequestHandler;
 import java.util.List;
 
-/** Ends leases: their messages are done. One at a time, or all that a client has gathered. */
+/** Acknowledges leased messages, singly or in batches. */
 public final class LeaseEndHandler implements RequestHandler {
-    private static final String TOO_LATE = "the message was handed out again, or the lease was renewed, since";
-    private static final String UNKNOWN = "the group has no such message, or it is done";
+    private static final String TOO_LATE = "the receipt handle is stale: the message was redelivered or its lease was renewed";
+    private static final String UNKNOWN = "the group has no such message, or it is already acknowledged";
 
     private final BrokerAccess access;
     private final Settling settling;
 
-    /** @param access the shard that has the leases */
     public LeaseEndHandler(BrokerAccess access) {
         this.access = access;
         this.settling = access.receiving().settling();
@@ -53,7 +52,7 @@ public final class LeaseEndHandler implements RequestHandler {
                     "acks: " + count + " messages (expected: 1.." + LeaseLimits.ACKNOWLEDGED_COUNT_MAX + ")");
             return;
         }
-        // only now: an offset takes 64 times the memory of its bit
+        // Expand only after the size check: an offset needs 64 times the memory of its bit.
         List<LeaseHandle> handles = rows.stream().map(LeaseEndHandler::leases).toList();
         settling.settle(
                 exchange.connection(),

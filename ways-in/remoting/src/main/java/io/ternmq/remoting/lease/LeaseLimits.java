@@ -2,21 +2,21 @@ package io.ternmq.remoting.lease;
 
 import org.jspecify.annotations.Nullable;
 
-/** What one request may take, for how long, and how long it may wait. */
+/** The limits of POP requests: batch size, invisible time and long-poll time. */
 final class LeaseLimits {
-    /** One request takes so many messages at most; one that wants more gets so many. */
+    /** Maximum messages per response. Larger requests are capped. */
     static final int COUNT_MAX = 256;
-    /** One request takes so many bytes at most, unless the first message alone is larger. */
+    /** Maximum bytes per response, unless the first message alone is larger. */
     static final int BYTES_MAX = 256 * 1024;
-    /** A request waits so long at most. */
+    /** Maximum long-poll time. */
     static final long WAIT_MS_MAX = 60_000;
-    /** Messages are taken for so long at least: a client needs time to acknowledge. */
+    /** Minimum invisible time, which gives the client time to acknowledge. */
     static final long INVISIBLE_MS_MIN = 1_000;
-    /** A lease ends within so long, unless it is renewed. */
+    /** Maximum invisible time, unless the lease is renewed. */
     static final long INVISIBLE_MS_MAX = 12 * 3_600_000L;
-    /** What is put off comes again within so long. */
+    /** Maximum delay of a redelivery. */
     static final long PUT_OFF_MS_MAX = 365L * 24 * 3_600_000;
-    /** One request acknowledges so many messages at most. */
+    /** Maximum messages per batch acknowledgement. */
     static final int ACKNOWLEDGED_COUNT_MAX = 8_192;
 
     private LeaseLimits() {}
@@ -25,12 +25,14 @@ final class LeaseLimits {
         return Math.max(1, Math.min(wanted, COUNT_MAX));
     }
 
-    /** @return how long a request waits that wants to wait so long: when it was born its client says by a clock of its own, so that does not count */
+    /**
+     * Returns the capped long-poll time. The request's born time is ignored, because it comes from the client's clock.
+     */
     static long waitMs(long wantedMs) {
         return Math.max(0, Math.min(wantedMs, WAIT_MS_MAX));
     }
 
-    /** @return what is wrong with a time for which messages are out of sight, or null */
+    /** Returns an error message if the invisible time is out of range, or else null. */
     static @Nullable String problem(long invisibleMs, long minMs, long maxMs) {
         return invisibleMs >= minMs && invisibleMs <= maxMs
                 ? null

@@ -10,13 +10,13 @@ import io.ternmq.remoting.connection.Exchange;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The lease that a request is about.
+ * The lease that a request refers to.
  *
- * @param handle as the client has it
- * @param lease as the shard knows it
+ * @param handle the client's receipt handle
+ * @param lease the shard's handle for the same lease
  */
 record LeaseNamed(ReceiptHandle handle, LeaseHandle lease) {
-    /** @return null when the exchange was answered that there is no such lease */
+    /** Parses the lease, or sends an error response and returns null if the handle or topic is invalid. */
     static @Nullable LeaseNamed read(RemotingFrame request, BrokerAccess access, Exchange exchange) {
         String group = request.getRequired("consumerGroup");
         String topic = request.getRequired("topic");
@@ -31,7 +31,7 @@ record LeaseNamed(ReceiptHandle handle, LeaseHandle lease) {
         } else if (handle.queueId() != queueId || handle.offset() != offset) {
             exchange.answer(
                     ResponseCode.MESSAGE_ILLEGAL,
-                    "extraInfo: '" + text + "' (expected: of queueId " + queueId + " and offset " + offset + ")");
+                    "extraInfo: '" + text + "' (expected: a handle for queueId " + queueId + " and offset " + offset + ")");
         } else {
             LeaseHandle lease = lease(handle, group, topic);
             if (access.catalog().topic(lease.queue().topic()) != null) {
@@ -43,7 +43,6 @@ record LeaseNamed(ReceiptHandle handle, LeaseHandle lease) {
         return null;
     }
 
-    /** @return the lease as the shard knows it */
     private static LeaseHandle lease(ReceiptHandle handle, String group, String topic) {
         String realTopic = RetryTopics.realTopic(handle.mark(), topic, group);
         QueueRef queue = new QueueRef(group, realTopic, handle.queueId());

@@ -10,11 +10,10 @@ import io.ternmq.remoting.connection.Exchange;
 import io.ternmq.remoting.connection.ExchangeAnswer;
 import io.ternmq.remoting.connection.RequestHandler;
 
-/** Tells a client when there is something to take, without handing it out. */
+/** Notifies a client when messages are available, without delivering them. */
 public final class NotificationHandler implements RequestHandler {
     private final BrokerAccess access;
 
-    /** @param access the shard that has the messages */
     public NotificationHandler(BrokerAccess access) {
         this.access = access;
     }
@@ -48,7 +47,7 @@ public final class NotificationHandler implements RequestHandler {
                 .awaitSome(exchange.connection(), wanted, new ExchangeAnswer<>(exchange, end -> answer(exchange, end)));
     }
 
-    /** Tells how many requests of a group wait for messages of a topic, over all of its queues. */
+    /** Returns the number of a group's pending long polls on all queues of a topic. */
     public void countWaiting(Exchange exchange, RemotingFrame request) {
         String group = request.getRequired("consumerGroup");
         String topic = request.getRequired("topic");

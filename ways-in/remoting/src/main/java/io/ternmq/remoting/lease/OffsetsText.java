@@ -6,11 +6,12 @@ import java.util.List;
 import org.agrona.collections.LongArrayList;
 
 /**
- * The fields of an answer out of which clients make {@link io.ternmq.protocol.remoting.ReceiptHandle}s. One part for each queue, {@code ;} between them:
+ * The POP response fields from which clients build {@link io.ternmq.protocol.remoting.ReceiptHandle}s. Each has one
+ * part per queue, separated by {@code ;}:
  * <pre>
  *   startOffsetInfo   mark queueId startOffset
  *   msgOffsetInfo     mark queueId offset,offset,…
- *   orderCountInfo    mark qo‹queueId›%‹offset› count    one for each message that was handed out before
+ *   orderCountInfo    mark qo‹queueId›%‹offset› count    one per redelivered message
  * </pre>
  */
 final class OffsetsText {
@@ -34,7 +35,7 @@ final class OffsetsText {
         return offsets.toString();
     }
 
-    /** Empty when nothing was handed out before. */
+    /** Returns an empty string if no message is a redelivery. */
     String counts() {
         return counts.toString();
     }

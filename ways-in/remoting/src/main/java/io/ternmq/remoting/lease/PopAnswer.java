@@ -13,7 +13,10 @@ import io.ternmq.remoting.connection.Exchange;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** The answer to who takes: records as they lie in the log, but for the count of a redelivery and for what comes from a retry topic. */
+/**
+ * Builds a POP response. Records are sent as stored, except that the redelivery count is updated and retry topic
+ * messages are rewritten.
+ */
 final class PopAnswer implements TakeGathering {
     private final Exchange exchange;
     private final PopRequest pop;
@@ -21,7 +24,6 @@ final class PopAnswer implements TakeGathering {
     private @Nullable RecordBuffer records;
     private long popTimeMs;
 
-    /** @param brokerName as clients know the broker */
     PopAnswer(Exchange exchange, PopRequest pop, String brokerName) {
         this.exchange = exchange;
         this.pop = pop;
@@ -74,7 +76,7 @@ final class PopAnswer implements TakeGathering {
         }
     }
 
-    /** Clients want the first four fields in every answer. */
+    /** Clients require the first four fields in every response. */
     @Override
     public void done(TakeEnd end) {
         RemotingFrameEncoder answer = exchange.begin(code(end.kind()), null)

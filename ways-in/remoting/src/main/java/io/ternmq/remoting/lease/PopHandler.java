@@ -9,12 +9,11 @@ import io.ternmq.remoting.connection.Exchange;
 import io.ternmq.remoting.connection.RequestHandler;
 import io.ternmq.remoting.pull.RecentSubscriptions;
 
-/** Hands messages out by lease. */
+/** Handles POP requests, which deliver messages under a lease. */
 public final class PopHandler implements RequestHandler {
     private final BrokerAccess access;
     private final RecentSubscriptions subscriptions = new RecentSubscriptions();
 
-    /** @param access the shard that has the messages */
     public PopHandler(BrokerAccess access) {
         this.access = access;
     }

@@ -8,19 +8,19 @@ import io.ternmq.remoting.connection.ClientConnection;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a client wants to take.
+ * A parsed POP request.
  *
- * @param group its consumer group
- * @param topic of the messages
- * @param queueId of the topic, or {@link Take#ANY_QUEUE}
- * @param countMax so many at most
- * @param invisibleMs for how long
- * @param waitMs how long it waits; 0 not to wait
- * @param fromLatest where a new group begins whose first message has gone, or is not recent: at the last one
- * @param ordered whether it wants one message of a kind at a time
- * @param expressionType the language of {@code expression}; empty for tags
- * @param expression which messages; empty for all
- * @param member of which lane the client is
+ * @param group the consumer group
+ * @param topic the topic
+ * @param queueId the queue, or {@link Take#ANY_QUEUE}
+ * @param countMax the maximum number of messages
+ * @param invisibleMs the invisible time
+ * @param waitMs the long-poll time; 0 to return immediately
+ * @param fromLatest whether a new group starts at the latest message if the first one is deleted or not recent
+ * @param ordered whether to deliver one message per ordering group at a time
+ * @param expressionType the filter language; empty for tags
+ * @param expression the filter; empty for all messages
+ * @param member the client's lane membership
  */
 record PopRequest(
         String group,
@@ -34,14 +34,13 @@ record PopRequest(
         String expressionType,
         String expression,
         LaneMember member) {
-    /** Stands where RocketMQ numbers a queue of its own. */
+    /** A placeholder for the id of RocketMQ's internal revive queue. */
     static final int REVIVE_QUEUE_UNORDERED = 0;
-    /** By this number clients know that they consume in order. */
+    /** The revive queue id that signals ordered consumption to clients. */
     static final int REVIVE_QUEUE_ORDERED = 999;
 
     private static final int FROM_LATEST = 1;
 
-    /** @param connection that the request came on */
     static PopRequest read(RemotingFrame request, ClientConnection connection) {
         return new PopRequest(
                 request.getRequired("consumerGroup"),
@@ -57,7 +56,11 @@ record PopRequest(
                 LaneFields.member(request, connection));
     }
 
-    /** @param withRetries whether what came back to the group's retry topic is taken besides */
+    /**
+     * Converts this to a broker request.
+     *
+     * @param withRetries whether to receive from the group's retry topic too
+     */
     Take wanted(Subscription subscription, boolean withRetries) {
         return new Take(
                 group,

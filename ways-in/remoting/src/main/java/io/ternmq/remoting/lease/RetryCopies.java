@@ -12,8 +12,8 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Messages that came back to their group's retry topic, as the clients expect them: under the topic that was asked for, and
- * with the handle in a property, since otherwise a client would make one that names the wrong queue. For one thread.
+ * Rewrites messages from a group's retry topic as clients expect them: under the requested topic, with the receipt
+ * handle in a property. Without the property, a client would build a handle for the wrong queue. Not thread-safe.
  */
 final class RetryCopies {
     private final MessageCopier copier = new MessageCopier();
@@ -25,7 +25,7 @@ final class RetryCopies {
         this.brokerName = brokerName;
     }
 
-    /** @return the copy, or null when there is no room for one more property */
+    /** Returns the rewritten copy, or null if the additional property does not fit. */
     @Nullable
     UnsafeBuffer copy(MessageRecord record, long popTimeMs, int queueId, long offset, int reconsumeTimes) {
         ReceiptHandle handle = new ReceiptHandle(

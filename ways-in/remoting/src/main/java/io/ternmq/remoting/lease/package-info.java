@@ -1,16 +1,14 @@
 /**
- * Consuming by lease, which RocketMQ's clients call POP: requests become commands to {@link
- * io.ternmq.broker.lease.Leases}, and what was handed out is read and sent as it lies in the log.
- *
+ * Lease-based consumption (POP in RocketMQ). Requests become commands to {@link io.ternmq.broker.lease.Leases}; the
+ * leased messages are then read and sent in their log record format.
  * <pre>
- *   take (waits as an object of the shard) ──► read, here or on a reader thread ──► answer
- *                                               │ filtered, gone ──► acknowledged
- *                                               │ without room, nobody there ──► taken back
- *                                               │ a retry of another topic ──► handed over to those who take from it
+ *   POP (long-polls in the shard) ──► read, here or on a reader thread ──► response
+ *                                      │ filtered out or deleted ──► acknowledged
+ *                                      │ does not fit, or client disconnected ──► released
+ *                                      │ retry of another topic ──► passed to that topic's consumers
  * </pre>
- *
- * A client names a message by its {@link io.ternmq.protocol.remoting.ReceiptHandle}. Start at {@link
- * io.ternmq.remoting.lease.PopHandler}.
+ * A client identifies a message by its {@link io.ternmq.protocol.remoting.ReceiptHandle}. Start at
+ * {@link io.ternmq.remoting.lease.PopHandler}.
  */
 @NullMarked
 package io.ternmq.remoting.lease;

@@ -8,7 +8,7 @@ import io.ternmq.remoting.access.RecordBuffer;
 import io.ternmq.remoting.connection.Exchange;
 import org.jspecify.annotations.Nullable;
 
-/** The answer to a pull: records as they lie in the log, and from where to go on. */
+/** Builds a pull response: the records as stored, and the next offset. */
 final class PullAnswer implements Gathering<RecordBuffer, ReadEnd> {
     private final Exchange exchange;
     private @Nullable RecordBuffer records;

@@ -11,7 +11,7 @@ import io.ternmq.remoting.access.RecordBuffer;
 import io.ternmq.remoting.connection.Exchange;
 import io.ternmq.remoting.connection.RequestHandler;
 
-/** Gives messages to consumers that read by offset. */
+/** Handles pull requests, which read messages by offset. */
 public final class PullHandler implements RequestHandler {
     private static final int COUNT_MAX = 1_024;
     private static final int BYTES_DEFAULT = 256 * 1024;
@@ -21,10 +21,6 @@ public final class PullHandler implements RequestHandler {
     private final NameCache names;
     private final PullSubscriptions subscriptions;
 
-    /**
-     * @param access the shard that has the messages
-     * @param names may be shared
-     */
     public PullHandler(BrokerAccess access, NameCache names) {
         this.receiving = access.receiving();
         this.names = names;

@@ -11,21 +11,26 @@ import io.ternmq.remoting.connection.Exchange;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Finds out what a pull wants: it says so itself, its group said so in a heartbeat, or its client is asked. For one event loop. */
+/**
+ * Resolves the subscription of a pull from the request, the group's heartbeats or a query to the client. Confined to
+ * one event loop.
+ */
 final class PullSubscriptions {
     private final Membership membership;
     private final Receiving receiving;
     private final RecentSubscriptions recent = new RecentSubscriptions();
     private final SubscriptionQuestions questions;
 
-    /** @param receiving says first whether the group may read at all */
     PullSubscriptions(Membership membership, Receiving receiving) {
         this.membership = membership;
         this.receiving = receiving;
         this.questions = new SubscriptionQuestions(membership);
     }
 
-    /** Hands on the request's subscription or its group's, now or later; when there is none that fits, it answers that. */
+    /**
+     * Passes the request's or the group's subscription to {@code next}, possibly asynchronously. Sends an error
+     * response if there is no valid one.
+     */
     void find(Exchange exchange, PullRequest pull, Consumer<Subscription> next) {
         if (pull.carriesSubscription()) {
             Subscription own = recent.get(pull.topic(), orEmpty(pull.expressionType()), orEmpty(pull.subscription()));
@@ -41,9 +46,10 @@ final class PullSubscriptions {
     }
 
     /**
-     * The consumer has changed its subscription, or the client has counted its version up for a rebalance, and the heartbeat
-     * with it is still to come, which may take half a minute: clients leave one out while another is under way. By tag they look
-     * once more themselves, so such a consumer is given everything; otherwise the client is asked.
+     * Handles a pull whose subscription version is newer than the last heartbeat's, after a subscription change or a
+     * rebalance. The heartbeat may take 30 seconds to arrive, because clients skip one while another is in flight.
+     * Clients filter by tag again locally, so tag consumers get all messages; other consumers are queried for their
+     * subscription.
      */
     private void aheadOfHeartbeat(Exchange exchange, PullRequest pull, Consumer<Subscription> next) {
         String type = orEmpty(pull.expressionType());
@@ -94,7 +100,7 @@ final class PullSubscriptions {
         }
     }
 
-    /** A group or topic that is not there, or closed, is the better reason. */
+    /** Rejects the pull. A missing or disabled group or topic takes precedence over the given reason. */
     private void refuse(Exchange exchange, PullRequest pull, int code, String reason) {
         try {
             Topic unused = receiving.check(exchange.connection(), pull.consumerGroup(), pull.topic(), pull.queueId());

@@ -5,11 +5,9 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * The subscriptions that came with requests lately. Such consumers send theirs each time, and what it means is found out once.
- * For one event loop.
+ * An LRU cache of parsed subscriptions, for consumers that send theirs with every request. Confined to one event loop.
  */
 public final class RecentSubscriptions {
-    /** So many are kept; the one that was not asked for the longest goes first. */
     static final int COUNT_MAX = 128;
 
     private final Map<Key, Subscription> byKey = new LinkedHashMap<>(16, 0.75f, true) {
@@ -21,9 +19,9 @@ public final class RecentSubscriptions {
 
     private record Key(String topic, String expressionType, String expression) {}
 
-    /** @return what that means; whatever its version */
+    /** Returns the parsed subscription, with version 0. */
     public Subscription get(String topic, String expressionType, String expression) {
-        if (expression.length() > Subscription.EXPRESSION_CHARS_MAX) { // refused, and too much to be remembered
+        if (expression.length() > Subscription.EXPRESSION_CHARS_MAX) { // Invalid, and too large to cache.
             return Subscription.parse(topic, expressionType, expression, 0);
         }
         return byKey.computeIfAbsent(

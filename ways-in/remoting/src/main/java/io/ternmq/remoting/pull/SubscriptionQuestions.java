@@ -20,8 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Asks consumers what they subscribe to, where a pull is ahead of its client's heartbeat. All pulls of a client and group that
- * come meanwhile wait for the same answer; how many may, the limit of requests in flight says. For one event loop.
+ * Queries consumers for their subscriptions when a pull is ahead of the heartbeat. Concurrent pulls of one client and
+ * group share a query; the in-flight request limit bounds their number. Confined to one event loop.
  */
 final class SubscriptionQuestions {
     private static final Logger LOG = LoggerFactory.getLogger(SubscriptionQuestions.class);
@@ -35,7 +35,7 @@ final class SubscriptionQuestions {
         this.membership = membership;
     }
 
-    /** Goes on once the client has answered, or has not in time; at once if it is no member of the group. */
+    /** Runs {@code next} once the client responds or times out, or immediately if it is not a member of the group. */
     void ask(ClientConnection client, String group, Completion next) {
         Question question = new Question(client, group);
         List<Completion> others = waiting.get(question);
@@ -61,7 +61,7 @@ final class SubscriptionQuestions {
                 membership.renewSubscriptions(question.group(), RunningConsumerBody.subscriptionsOf(answer.body()));
             }
         } catch (BodyFormatException e) {
-            LOG.debug("{} of {}: {}", question.group(), question.client().remoteAddress(), e.getMessage());
+            LOG.debug("Malformed subscriptions for group {} from {}: {}", question.group(), question.client().remoteAddress(), e.getMessage());
         } finally {
             List<Completion> all = waiting.remove(question);
             if (all != null) {

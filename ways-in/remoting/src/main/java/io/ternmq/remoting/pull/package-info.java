@@ -1,6 +1,6 @@
 /**
- * Messages going out. What is likely in memory is read in the event loop of the connection, the rest by reader threads;
- * records are sent as they lie in the log. A pull that finds nothing waits as an object of the shard, without a thread.
+ * Pull consumption. Data that is probably cached is read on the connection's event loop, the rest on reader threads.
+ * Records are sent in their log format. A pull that finds nothing long-polls in the shard without holding a thread.
  */
 @NullMarked
 package io.ternmq.remoting.pull;

@@ -23,9 +23,9 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Where topics are, and which there are. */
+/** Handles route lookups and topic listings. */
 public final class RouteRequests {
-    /** Under this name clients keep the order in which they want to use the queues of a topic. */
+    /** The key-value namespace in which clients store a topic's queue order. */
     private static final String ORDER_NAMESPACE = "ORDER_TOPIC_CONFIG";
 
     private static final String DETOUR_SUFFIX = "-2";
@@ -35,18 +35,16 @@ public final class RouteRequests {
     private final BrokerAccess access;
     private final ShardedTopics topics;
 
-    /** @param access the broker that has the topics */
     public RouteRequests(BrokerAccess access) {
         this.access = access;
         this.topics = new ShardedTopics(access.broker());
     }
 
-    /** Tells where the queues of a topic are. */
     public void route(Exchange exchange, RemotingFrame request) {
         String topic = request.getRequired("topic");
         if (!exchange.connection().principal().isKnown()) {
             exchange.succeed(JsonObject.of("brokerDatas", List.of(broker()))
-                    .with("queueDatas", List.of(queues(1, 1, Permission.ALL)))); // whatever the topic, there or not
+                    .with("queueDatas", List.of(queues(1, 1, Permission.ALL)))); // The same route whether or not the topic exists.
             return;
         }
         topics.whenCopied(topic, exchange.connection()::later, () -> route(exchange, topic));
@@ -94,12 +92,15 @@ public final class RouteRequests {
         }
     }
 
-    /** What comes into being because somebody uses it does so in the first shard; the others copy it. */
+    /**
+     * Returns whether the route leads to topic creation, which happens on the metadata shard and is replicated to the
+     * others.
+     */
     private boolean isForMaking(String topic) {
         return topic.equals(Names.TEMPLATE_TOPIC) || isNamesake(topic) || isForReplies(topic);
     }
 
-    /** Of the queues of another shard it is not known which of those taken out of use are empty: consumers read them all. */
+    /** Lists all queues of a peer shard as readable, because this shard cannot see which retired queues are empty. */
     private void addShard(OtherShard shard, String name, List<JsonBody> queues, List<JsonBody> brokers) {
         TopicConfig config = topics.configIn(shard.catalog(), name);
         if (config == null) {
@@ -139,14 +140,14 @@ public final class RouteRequests {
                 .with("writeQueueNums", writeQueues);
     }
 
-    /** Replies go to who asked and are not stored: nobody has to make their topic. */
+    /** Replies go directly to the requester and are not stored, so their topic need not exist. */
     private boolean isForReplies(String name) {
         return name.equals(access.identity().clusterName() + REPLY_TOPIC_SUFFIX);
     }
 
     /**
-     * Clients that make topics find the brokers to make them at by the route of the cluster's or a broker's name. It has not more queues than a
-     * topic that comes into being because somebody sends to it.
+     * Returns whether the name is the cluster or broker name, whose route clients use to find brokers for topic
+     * creation. That route has no more queues than an auto-created topic.
      */
     private boolean isNamesake(String name) {
         return name.equals(access.identity().clusterName())
@@ -175,23 +176,20 @@ public final class RouteRequests {
                 .with("clusterAddrTable", Map.of(identity.clusterName(), List.copyOf(brokers.keySet()))));
     }
 
-    /** Lists all topics. */
     public void topics(Exchange exchange, RemotingFrame request) {
         list(exchange, name -> true);
     }
 
-    /** Lists the topics of a cluster. */
     public void topicsOfCluster(Exchange exchange, RemotingFrame request) {
         boolean isThis = request.getRequired("cluster").equals(access.identity().clusterName());
         list(exchange, name -> isThis);
     }
 
-    /** Lists the topics that are the broker's own. */
     public void systemTopics(Exchange exchange, RemotingFrame request) {
         list(exchange, Names::isSystemTopic);
     }
 
-    /** Lists topics of kinds that are not known here: none. */
+    /** Returns an empty list, for topic kinds that TernMQ does not support. */
     public void noTopics(Exchange exchange, RemotingFrame request) {
         list(exchange, name -> false);
     }
@@ -210,7 +208,7 @@ public final class RouteRequests {
                         .toList()));
     }
 
-    /** Lists the names that the cluster and its broker have as topics. */
+    /** Lists the cluster name and broker name, which clients treat as system topics. */
     public void namesakes(Exchange exchange, RemotingFrame request) {
         BrokerIdentity identity = access.identity();
         exchange.succeed(JsonObject.of("brokerAddr", identity.address())

@@ -1,4 +1,4 @@
-/** What a RocketMQ name server answers: routes, lists of topics and brokers, settings. */
+/** RocketMQ name server requests: routes, topic and broker lists, and settings. */
 @NullMarked
 package io.ternmq.remoting.route;
 

@@ -6,7 +6,7 @@ import io.ternmq.protocol.message.OffsetMessageId;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 
-/** Writes the ids of messages that were just stored, with commas between. To be reused; not thread-safe. */
+/** Writes the comma-separated ids of stored messages. Reusable; not thread-safe. */
 final class MessageIds {
     private final HostAddress storeHost;
     private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer(OffsetMessageId.TEXT_LENGTH_IPV6);
@@ -15,7 +15,7 @@ final class MessageIds {
         this.storeHost = storeHost;
     }
 
-    /** @return how many bytes of the buffer are theirs */
+    /** Returns the number of bytes written to the buffer. */
     int write(StoredMessages stored) {
         int at = 0;
         for (int i = 0; i < stored.count(); i++) {

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Learns from transactional sends who is in a producer group. Clients say it with their heartbeats, too, but the first one may come half a
- * minute after their first message: others of the group would be asked about that one.
+ * Registers the sender of a half message in its producer group. Heartbeats do this too, but the first one may arrive
+ * 30 seconds after the first message, and until then transaction checks would go to other group members.
  */
 final class PreparingProducers {
     private final Membership membership;
@@ -19,7 +19,6 @@ final class PreparingProducers {
         this.membership = membership;
     }
 
-    /** The client behind the connection has prepared a message. */
     void prepared(ClientConnection connection, RemotingFrame request, String group) {
         String id = connection.id().isEmpty() ? connection.remoteAddress() : connection.id();
         if (!group.isEmpty() && membership.obstacle(connection, id, Map.of(), List.of(group)) == null) {

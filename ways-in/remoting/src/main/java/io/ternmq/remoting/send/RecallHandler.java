@@ -8,11 +8,10 @@ import io.ternmq.remoting.connection.Exchange;
 import io.ternmq.remoting.connection.ExchangeAnswer;
 import io.ternmq.remoting.connection.RequestHandler;
 
-/** Takes a timed message back. */
+/** Recalls a scheduled message. */
 public final class RecallHandler implements RequestHandler {
     private final Recalls recalls;
 
-    /** @param access the shard that has the timers */
     public RecallHandler(BrokerAccess access) {
         this.recalls = new Recalls(access.broker(), access.identity().brokerName());
     }

@@ -22,17 +22,13 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Passes the answer to a request on to the producer that asked, which waits for it. An answer is a call, no message: it
- * is not stored, and who answers hears whether it has arrived.
+ * Forwards a reply to the producer that awaits it (request-reply). The reply is pushed directly and not stored, and
+ * its sender learns whether it arrived.
  */
 public final class ReplyHandler implements RequestHandler {
     private final BrokerAccess access;
     private final SendRequest send;
 
-    /**
-     * @param access the members
-     * @param names may be shared
-     */
     public ReplyHandler(BrokerAccess access, NameCache names) {
         this.access = access;
         this.send = new SendRequest(names);
@@ -50,7 +46,7 @@ public final class ReplyHandler implements RequestHandler {
         }
         Member member = access.membership().producer(clientId);
         if (member == null || !(member.connection() instanceof ClientConnection asking)) {
-            exchange.answer(ResponseCode.SYSTEM_ERROR, "the producer '" + clientId + "' that asked is not there");
+            exchange.answer(ResponseCode.SYSTEM_ERROR, "the requesting producer '" + clientId + "' is not online");
             return;
         }
         if (!access.broker().authorizer().mayDeliverReply(member.principal())) {
@@ -90,7 +86,7 @@ public final class ReplyHandler implements RequestHandler {
 
     private static Completion told(Exchange exchange, @Nullable RemotingFrame answer, String clientId, int queueId) {
         if (answer == null || answer.code() != ResponseCode.SUCCESS) {
-            String why = answer == null ? "did not take the reply in time" : "could not take the reply";
+            String why = answer == null ? "did not accept the reply in time" : "could not accept the reply";
             return () -> exchange.answer(ResponseCode.SYSTEM_ERROR, "the producer '" + clientId + "' " + why);
         }
         return () -> {

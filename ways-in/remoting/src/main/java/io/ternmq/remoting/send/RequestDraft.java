@@ -11,10 +11,10 @@ import io.ternmq.protocol.remoting.SendRequest;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** A request that sends, as a draft. To be reused; one an event loop. */
+/** Adapts a remoting send request to the broker's {@link Draft}. Reused; one instance per event loop. */
 final class RequestDraft implements Draft {
     private static final int SYS_FLAGS_KEPT = SysFlag.COMPRESSED | SysFlag.MULTI_TAGS | SysFlag.COMPRESSION_MASK;
-    /** The answer has an id of 32 digits for each, and clients take headers of a megabyte. */
+    /** The response header has a 32-digit id per message, and clients accept headers of up to 1 MB. */
     private static final int COUNT_MAX = 30_000;
 
     private static final int UNCOUNTED = -1;
@@ -26,13 +26,12 @@ final class RequestDraft implements Draft {
     private @Nullable RemotingFrame frame;
     private int count;
 
-    /** @param names may be shared */
     RequestDraft(NameCache names) {
         this.names = names;
         this.send = new SendRequest(names);
     }
 
-    /** Refers to the request, whose body is released by others. @return this */
+    /** Wraps the request without retaining its body, and returns this object. */
     RequestDraft read(RemotingFrame request) {
         frame = request;
         send.read(request);
@@ -41,7 +40,7 @@ final class RequestDraft implements Draft {
         return this;
     }
 
-    /** @return whether the client wants to decide later whether anybody sees it */
+    /** Returns whether this is a transactional (half) message. */
     boolean isTransactional() {
         return (send.sysFlag() & SysFlag.TRANSACTION_MASK) == SysFlag.TRANSACTION_PREPARED;
     }
@@ -121,7 +120,7 @@ final class RequestDraft implements Draft {
     public Draft keep() {
         RemotingFrame kept = frame;
         if (kept == null) {
-            throw new IllegalStateException("draft: none (expected: read one before)");
+            throw new IllegalStateException("request: none (expected: a preceding call to read)");
         }
         RequestDraft copy = new RequestDraft(names).read(kept);
         kept.body().retain();

@@ -9,15 +9,14 @@ import io.ternmq.remoting.connection.Exchange;
 import io.ternmq.remoting.connection.ExchangeAnswer;
 import io.ternmq.remoting.connection.RequestHandler;
 
-/** Takes back messages that a consumer could not handle. */
+/** Handles messages that a consumer sends back for retry. */
 public final class SendBackHandler implements RequestHandler {
-    /** Older clients send a wish for the number of retries that they do not mean. */
+    /** Older clients send a meaningless retry limit. */
     private static final int VERSION_WITH_RETRY_MAX = 121;
 
     private final BrokerAccess access;
     private final HandBacks handBacks;
 
-    /** @param access the shard that has the messages */
     public SendBackHandler(BrokerAccess access) {
         this.access = access;
         this.handBacks = new HandBacks(access.broker());

@@ -8,7 +8,7 @@ import io.ternmq.remoting.access.BrokerIdentity;
 import io.ternmq.remoting.connection.Exchange;
 import io.ternmq.remoting.connection.RequestHandler;
 
-/** Takes messages in. */
+/** Handles send requests. */
 public final class SendHandler implements RequestHandler {
     private final Sending sending;
     private final PreparingProducers producers;
@@ -16,10 +16,6 @@ public final class SendHandler implements RequestHandler {
     private final MessageIds ids;
     private final String brokerName;
 
-    /**
-     * @param access the shard that takes the messages
-     * @param names may be shared
-     */
     public SendHandler(BrokerAccess access, NameCache names) {
         BrokerIdentity identity = access.identity();
         this.sending = access.sending();

@@ -18,14 +18,13 @@ import java.util.stream.IntStream;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** Answers a send. The records lie in a buffer of the connection until then. */
+/** Responds to a send. Until then, it holds the records in a buffer allocated from the connection. */
 final class StoredAnswer implements SendAnswer {
     private final Exchange exchange;
     private final MessageIds ids;
     private final String brokerName;
     private @Nullable ByteBuf records;
 
-    /** @param ids writes the ids of stored messages, for all sends of the event loop */
     StoredAnswer(Exchange exchange, MessageIds ids, String brokerName) {
         this.exchange = exchange;
         this.ids = ids;
@@ -51,7 +50,7 @@ final class StoredAnswer implements SendAnswer {
                 .field("msgId", ids.buffer(), 0, idBytes)
                 .field("queueId", stored.queueId(0))
                 .field("queueOffset", first.queueOffset())
-                .field(PropertyNames.MSG_REGION, PropertyNames.DEFAULT_REGION) // without it clients send no traces
+                .field(PropertyNames.MSG_REGION, PropertyNames.DEFAULT_REGION) // Clients send no traces without this field.
                 .field(PropertyNames.TRACE_ON, "true")
                 .field("recallHandle", recallHandle(stored.timer()))
                 .field(StoredPlace.FIELD, stored.areTogether() ? null : places(stored));
@@ -62,7 +61,10 @@ final class StoredAnswer implements SendAnswer {
         exchange.end();
     }
 
-    /** Clients count on from the first offset, which is wrong where some of a batch were sent before. */
+    /**
+     * Lists each message's queue and offset. Clients otherwise assume consecutive offsets, which is wrong if part of a
+     * batch was deduplicated.
+     */
     private static String places(StoredMessages stored) {
         return StoredPlace.format(IntStream.range(0, stored.count())
                 .mapToObj(i ->

@@ -1,6 +1,6 @@
 /**
- * Messages coming in. What is expensive about a message is done here, in the event loop of its connection: finding its
- * properties, its checksum, its record. The shard adds the rest and commits.
+ * The produce path. The expensive per-message work (scanning properties, checksumming, encoding the record) runs on
+ * the connection's event loop. The shard fills in the remaining fields and commits.
  */
 @NullMarked
 package io.ternmq.remoting.send;

@@ -11,13 +11,12 @@ import io.ternmq.remoting.connection.Exchange;
 import io.ternmq.remoting.connection.ExchangeAnswer;
 import io.ternmq.remoting.connection.RequestHandler;
 
-/** Ends a transaction as its producer says. Clients say it without wanting an answer; who wants one gets one. */
+/** Commits or rolls back a transaction. Clients usually send this one-way; a two-way request gets a response. */
 public final class EndTransactionHandler implements RequestHandler {
     private static final int UNKNOWN = 0;
 
     private final Sending sending;
 
-    /** @param access the shard that has the half messages */
     public EndTransactionHandler(BrokerAccess access) {
         this.sending = access.sending();
     }
@@ -30,7 +29,7 @@ public final class EndTransactionHandler implements RequestHandler {
                 if (request.getBoolean("working", false)) {
                     end(exchange, request, Verdict.WORKING);
                 } else {
-                    exchange.succeed(); // the producer will be asked
+                    exchange.succeed(); // A transaction check will follow.
                 }
             }
             case SysFlag.TRANSACTION_COMMIT -> end(exchange, request, Verdict.COMMIT);

@@ -13,11 +13,10 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** Asks producers that are connected by remoting about their transactions. */
+/** Sends transaction checks to remoting producers. */
 public final class RemotingCourier implements QuestionCourier {
     private final String brokerName;
 
-    /** @param brokerName the broker that has the half messages, as clients know it */
     public RemotingCourier(String brokerName) {
         this.brokerName = brokerName;
     }

@@ -1,4 +1,4 @@
-/** What producers say about their transactions, and how they are asked. */
+/** Ending transactions and sending transaction checks to remoting producers. */
 @NullMarked
 package io.ternmq.remoting.transaction;
 

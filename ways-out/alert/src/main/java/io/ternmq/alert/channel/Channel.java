@@ -10,15 +10,12 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A way to people.
+ * A notification channel.
  *
- * @param name names it
- * @param kind the service
- * @param url its address, which is a secret, too: the robot's key is part of it; null for e-mail
- * @param secret what DingTalk and Feishu sign with, the password of a mail server, or the token that a webhook is shown; null for none
- * @param keyword begins each message, for robots that ask for one; null for none
- * @param mail the mail server; null for others
- * @param enabled whether it is used
+ * @param url the webhook URL, which is a secret because it contains the bot's key; null for e-mail
+ * @param secret the DingTalk or Feishu signing key, the mail password, or a webhook's bearer token; null for none
+ * @param keyword a prefix for each message, for bots that require one; null for none
+ * @param mail the mail server; null for other kinds
  */
 public record Channel(
         String name,
@@ -31,15 +28,14 @@ public record Channel(
     private static final int TEXT_CHARS_MAX = 2_000;
     private static final int KEYWORD_CHARS_MAX = 100;
 
-    /** Throws {@link RefusedException} for what is no channel. */
     public Channel {
         AlertRule.checkName(name);
-        check(secret == null || isText(secret, TEXT_CHARS_MAX), "secret: hidden", "a text without line breaks");
-        check(keyword == null || isText(keyword, KEYWORD_CHARS_MAX), "keyword: " + keyword, "a short text");
+        check(secret == null || isText(secret, TEXT_CHARS_MAX), "secret: hidden", "a string without line breaks");
+        check(keyword == null || isText(keyword, KEYWORD_CHARS_MAX), "keyword: " + keyword, "a short string");
         if (kind == ChannelKind.EMAIL) {
             check(mail != null, "host: missing", "a mail server, with from and to");
         } else {
-            check(url != null, "url: missing", "the address that the service gave you");
+            check(url != null, "url: missing", "the webhook URL from the service");
             uri(Objects.requireNonNull(url));
         }
     }
@@ -58,11 +54,11 @@ public record Channel(
                     "https://… or http://… with a host");
             return uri;
         } catch (URISyntaxException wrong) {
-            throw new RefusedException(Refusal.ILLEGAL, "url: no address (expected: https://… with a host)");
+            throw new RefusedException(Refusal.ILLEGAL, "url: malformed (expected: https://… with a host)");
         }
     }
 
-    /** @return as much of its address as anybody may see: the rest may be a key */
+    /** Returns the URL without its path and query, which may contain a key. */
     public @Nullable String shownUrl() {
         return url == null ? null : shown(uri(url));
     }

@@ -1,17 +1,17 @@
 package io.ternmq.alert.channel;
 
-/** The services that take messages. */
+/** The supported notification services. */
 public enum ChannelKind {
-    /** Any address that takes the webhooks of Prometheus' Alertmanager. */
+    /** Any endpoint that accepts Prometheus Alertmanager webhooks. */
     WEBHOOK,
-    /** A mail server, by SMTP. */
+    /** An SMTP server. */
     EMAIL,
-    /** A robot in a group of DingTalk. */
+    /** A DingTalk group bot. */
     DINGTALK,
-    /** A robot in a group of Feishu, or Lark. */
+    /** A Feishu (Lark) group bot. */
     FEISHU,
-    /** A robot in a group of WeCom. */
+    /** A WeCom group bot. */
     WECOM,
-    /** An incoming webhook of Slack. */
+    /** A Slack incoming webhook. */
     SLACK
 }

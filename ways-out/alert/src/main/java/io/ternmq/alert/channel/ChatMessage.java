@@ -13,7 +13,7 @@ import java.time.Instant;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** A notice in the form of each service that has one by HTTP, and what its answer means. */
+/** Formats a notification for each HTTP-based service, sends it, and interprets the response. */
 final class ChatMessage {
     private static final ObjectMapper JSON = JsonMapper.builder().build();
     private static final int WECOM_BYTES_MAX = 2_048;
@@ -24,7 +24,6 @@ final class ChatMessage {
 
     private ChatMessage() {}
 
-    /** Sends it. */
     static void send(Channel channel, Notice notice, long nowMs) throws IOException, DeliveryException {
         String url = Objects.requireNonNull(channel.url());
         String secret = channel.secret();
@@ -48,7 +47,7 @@ final class ChatMessage {
                     String timestamp = Signature.feishuTimestamp(nowMs);
                     body.put("timestamp", timestamp).put("sign", Signature.feishu(channel.secret(), timestamp));
                 }
-                // or a text could call everybody by a tag
+                // escape '<', or the text could mention everyone with a tag
                 body.put("msg_type", "text")
                         .putObject("content")
                         .put("text", text(channel, notice).replace('<', '‹'));
@@ -71,7 +70,7 @@ final class ChatMessage {
         return keyword + notice.text(bytesMax - keyword.length() * 3);
     }
 
-    /** The fourth version of what Alertmanager posts, so that everything that takes its webhooks takes ours. */
+    /** Uses version 4 of the Alertmanager webhook payload, so that any Alertmanager receiver works. */
     private static void alertmanager(ObjectNode body, Channel channel, Notice notice, long nowMs) {
         body.put("version", "4")
                 .put("groupKey", "ternmq/" + notice.server())
@@ -86,7 +85,7 @@ final class ChatMessage {
         notice.begun().forEach(alert -> add(alerts, notice, alert, "firing", "0001-01-01T00:00:00Z"));
         String now = Instant.ofEpochMilli(nowMs).toString();
         notice.over().forEach(alert -> add(alerts, notice, alert, "resolved", now));
-        if (alerts.isEmpty()) { // or who takes it would show nothing of a test
+        if (alerts.isEmpty()) { // otherwise receivers would show nothing for a test notification
             Alert test = new Alert("test", Finding.SERVER, Instant.ofEpochMilli(nowMs), notice.title());
             add(alerts, notice, test, "firing", "0001-01-01T00:00:00Z");
         }
@@ -104,7 +103,7 @@ final class ChatMessage {
         one.put("fingerprint", Integer.toHexString(alert.key().hashCode()));
     }
 
-    /** A status of 200 says nothing: most services tell in the body whether they took the message. */
+    /** Returns the error, or null. HTTP 200 is not enough: most services report acceptance in the body. */
     private static @Nullable String problem(ChannelKind kind, WebPost.Answer answer) {
         boolean isGood = answer.status() >= GOOD_MIN && answer.status() <= GOOD_MAX;
         boolean isTaken = isGood

@@ -3,20 +3,20 @@ package io.ternmq.alert.channel;
 import java.io.IOException;
 import org.agrona.concurrent.EpochClock;
 
-/** Brings notices to people. Waits for the services, 10 s at most for each step. Thread-safe. */
+/** Sends notifications. Blocks for at most 10 s per network step. Thread-safe. */
 public final class Delivery {
     private final Pace pace = new Pace();
     private final EpochClock clock;
 
-    /** @param clock tells the time that is signed */
+    /** @param clock supplies the timestamp for signatures */
     public Delivery(EpochClock clock) {
         this.clock = clock;
     }
 
     /**
-     * Sends a notice.
+     * Sends a notification.
      *
-     * @throws DeliveryException when the service did not take it, or more would be too fast for it
+     * @throws DeliveryException if the service did not accept it, or the rate limit is exceeded
      */
     public void send(Channel channel, Notice notice) throws DeliveryException {
         long nowMs = clock.time();
@@ -37,7 +37,7 @@ public final class Delivery {
         }
     }
 
-    /** Some messages of exceptions name the whole address, and with it the robot's key. */
+    /** Redacts exception messages that contain the full URL, and with it the bot's key. */
     private static String shown(Channel channel, IOException unreachable) {
         String message = String.valueOf(unreachable.getMessage());
         return channel.url() != null && message.contains("://") ? String.valueOf(channel.shownUrl()) : message;

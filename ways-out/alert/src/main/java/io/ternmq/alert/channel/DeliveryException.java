@@ -1,12 +1,12 @@
 package io.ternmq.alert.channel;
 
-/** A service did not take a message. */
+/** A service did not accept a notification. */
 public final class DeliveryException extends Exception {
     private static final long serialVersionUID = 1L;
 
     private final boolean isPartial;
 
-    /** @param message what the service said, without secrets */
+    /** @param message the service's error, without secrets */
     public DeliveryException(String message) {
         this(message, false);
     }

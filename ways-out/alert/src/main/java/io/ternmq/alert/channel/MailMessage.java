@@ -18,14 +18,14 @@ import java.util.Objects;
 import java.util.Properties;
 import org.eclipse.angus.mail.smtp.SMTPAddressFailedException;
 
-/** A notice as e-mail. */
+/** Sends a notification as e-mail. */
 final class MailMessage {
     private static final String TIMEOUT_MS = "10000";
     private static final int TEXT_BYTES_MAX = 200_000;
 
     private MailMessage() {}
 
-    /** Sends it to every recipient that the server accepts. The exception names the others. */
+    /** Sends to every recipient that the server accepts. The exception names the rejected ones. */
     static void send(Channel channel, Notice notice, long nowMs) throws DeliveryException {
         MailServer server = Objects.requireNonNull(channel.mail());
         Session session = Session.getInstance(properties(server));

@@ -1,11 +1,11 @@
 package io.ternmq.alert.channel;
 
-/** How the way to a mail server is protected. */
+/** The transport security of the connection to a mail server. */
 public enum MailSecurity {
-    /** Encrypted from the greeting on, as on port 587. */
+    /** Upgraded to TLS after the greeting, as on port 587. */
     STARTTLS,
-    /** Encrypted from the beginning, as on port 465. */
+    /** Implicit TLS, as on port 465. */
     TLS,
-    /** Not at all; for a server on the same machine. */
+    /** No encryption; for a server on the same machine. */
     NONE
 }

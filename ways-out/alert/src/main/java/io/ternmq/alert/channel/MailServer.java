@@ -6,14 +6,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where mail is handed over, and for whom.
+ * An SMTP server with the sender and recipients. Stored as JSON.
  *
- * @param host the server's name or address
- * @param port its port
- * @param security how the way there is protected
- * @param user who logs in; null where nobody has to
- * @param from the sender's address
- * @param to the receivers' addresses
+ * @param user null if the server needs no login
  */
 public record MailServer(
         String host,
@@ -25,7 +20,6 @@ public record MailServer(
     private static final int PORT_MAX = 65_535;
     private static final int RECEIVERS_MAX = 50;
 
-    /** Keeps a copy of the receivers. Throws {@link RefusedException} for what is no server or address. */
     public MailServer {
         to = List.copyOf(to);
         check(!host.isBlank(), "host: missing", "the name of a mail server");

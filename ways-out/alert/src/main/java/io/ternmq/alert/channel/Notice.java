@@ -8,23 +8,22 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What a channel is told with one message.
+ * One notification to a channel.
  *
- * @param server whose alerts these are
- * @param begun what is wrong
- * @param over what was wrong and is right again
+ * @param server the name of the server that raised the alerts
+ * @param begun the firing alerts
+ * @param over the resolved alerts
  */
 public record Notice(String server, List<Alert> begun, List<Alert> over) {
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("MM-dd HH:mm 'UTC'").withZone(ZoneOffset.UTC);
 
-    /** Keeps copies of the lists. */
     public Notice {
         begun = List.copyOf(begun);
         over = List.copyOf(over);
     }
 
-    /** @return the whole in a line */
+    /** Returns a one-line summary. */
     public String title() {
         List<String> parts = new ArrayList<>();
         if (!begun.isEmpty()) {
@@ -36,7 +35,7 @@ public record Notice(String server, List<Alert> begun, List<Alert> over) {
         return "TernMQ " + server + ": " + (parts.isEmpty() ? "this is a test" : String.join(", ", parts));
     }
 
-    /** @return title and a line for each alert, as many as fit into so many bytes of UTF-8 */
+    /** Returns the title and one line per alert, truncated to {@code bytesMax} bytes of UTF-8. */
     public String text(int bytesMax) {
         List<String> lines = new ArrayList<>();
         begun.forEach(alert -> lines.add(

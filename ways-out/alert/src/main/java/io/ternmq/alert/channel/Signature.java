@@ -7,25 +7,28 @@ import java.util.Base64;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
-/** How robots know who writes. Both services sign time and secret, but what is the key to one is the text to the other. */
+/**
+ * Request signatures for chat bots. Both services sign the timestamp and secret, but DingTalk uses them as the HMAC
+ * message and Feishu as the HMAC key.
+ */
 final class Signature {
     private static final long SECOND_MS = 1_000;
 
     private Signature() {}
 
-    /** @return the address with time and signature */
+    /** Returns the URL with the timestamp and signature appended. */
     static String dingTalk(String url, String secret, long nowMs) {
         String sign = hmac(secret, nowMs + "\n" + secret);
         return url + (url.contains("?") ? "&" : "?") + "timestamp=" + nowMs + "&sign="
                 + URLEncoder.encode(sign, StandardCharsets.UTF_8);
     }
 
-    /** @return the seconds that are signed for Feishu */
+    /** Returns the epoch seconds that Feishu signs. */
     static String feishuTimestamp(long nowMs) {
         return Long.toString(nowMs / SECOND_MS);
     }
 
-    /** @return the signature that stands in the body */
+    /** Returns the signature for the request body. */
     static String feishu(String secret, String timestamp) {
         return hmac(timestamp + "\n" + secret, "");
     }
@@ -36,7 +39,7 @@ final class Signature {
             mac.init(new SecretKeySpec(key.getBytes(StandardCharsets.UTF_8), "HmacSHA256"));
             return Base64.getEncoder().encodeToString(mac.doFinal(text.getBytes(StandardCharsets.UTF_8)));
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("HmacSHA256: every Java has it", e);
+            throw new IllegalStateException("HmacSHA256 must be available in every JVM", e);
         }
     }
 }

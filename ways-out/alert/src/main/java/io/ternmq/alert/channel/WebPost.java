@@ -8,22 +8,17 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
-/** Posts JSON to an address that an administrator chose, and nowhere else: redirects are not followed. */
+/** Posts JSON to a URL configured by an administrator. Redirects are not followed, so requests go nowhere else. */
 final class WebPost {
     private static final int TIMEOUT_MS = 10_000;
     private static final int ANSWER_BYTES_MAX = 8 * 1024;
 
     private WebPost() {}
 
-    /**
-     * What came back.
-     *
-     * @param status of HTTP
-     * @param body its beginning
-     */
+    /** The HTTP status and the start of the response body. */
     record Answer(int status, String body) {}
 
-    /** @param token shown as bearer token; null for none */
+    /** @param token the bearer token; null for none */
     static Answer send(String url, byte[] json, @Nullable String token) throws IOException {
         HttpURLConnection connection =
                 (HttpURLConnection) URI.create(url).toURL().openConnection();
@@ -34,7 +29,7 @@ final class WebPost {
             connection.setRequestMethod("POST");
             connection.setDoOutput(true);
             connection.setFixedLengthStreamingMode(
-                    json.length); // else Java posts a second time when the connection breaks
+                    json.length); // otherwise the JDK resends the POST when the connection breaks
             connection.setRequestProperty("Content-Type", "application/json; charset=utf-8");
             connection.setRequestProperty("User-Agent", "TernMQ");
             if (token != null) {

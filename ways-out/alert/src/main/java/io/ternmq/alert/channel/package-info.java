@@ -1,6 +1,6 @@
 /**
- * The ways to people: each service has its own form of message, signature, limits and answer. Start at {@link
- * io.ternmq.alert.channel.Delivery}.
+ * Notification channels. Each service has its own message format, signature, limits and response. Start at
+ * {@link io.ternmq.alert.channel.Delivery}.
  */
 @NullMarked
 package io.ternmq.alert.channel;

@@ -8,12 +8,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Since when which things have been wrong. Guarded by who has it. */
+/** Tracks pending and firing alerts and their start times. Not thread-safe. */
 public final class ActiveAlerts {
-    /** So many are known at a time; with more, more alerts help nobody. */
+    /** Maximum number of tracked alerts; more would not be useful. */
     public static final int COUNT_MAX = 1_000;
 
-    /** What was right for so long is over: until then it may only have flickered. */
+    /** An alert resolves only after being clear for this long, to avoid flapping. */
     static final long CLEAR_MS = 60_000;
 
     private final Map<Alert.Key, State> states = new HashMap<>();
@@ -30,12 +30,12 @@ public final class ActiveAlerts {
         }
     }
 
-    /** Takes in what people were told before a restart: it goes on until it is found to be over. */
+    /** Restores an alert that was notified before a restart. It keeps firing until an evaluation resolves it. */
     public void restore(Alert told, long nowMs) {
         states.putIfAbsent(told.key(), new State(told, true, nowMs));
     }
 
-    /** Takes in what is wrong now by a rule. */
+    /** Applies a rule's current violations. */
     public void update(AlertRule rule, List<Finding> findings, long nowMs) {
         Set<String> found = new HashSet<>();
         for (Finding finding : findings) {
@@ -60,12 +60,12 @@ public final class ActiveAlerts {
                         && (!entry.getValue().active || nowMs - entry.getValue().seenMs >= CLEAR_MS));
     }
 
-    /** Forgets what other rules than these have found. */
+    /** Removes the alerts of all other rules. */
     public void keepOnly(Set<String> rules) {
         states.keySet().removeIf(key -> !rules.contains(key.rule()));
     }
 
-    /** @return what is wrong for long enough, without order */
+    /** Returns the firing alerts, in no particular order. */
     public List<Alert> list() {
         List<Alert> active = new ArrayList<>();
         states.values().forEach(state -> {

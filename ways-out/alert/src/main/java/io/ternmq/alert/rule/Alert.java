@@ -3,24 +3,18 @@ package io.ternmq.alert.rule;
 import java.time.Instant;
 
 /**
- * Something that is wrong.
+ * An alert.
  *
- * @param rule the name of the rule that found it
+ * @param rule the rule's name
  * @param subject the group, topic or schedule; {@link Finding#SERVER} for the server itself
- * @param since when it was found first
- * @param text says it to people
+ * @param since when the violation was first seen
+ * @param text a human-readable description
  */
 public record Alert(String rule, String subject, Instant since, String text) {
-    /** @return names it while it goes on */
     public Key key() {
         return new Key(rule, subject);
     }
 
-    /**
-     * Names an alert.
-     *
-     * @param rule the name of its rule
-     * @param subject what it is about
-     */
+    /** Identifies an alert across evaluations. */
     public record Key(String rule, String subject) {}
 }

@@ -7,17 +7,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 
 /**
- * When people are told, and whom.
+ * An alert rule. Stored as JSON.
  *
- * @param name names it
- * @param watch what it looks at
- * @param above what is higher is wrong
- * @param of only groups, topics or schedules of such names, with {@code *} for anything; empty for all
- * @param except not these
- * @param forMs for how long it must be wrong before somebody is told, in milliseconds
- * @param repeatMs after which time it is told again while it goes on, in milliseconds
- * @param channels which channels are told; empty for all
- * @param enabled whether it is looked at
+ * @param watch the metric
+ * @param above the threshold; higher values violate the rule
+ * @param of name patterns of the groups, topics or schedules to include, with {@code *} as wildcard; empty for all
+ * @param except name patterns to exclude
+ * @param forMs how long a violation must last before the alert fires
+ * @param repeatMs the repeat interval of notifications
+ * @param channels the channels to notify; empty for all
  */
 public record AlertRule(
         String name,
@@ -29,7 +27,7 @@ public record AlertRule(
         long repeatMs,
         List<String> channels,
         boolean enabled) {
-    /** The usual {@link #repeatMs}. */
+    /** The default {@link #repeatMs}. */
     public static final long REPEAT_MS = TimeUnit.HOURS.toMillis(4);
 
     private static final long REPEAT_MS_MIN = TimeUnit.MINUTES.toMillis(1);
@@ -38,7 +36,6 @@ public record AlertRule(
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._-]{1,100}");
     private static final Pattern GLOB = Pattern.compile("[^\\p{Cntrl}]{1,255}");
 
-    /** Keeps copies of the lists. Throws {@link RefusedException} for what makes no sense. */
     public AlertRule {
         checkName(name);
         of = patterns("of", of);
@@ -53,7 +50,7 @@ public record AlertRule(
                 "1 minute to 30 days");
     }
 
-    /** Quiet on a healthy server. */
+    /** Returns the built-in rules, none of which fires on a healthy server. */
     public static List<AlertRule> defaults() {
         return List.of(
                 usual("far-behind", Watch.LAG_SECONDS, 5),
@@ -77,13 +74,14 @@ public record AlertRule(
                 true);
     }
 
-    /** @return whether it looks at what has that name */
     boolean isAbout(String subject) {
         return (of.isEmpty() || of.stream().anyMatch(glob -> matches(glob, subject)))
                 && except.stream().noneMatch(glob -> matches(glob, subject));
     }
 
-    /** @return whether the pattern, where {@code *} stands for anything, means the text; in time that grows with both lengths at most */
+    /**
+     * Matches a glob in which {@code *} is the wildcard, in time proportional to the product of both lengths at most.
+     */
     public static boolean matches(String glob, String text) {
         int at = 0;
         int next = 0;
@@ -109,7 +107,7 @@ public record AlertRule(
         return next == glob.length();
     }
 
-    /** Refuses what is no name of a rule or channel. */
+    /** Rejects an invalid rule or channel name. */
     public static void checkName(String name) {
         check(NAME.matcher(name).matches(), "name: " + name, "1 to 100 letters, digits, dots, hyphens or underscores");
     }

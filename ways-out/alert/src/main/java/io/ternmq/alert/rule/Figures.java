@@ -18,13 +18,16 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Holds rules against what was measured: by one server, or by all shards of a cluster together. One management thread at a time. */
+/** Evaluates rules against the samples of one server, or of all shards of a cluster. One admin thread at a time. */
 public final class Figures {
-    /** A message became a dead letter lately. */
+    /** The window in which new dead letters are counted. */
     private static final long LATELY_MS = TimeUnit.MINUTES.toMillis(15);
-    /** Who has not consumed for so long is not missed any more, unless somebody was told before. */
+    /**
+     * A group without consumers whose backlog is older than this counts as abandoned: it raises no new alert, but an
+     * existing one continues.
+     */
     private static final long GIVEN_UP_MS = TimeUnit.DAYS.toMillis(1);
-    /** Fewer messages in an hour make no rate. */
+    /** Topics with fewer messages per hour are ignored by rate-drop rules. */
     private static final int HOURLY_MIN = 600;
 
     private static final int MINUTES_AN_HOUR = 60;
@@ -33,13 +36,13 @@ public final class Figures {
     private final Deque<DeadLetterCounts> deadLetters = new ArrayDeque<>();
     private final Map<String, Double> usualRates = new HashMap<>();
     private List<Reading> readings = List.of();
-    /** Null when a shard could not say it. */
+    /** Null if a shard could not report its lag. */
     private @Nullable Map<String, GroupLag> lags;
 
-    /** How many dead letters each group had ever had at a moment, by shard. */
+    /** The cumulative dead-letter counts at one time, by shard and group. */
     private record DeadLetterCounts(long timeMs, Map<String, Map<String, Long>> byShard) {}
 
-    /** Begins to look anew. */
+    /** Replaces the samples for a new evaluation round. */
     public void renew(long nowMs, List<Reading> newReadings) {
         readings = List.copyOf(newReadings);
         lags = sum(readings);
@@ -65,17 +68,17 @@ public final class Figures {
     private Map<String, GroupLag> lags() {
         Map<String, GroupLag> known = lags;
         if (known == null) {
-            throw new RefusedException(Refusal.STOPPED, "what waits for groups is not known");
+            throw new RefusedException(Refusal.STOPPED, "consumer lag is unknown");
         }
         return known;
     }
 
-    /** @return what is wrong with schedules by a rule that looks at them */
+    /** Returns the violations of a failed-schedule rule. */
     public List<Finding> look(AlertRule rule, List<ScheduleView> schedules) {
         return wrong(rule, failed(schedules));
     }
 
-    /** @return what is wrong by any other rule; refuses when that is not known */
+    /** Returns the violations of any other rule; rejects the call if the metric is unknown. */
     public List<Finding> look(AlertRule rule) {
         List<Finding> found = switch (rule.watch()) {
             case LAG_MESSAGES, LAG_SECONDS -> behind(rule);
@@ -104,7 +107,7 @@ public final class Figures {
                 found.add(new Finding(
                         group,
                         value,
-                        "group " + group + " is behind: " + lag.messages() + " messages wait, the oldest for "
+                        "group " + group + " is lagging: " + lag.messages() + " messages are waiting, the oldest for "
                                 + words(lag.waitingMs()) + " in " + lag.topic(),
                         lag.waitingMs() < GIVEN_UP_MS || lag.members() > 0));
             }
@@ -119,7 +122,7 @@ public final class Figures {
                 found.add(new Finding(
                         group,
                         lag.messages(),
-                        "nobody consumes for group " + group + ": " + lag.messages() + " messages wait, the oldest for "
+                        "no consumers in group " + group + ": " + lag.messages() + " messages are waiting, the oldest for "
                                 + words(lag.waitingMs()) + " in " + lag.topic(),
                         lag.waitingMs() < GIVEN_UP_MS));
             }
@@ -127,7 +130,7 @@ public final class Figures {
         return found;
     }
 
-    /** What a shard had when it was first looked at, did not come lately. */
+    /** Dead letters that existed at a shard's first sample do not count as new. */
     private List<Finding> dead(AlertRule rule) {
         Map<String, Long> came = new HashMap<>();
         deadLetters.getLast().byShard.forEach((shard, counts) -> {
@@ -151,7 +154,7 @@ public final class Figures {
         return found;
     }
 
-    /** @return how it is where it is worst, with the name of the shard if there are several */
+    /** Returns the worst shard's value, with the shard's name if there are several. */
     private List<Finding> worst(Function<Reading, State> part) {
         Reading worst = readings.stream()
                 .max(Comparator.comparingLong(reading -> part.apply(reading).value()))
@@ -164,14 +167,17 @@ public final class Figures {
                 true));
     }
 
-    /** What is usual stays as it was while a rate is too low, or an hour later the new one would be. */
+    /**
+     * The baseline is frozen while the rate is too low; otherwise the low rate would become the baseline within an
+     * hour.
+     */
     private List<Finding> dropped(AlertRule rule) {
         Map<String, Sent> topics = new HashMap<>();
         readings.forEach(reading -> reading.sent().forEach((topic, sent) -> topics.merge(topic, sent, Sent::and)));
         List<Finding> found = new ArrayList<>();
         usualRates.keySet().retainAll(topics.keySet());
         topics.forEach((topic, sent) -> {
-            if (sent.day() == 0) { // nobody expects any more
+            if (sent.day() == 0) { // the topic has been idle for a day
                 usualRates.remove(topic);
                 return;
             }

@@ -1,14 +1,15 @@
 package io.ternmq.alert.rule;
 
 /**
- * Something that is wrong at the moment.
+ * A current violation of a rule.
  *
  * @param subject the group, topic or schedule; {@link #SERVER} for the server itself
- * @param value the figure that is too high
- * @param text says it to people
- * @param begins whether somebody is to be told who does not know yet; what was given up long ago only keeps on what was told
+ * @param value the metric's value
+ * @param text a human-readable description
+ * @param begins whether this may start a new alert; false for an abandoned group, which only keeps an existing alert
+ *     firing
  */
 public record Finding(String subject, long value, String text, boolean begins) {
-    /** The server itself. */
+    /** The subject of server-wide alerts. */
     public static final String SERVER = "server";
 }

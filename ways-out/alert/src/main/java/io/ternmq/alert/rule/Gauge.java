@@ -25,7 +25,7 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Measures what rules look at. Management threads only. */
+/** Samples the metrics that rules evaluate. Admin threads only. */
 public final class Gauge {
     private static final int PERCENT = 100;
 
@@ -34,8 +34,8 @@ public final class Gauge {
     private final Path folder;
 
     /**
-     * @param shard the name of the broker
-     * @param folder of the data, whose disk is looked at
+     * @param shard the broker name
+     * @param folder the data directory, whose disk is monitored
      */
     public Gauge(String shard, Broker broker, Path folder) {
         this.shard = shard;
@@ -43,7 +43,11 @@ public final class Gauge {
         this.folder = folder;
     }
 
-    /** @param wanted what is looked at by any rule: the rest may be left out; @return what there is now */
+    /**
+     * Takes a sample.
+     *
+     * @param wanted the metrics that rules use; others may be omitted
+     */
     public Reading read(Desk desk, Set<Watch> wanted) {
         boolean wantsLags = wanted.contains(Watch.LAG_MESSAGES)
                 || wanted.contains(Watch.LAG_SECONDS)
@@ -57,7 +61,7 @@ public final class Gauge {
                 damage());
     }
 
-    /** @return null when the server cannot say it, since it has stopped */
+    /** Returns null if the lag is unknown because the server has stopped. */
     private static @Nullable Map<String, GroupLag> lags(Desk desk) {
         Map<String, GroupLag> lags = new HashMap<>();
         List<Backlog.Lag> all;
@@ -120,9 +124,9 @@ public final class Gauge {
             long free = disk.getUsableSpace();
             long used = PERCENT - (long) ((double) free * PERCENT / total);
             return new State(
-                    used, "the disk of the data is " + used + " % full: " + free / (1024 * 1024) + " MiB are free");
+                    used, "the data disk is " + used + " % full: " + free / (1024 * 1024) + " MiB free");
         } catch (IOException unreadable) {
-            return new State(Long.MAX_VALUE, "the disk of the data cannot be looked at: " + unreadable.getMessage());
+            return new State(Long.MAX_VALUE, "the data disk cannot be checked: " + unreadable.getMessage());
         }
     }
 
@@ -130,12 +134,12 @@ public final class Gauge {
         ShardFigures figures = broker.shard().figures();
         String readOnly = broker.shard().readOnlyReason();
         if (figures.stoppedReason() != null) {
-            return new State(Long.MAX_VALUE, "the server does not work: " + figures.stoppedReason());
+            return new State(Long.MAX_VALUE, "the server has stopped: " + figures.stoppedReason());
         }
         if (readOnly != null) {
-            return new State(Long.MAX_VALUE, "nothing can be written: " + readOnly);
+            return new State(Long.MAX_VALUE, "the log is read-only: " + readOnly);
         }
         long count = figures.damageCount();
-        return new State(count, count + " places of the log cannot be read; the server's log file names them");
+        return new State(count, count + " ranges of the log are corrupt or unreadable; see the server log for their positions");
     }
 }

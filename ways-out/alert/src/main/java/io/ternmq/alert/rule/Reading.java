@@ -4,14 +4,14 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What rules look at, as one shard measures it of itself.
+ * One shard's sample of the metrics that rules evaluate.
  *
- * @param shard the name of its broker
- * @param lags what waits, by group; only groups for which something does; null when that is not known
- * @param deadLetters how many each group ever had
- * @param sent how many messages came, by topic
- * @param disk how full the disk of the data is
- * @param damage how many places of the log are damaged
+ * @param shard the broker name
+ * @param lags by group, only for groups that have lag; null if unknown
+ * @param deadLetters the cumulative count by group
+ * @param sent message counts by topic
+ * @param disk the usage of the data disk
+ * @param damage the number of corrupt ranges in the log
  */
 public record Reading(
         String shard,
@@ -21,12 +21,11 @@ public record Reading(
         State disk,
         State damage) {
     /**
-     * What waits for a group in all topics.
+     * A group's lag over all topics.
      *
-     * @param messages how many
-     * @param waitingMs for how long the oldest
-     * @param topic where that one is
-     * @param members how many consumers are connected
+     * @param waitingMs the age of the oldest message
+     * @param topic the topic of that message
+     * @param members the number of connected consumers
      */
     public record GroupLag(long messages, long waitingMs, String topic, int members) {
         GroupLag and(GroupLag other) {
@@ -38,13 +37,7 @@ public record Reading(
         }
     }
 
-    /**
-     * How many messages came to a topic.
-     *
-     * @param minute in the last minute
-     * @param hour in the last hour
-     * @param day in the last day
-     */
+    /** The number of messages sent to a topic in the last minute, hour and day. */
     public record Sent(long minute, long hour, long day) {
         Sent and(Sent other) {
             return new Sent(minute + other.minute, hour + other.hour, day + other.day);
@@ -52,20 +45,20 @@ public record Reading(
     }
 
     /**
-     * How a part of the server is.
+     * The state of a server component.
      *
-     * @param value as rules compare it; the highest number when it does not work at all
-     * @param text the same for people
+     * @param value compared with a rule's threshold; {@code Long.MAX_VALUE} if the component has failed
+     * @param text a human-readable description
      */
     public record State(long value, String text) {}
 
-    /** @return of a shard that does not answer: what was known of it last, but for that */
+    /** Returns this sample marked as coming from an unreachable shard. */
     public Reading silent() {
         return new Reading(
-                shard, lags, deadLetters, sent, disk, new State(Long.MAX_VALUE, "no node answers for the shard"));
+                shard, lags, deadLetters, sent, disk, new State(Long.MAX_VALUE, "the shard is unreachable"));
     }
 
-    /** @return of a shard of which nothing is known */
+    /** Returns an empty sample for a shard that has never responded. */
     public static Reading unknown(String shard) {
         State well = new State(0, "");
         return new Reading(shard, Map.of(), Map.of(), Map.of(), well, well);

@@ -1,22 +1,22 @@
 package io.ternmq.alert.rule;
 
-/** What a rule looks at. */
+/** The metric that a rule evaluates. */
 public enum Watch {
-    /** How many messages wait for a group. */
+    /** A group's lag in messages. */
     LAG_MESSAGES(100_000),
-    /** For how many seconds the oldest message has waited for a group. */
+    /** The age of a group's oldest waiting message, in seconds. */
     LAG_SECONDS(1_800),
-    /** How many messages wait for a group that has no consumer connected. */
+    /** The lag in messages of a group with no connected consumers. */
     NO_CONSUMER(0),
-    /** How many messages of a group became dead letters within the last 15 minutes. */
+    /** The number of a group's messages that were dead-lettered in the last 15 minutes. */
     DEAD_LETTERS(0),
-    /** How full the disk of the data is, in percent. */
+    /** The usage of the data disk, in percent. */
     DISK(90),
-    /** How many places of the log are damaged; that nothing can be written counts as one. */
+    /** The number of corrupt ranges in the log; a read-only or stopped log exceeds any threshold. */
     DAMAGE(0),
-    /** By how many percent fewer messages come into a topic in a minute than on average of the hour before. */
+    /** How far a topic's send rate in the last minute is below its hourly average, in percent. */
     RATE_DROP(80),
-    /** Whether a schedule could not send its latest message. */
+    /** 1 if a schedule failed to send its latest message. */
     FAILED_SCHEDULE(0);
 
     private final long aboveDefault;
@@ -25,7 +25,6 @@ public enum Watch {
         this.aboveDefault = aboveDefault;
     }
 
-    /** @return above which figure something is wrong, where a rule does not say */
     public long aboveDefault() {
         return aboveDefault;
     }

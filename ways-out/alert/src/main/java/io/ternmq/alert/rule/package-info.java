@@ -1,4 +1,4 @@
-/** What is looked at, and since when it has been wrong. Start at {@link io.ternmq.alert.rule.AlertRule}. */
+/** Alert rules, their evaluation, and the state of active alerts. Start at {@link io.ternmq.alert.rule.AlertRule}. */
 @NullMarked
 package io.ternmq.alert.rule;
 

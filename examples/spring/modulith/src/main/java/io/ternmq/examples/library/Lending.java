@@ -4,7 +4,7 @@ import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.stereotype.Service;
 import org.springframework.transaction.annotation.Transactional;
 
-/** Lends books. It knows nothing of messages. */
+/** Lends books, without depending on TernMQ. */
 @Service
 public class Lending {
 

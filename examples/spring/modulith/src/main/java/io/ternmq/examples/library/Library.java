@@ -8,7 +8,7 @@ import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.context.annotation.Bean;
 
-/** Lends a book, and hears of it by the queue, as any other application would. */
+/** Lends a book and consumes the resulting event, as another application would. */
 @SpringBootApplication
 public class Library {
 

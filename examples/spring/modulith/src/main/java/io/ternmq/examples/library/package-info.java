@@ -1,4 +1,4 @@
-/** A library whose events others hear of: see {@link io.ternmq.examples.library.Library}. */
+/** A lending library that publishes its events as messages; see {@link io.ternmq.examples.library.Library}. */
 @NullMarked
 package io.ternmq.examples.library;
 

@@ -1,9 +1,9 @@
 package io.ternmq.examples.orders;
 
 /**
- * What a customer wants.
+ * A customer's order.
  *
- * @param id    names the order
- * @param books how many
+ * @param id the order id
+ * @param books the number of books
  */
 public record Order(String id, int books) {}

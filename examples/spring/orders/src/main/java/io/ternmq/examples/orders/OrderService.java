@@ -7,7 +7,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.stereotype.Service;
 import org.springframework.transaction.annotation.Transactional;
 
-/** Keeps orders. An order and its message are in the same transaction: there is never one without the other. */
+/** Stores orders. An order and its message are written in one transaction, so neither exists without the other. */
 @Service
 public class OrderService {
 

@@ -10,8 +10,7 @@ import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.bind.annotation.RestController;
 
 /**
- * Takes orders over HTTP. The worker beside it packs them.
- *
+ * Accepts orders over HTTP. The worker example packs them.
  * <pre>
  * curl localhost:8090/orders -H 'Content-Type: application/json' -d '{"id": "42", "books": 2}'
  * curl localhost:8090/orders/42

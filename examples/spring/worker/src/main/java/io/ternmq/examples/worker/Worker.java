@@ -10,7 +10,7 @@ import org.slf4j.LoggerFactory;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
 
-/** Packs what the order service was asked for. Start several: they share the orders. */
+/** Packs the orders of the order service. Several workers share the load. */
 @SpringBootApplication
 public class Worker {
 
@@ -23,10 +23,10 @@ public class Worker {
     }
 
     /**
-     * An order, as far as it matters here.
+     * The fields of an order that the worker needs.
      *
-     * @param id    names the order
-     * @param books how many
+     * @param id the order id
+     * @param books the number of books
      */
     public record Order(String id, int books) {}
 
@@ -45,6 +45,6 @@ public class Worker {
 
     @TernDeadLetterHandler
     void giveUp(ReceivedMessage order) {
-        LOG.error("Nobody can pack {}", order.text());
+        LOG.error("Cannot pack {}", order.text());
     }
 }

@@ -7,7 +7,7 @@ import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.context.annotation.Bean;
 
-/** Has the endpoint where the application exposes it. */
+/** Registers the endpoint if the application exposes it. */
 @AutoConfiguration(after = TernMQAutoConfiguration.class)
 @ConditionalOnClass(ConditionalOnAvailableEndpoint.class)
 public final class EndpointAutoConfiguration {

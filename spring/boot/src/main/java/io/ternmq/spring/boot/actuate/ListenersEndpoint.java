@@ -12,7 +12,7 @@ import org.springframework.boot.actuate.endpoint.annotation.Selector;
 import org.springframework.boot.actuate.endpoint.annotation.WriteOperation;
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 
-/** Shows listeners and how far they are behind; starts, stops, pauses and resumes them. */
+/** Shows listeners with their lag, and starts, stops, pauses and resumes them. */
 @Endpoint(id = "ternmq")
 public final class ListenersEndpoint {
 
@@ -22,33 +22,33 @@ public final class ListenersEndpoint {
         this.registry = registry;
     }
 
-    /** What can be done with a listener. */
+    /** An operation on a listener. */
     public enum Action {
-        /** Begins to consume. */
+        /** Starts consuming. */
         START,
-        /** Leaves the group. */
+        /** Stops consuming and leaves the group. */
         STOP,
-        /** Takes no further messages. */
+        /** Suspends receiving. */
         PAUSE,
-        /** Takes messages again. */
+        /** Resumes receiving. */
         RESUME
     }
 
     /**
      * All listeners.
      *
-     * @param listeners in the order in which they were registered
+     * @param listeners in registration order
      */
     public record Listeners(List<Listener> listeners) {}
 
     /**
-     * A listener.
+     * The state of a listener.
      *
-     * @param id          names it
-     * @param group       whose messages it consumes
-     * @param state       running, paused or stopped
-     * @param lagMessages how many messages wait; null when that is not known
-     * @param lagAge      how long the oldest of them has waited; null when that is not known
+     * @param id the listener id
+     * @param group the consumer group
+     * @param state running, paused or stopped
+     * @param lagMessages the number of unconsumed messages; null if unknown
+     * @param lagAge the age of the oldest unconsumed message; null if unknown
      */
     public record Listener(
             String id,
@@ -57,11 +57,7 @@ public final class ListenersEndpoint {
             @Nullable Long lagMessages,
             @Nullable String lagAge) {}
 
-    /**
-     * Shows all listeners.
-     *
-     * @return their states
-     */
+    /** Returns the states of all listeners. */
     @ReadOperation
     public Listeners listeners() {
         return new Listeners(
@@ -69,10 +65,10 @@ public final class ListenersEndpoint {
     }
 
     /**
-     * Shows a listener.
+     * Returns the state of a listener.
      *
-     * @param id which
-     * @return its state; null, which is answered as not found, when there is none
+     * @param id the listener id
+     * @return the state, or null (HTTP 404) if there is no such listener
      */
     @ReadOperation
     public @Nullable Listener listener(@Selector String id) {
@@ -84,11 +80,11 @@ public final class ListenersEndpoint {
     }
 
     /**
-     * Does something with a listener.
+     * Applies an operation to a listener.
      *
-     * @param id     which
-     * @param action what
-     * @return its state afterwards; not found when there is none
+     * @param id the listener id
+     * @param action the operation
+     * @return the new state, or HTTP 404 if there is no such listener
      */
     @WriteOperation
     public WebEndpointResponse<Listener> change(@Selector String id, Action action) {
@@ -120,7 +116,7 @@ public final class ListenersEndpoint {
         try {
             return listener.lag();
         } catch (TernMQException e) {
-            return null; // the health says why
+            return null; // the health indicator reports the cause
         }
     }
 }

@@ -1,4 +1,4 @@
-/** {@code /actuator/ternmq}: the application's listeners, to be looked at, stopped and paused while it runs. */
+/** {@code /actuator/ternmq}: inspects, stops and pauses the application's listeners at run time. */
 @NullMarked
 package io.ternmq.spring.boot.actuate;
 

@@ -3,7 +3,7 @@ package io.ternmq.spring.boot.health;
 import org.springframework.boot.actuate.health.Health;
 import org.springframework.boot.actuate.health.HealthIndicator;
 
-/** As Spring Boot 3 wants it. */
+/** The health indicator for Spring Boot 3. */
 final class Boot3Health implements HealthIndicator {
 
     private final QueuesHealth queues;

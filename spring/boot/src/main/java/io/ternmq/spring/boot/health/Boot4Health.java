@@ -3,7 +3,7 @@ package io.ternmq.spring.boot.health;
 import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
 
-/** As Spring Boot 4 wants it. */
+/** The health indicator for Spring Boot 4. */
 final class Boot4Health implements HealthIndicator {
 
     private final QueuesHealth queues;

@@ -13,7 +13,10 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
-/** Shows under {@code /actuator/health} how queues and listeners are, unless {@code management.health.ternmq.enabled} is false. */
+/**
+ * Reports queues and listeners under {@code /actuator/health}, unless {@code management.health.ternmq.enabled} is
+ * false.
+ */
 @AutoConfiguration(after = TernMQAutoConfiguration.class)
 @ConditionalOnBean(TernMQ.class)
 @ConditionalOnProperty(name = "management.health.ternmq.enabled", matchIfMissing = true)
@@ -30,7 +33,6 @@ public final class HealthAutoConfiguration {
                 properties.health().lagAge());
     }
 
-    /** For Spring Boot 3. */
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass(name = "org.springframework.boot.actuate.health.HealthIndicator")
     static final class Boot3 {
@@ -42,7 +44,6 @@ public final class HealthAutoConfiguration {
         }
     }
 
-    /** For Spring Boot 4. */
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass(name = "org.springframework.boot.health.contributor.HealthIndicator")
     static final class Boot4 {

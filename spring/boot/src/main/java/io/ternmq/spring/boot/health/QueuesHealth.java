@@ -13,7 +13,10 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Finds out how the application's queues and listeners are. It is unhealthy when a queue does not work, or a group is further behind than it may be. Thread-safe. */
+/**
+ * Checks the application's queues and listeners. The result is down if a queue is down or a group's lag exceeds its
+ * limit. Thread-safe.
+ */
 final class QueuesHealth {
 
     private final Map<String, TernMQ> queues;
@@ -22,11 +25,9 @@ final class QueuesHealth {
     private final @Nullable Duration lagAgeMax;
 
     /**
-     * Looks at nothing yet.
-     *
-     * @param queues         by the names of their beans
-     * @param lagMessagesMax so many messages may wait for a listener's group; null for any number
-     * @param lagAgeMax      so long a message may wait; null for any time
+     * @param queues by bean name
+     * @param lagMessagesMax null for no limit
+     * @param lagAgeMax null for no limit
      */
     QueuesHealth(
             Map<String, TernMQ> queues,
@@ -40,9 +41,9 @@ final class QueuesHealth {
     }
 
     /**
-     * What was found.
+     * The result of a check.
      *
-     * @param up      whether all is well, or only needs attention
+     * @param up true if healthy or only degraded
      * @param details by queue and by listener
      */
     record Found(boolean up, Map<String, Object> details) {}
@@ -55,7 +56,7 @@ final class QueuesHealth {
             up &= health.status() != Health.Status.DOWN;
             details.put(queue.getKey(), described(health.status().name(), health.reasons()));
         }
-        if (up) { // else each listener would wait for a queue that does not answer
+        if (up) { // otherwise each listener would wait for an unresponsive queue
             for (TernListenerContainer listener : listeners.listeners()) {
                 if (listener.isRunning()) {
                     up &= look(listener, details);
@@ -75,7 +76,7 @@ final class QueuesHealth {
             lag = listener.lag();
         } catch (TernMQException e) {
             details.put(listener.id(), described("UNKNOWN", List.of(e.toString())));
-            return true; // the queue has just said that it works
+            return true; // the queue has just reported that it is up
         }
         List<String> reasons = tooFar(lag);
         Map<String, Object> described = new LinkedHashMap<>(described(reasons.isEmpty() ? "UP" : "DOWN", reasons));

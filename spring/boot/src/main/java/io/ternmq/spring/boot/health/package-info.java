@@ -1,4 +1,4 @@
-/** The health of the application's queues, for both lines of Spring Boot, which have the types for it in different packages. */
+/** The health indicator for Spring Boot 3 and 4, whose health types are in different packages. */
 @NullMarked
 package io.ternmq.spring.boot.health;
 

@@ -15,8 +15,8 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.core.annotation.Order;
 
 /**
- * Has bodies be converted as the application converts JSON elsewhere: by its Jackson 3 in Boot 4, by its Jackson 2 in Boot 3. The starter brings neither: with a second
- * Jackson beside its own, Boot 4 would configure both, and start later. The first of these that fits is taken.
+ * Converts bodies with the application's JSON mapper: Jackson 3 in Boot 4, Jackson 2 in Boot 3. The starter depends on
+ * neither, because Boot 4 would configure both and start more slowly. The first matching nested configuration wins.
  */
 @AutoConfiguration
 @AutoConfigureAfter(name = {Moved.JACKSON_3, Moved.JACKSON_4})
@@ -25,7 +25,7 @@ public final class JsonAutoConfiguration {
 
     JsonAutoConfiguration() {}
 
-    /** What Boot 3 configures, and Boot 4 where the application asks for it. */
+    /** The mapper configured by Boot 3, or by Boot 4 if the application opts in. */
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass(name = "com.fasterxml.jackson.databind.ObjectMapper")
     @Order(1)
@@ -39,7 +39,7 @@ public final class JsonAutoConfiguration {
         }
     }
 
-    /** What Boot 4 configures, or the defaults of Jackson 3. */
+    /** The mapper configured by Boot 4, or a default Jackson 3 mapper. */
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass(name = "tools.jackson.databind.json.JsonMapper")
     @Order(2)
@@ -52,7 +52,7 @@ public final class JsonAutoConfiguration {
         }
     }
 
-    /** Jackson 2 that nobody has configured, as in a Boot 3 without web pages: with the defaults of Jackson 3. */
+    /** Jackson 2 without a mapper bean, as in a non-web Boot 3 application. Uses the defaults of Jackson 3. */
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass(name = "com.fasterxml.jackson.databind.json.JsonMapper")
     @Order(3)

@@ -1,4 +1,4 @@
-/** Bodies as JSON, by the mapper that the application uses elsewhere. */
+/** JSON message bodies, using the application's mapper. */
 @NullMarked
 package io.ternmq.spring.boot.json;
 

@@ -7,22 +7,22 @@ import io.micrometer.core.instrument.Tags;
 import java.util.List;
 import java.util.function.ToDoubleFunction;
 
-/** What one registry shows of queues and listeners. Those that are not there any more leave no gauge behind. */
+/** The queue and listener gauges of one registry. Gauges of removed queues and listeners are unregistered. */
 final class Gauges {
 
     /**
-     * A queue, when it was asked.
+     * A sample of a queue.
      *
-     * @param name of its bean
+     * @param name the bean name
      */
     record Queue(String name, boolean up) {}
 
     /**
-     * A listener, when its queue was asked. What the queue did not tell is not a number.
+     * A sample of a listener; unknown values are NaN.
      *
-     * @param lag         messages that wait for its group
-     * @param lagSeconds  how long the oldest of them has waited
-     * @param deadLetters of its group, as many as are kept
+     * @param lag the group's unconsumed messages
+     * @param lagSeconds the age of the oldest one
+     * @param deadLetters the group's retained dead letters
      */
     record Listener(String id, String group, boolean running, double lag, double lagSeconds, double deadLetters) {}
 
@@ -33,17 +33,17 @@ final class Gauges {
     private final MultiGauge deadLetters;
 
     Gauges(MeterRegistry registry) {
-        up = gauge("ternmq.queue.up", "1 while the queue works, 0 while it does not")
+        up = gauge("ternmq.queue.up", "1 if the queue is up, 0 if it is down")
                 .register(registry);
         running = gauge("ternmq.listener.running", "1 while the listener consumes, 0 while it is stopped or paused")
                 .register(registry);
-        lag = gauge("ternmq.listener.lag", "Messages that wait for the listener's group")
+        lag = gauge("ternmq.listener.lag", "Unconsumed messages of the listener's group")
                 .baseUnit("messages")
                 .register(registry);
-        lagAge = gauge("ternmq.listener.lag.age", "How long the oldest message has waited for the listener's group")
+        lagAge = gauge("ternmq.listener.lag.age", "Age of the oldest unconsumed message of the listener's group")
                 .baseUnit("seconds")
                 .register(registry);
-        deadLetters = gauge("ternmq.listener.dead.letters", "Dead letters of the listener's group that are kept")
+        deadLetters = gauge("ternmq.listener.dead.letters", "Retained dead letters of the listener's group")
                 .register(registry);
     }
 

@@ -13,7 +13,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.context.annotation.Bean;
 
-/** Measures queues and listeners where the application has Micrometer's meters, as it does with the actuator. */
+/** Registers queue and listener metrics if Micrometer is present, as it is with the actuator. */
 @AutoConfiguration(after = TernMQAutoConfiguration.class)
 @ConditionalOnClass(MeterBinder.class)
 @ConditionalOnBean(TernMQ.class)

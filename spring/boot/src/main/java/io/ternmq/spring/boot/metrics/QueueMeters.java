@@ -23,8 +23,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Measures whether queues work, and how far listeners are. A thread of its own asks the queues, so that whoever collects metrics never waits for one that does
- * not answer. Thread-safe.
+ * Measures queue availability and listener lag. A background thread polls the queues, so that a metrics scrape never
+ * waits for an unresponsive one. Thread-safe.
  */
 final class QueueMeters implements MeterBinder, AutoCloseable {
 
@@ -37,10 +37,10 @@ final class QueueMeters implements MeterBinder, AutoCloseable {
     private final ScheduledThreadPoolExecutor timer;
 
     /**
-     * Begins to ask, but shows nothing before there is a registry.
+     * Starts polling, which has no effect until a registry is bound.
      *
-     * @param queues   by the names of their beans
-     * @param interval how often they are asked, 1 ms or more
+     * @param queues by bean name
+     * @param interval 1 ms or more
      */
     QueueMeters(Map<String, TernMQ> queues, TernListenerRegistry listeners, Duration interval) {
         if (interval.toMillis() < 1) {
@@ -76,8 +76,8 @@ final class QueueMeters implements MeterBinder, AutoCloseable {
                     .map(listener -> measured(listener, up))
                     .toList();
             gauges.forEach(each -> each.show(allQueues, allListeners));
-        } catch (RuntimeException e) { // what is thrown here would end the timer
-            LOG.warn("Queues and listeners could not be measured", e);
+        } catch (RuntimeException e) { // an exception would cancel the periodic task
+            LOG.warn("Failed to collect queue and listener metrics", e);
         }
     }
 
@@ -85,7 +85,7 @@ final class QueueMeters implements MeterBinder, AutoCloseable {
         return queue.admin().health().status() != Health.Status.DOWN;
     }
 
-    /** Asks nothing of a queue that is down: each listener would wait for an answer. */
+    /** Skips a queue that is down, because each listener would wait for a timeout. */
     private Gauges.Listener measured(TernListenerContainer listener, Set<TernMQ> up) {
         if (!up.contains(listeners.queue(listener))) {
             return unknown(listener);
@@ -116,7 +116,7 @@ final class QueueMeters implements MeterBinder, AutoCloseable {
         return listener.isRunning() && !listener.isPaused();
     }
 
-    /** Lets the queues finish what they were asked. */
+    /** Stops polling without interrupting a running poll. */
     @Override
     public void close() {
         timer.shutdown();

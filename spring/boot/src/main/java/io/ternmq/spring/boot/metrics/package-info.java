@@ -1,4 +1,4 @@
-/** Metrics by which an application's queues and listeners can be watched. */
+/** Micrometer metrics for an application's queues and listeners. */
 @NullMarked
 package io.ternmq.spring.boot.metrics;
 

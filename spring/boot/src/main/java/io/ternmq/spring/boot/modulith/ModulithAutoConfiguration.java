@@ -15,8 +15,8 @@ import org.springframework.modulith.events.EventExternalizationConfiguration;
 import org.springframework.modulith.events.support.DelegatingEventExternalizer;
 
 /**
- * Sends events that are {@code @Externalized("topic::#{key}")}. Modulith calls it after the commit of the transaction that published the event, and again after a restart
- * for what was not sent by then.
+ * Sends events annotated with {@code @Externalized("topic::#{key}")}. Modulith triggers the send after the publishing
+ * transaction commits, and again after a restart for unsent events.
  */
 @AutoConfiguration
 @AutoConfigureAfter(name = ModulithAutoConfiguration.EXTERNALIZATION, value = TernMQAutoConfiguration.class)

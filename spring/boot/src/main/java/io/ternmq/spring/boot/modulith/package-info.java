@@ -1,4 +1,4 @@
-/** Events of Spring Modulith as messages, where the application has {@code spring-modulith-events-core} or a starter that brings it. */
+/** Externalises Spring Modulith events as messages if {@code spring-modulith-events-core} is on the class path. */
 @NullMarked
 package io.ternmq.spring.boot.modulith;
 

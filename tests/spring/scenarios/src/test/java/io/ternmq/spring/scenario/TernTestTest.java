@@ -66,7 +66,7 @@ class TernTestTest {
         messages.send("reminders", "");
         assertThat(handled.awaitFailure("reminding")).hasMessage("of what?");
         assertThatThrownBy(() -> handled.await("reminding-dead-letters", Duration.ofMillis(1)))
-                .hasMessageContaining("The clock stands still");
+                .hasMessageContaining("The test clock is manual");
         clock.advance(Duration.ofHours(1));
         assertThat(handled.await("reminding-dead-letters").text()).isEmpty();
     }
