@@ -35,6 +35,6 @@ enum KnownEngine {
      * {@link java.util.ServiceLoader} file often overwrites another's.
      */
     Optional<EngineProvider> find() {
-        return Services.named(provider, EngineProvider.class);
+        return ServiceProviders.named(provider, EngineProvider.class);
     }
 }

@@ -78,7 +78,7 @@ public final class QueueSelectors {
      * @return a new selector
      */
     public static QueueSelector leastLatency() {
-        return new LeastLatency(InstantSource.system());
+        return new LeastLatencySelector(InstantSource.system());
     }
 
     private static int hashOf(Message message) {

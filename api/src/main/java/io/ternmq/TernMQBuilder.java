@@ -151,7 +151,7 @@ public final class TernMQBuilder {
      */
     public TernMQ open() {
         Optional<KnownEngine> known = KnownEngine.of(address.scheme());
-        return Services.find(EngineProvider.class)
+        return ServiceProviders.find(EngineProvider.class)
                 .filter(engine -> engine.schemes().contains(address.scheme()))
                 .findFirst()
                 .or(() -> known.flatMap(KnownEngine::find))
@@ -161,7 +161,7 @@ public final class TernMQBuilder {
 
     private IllegalArgumentException noEngine(Optional<KnownEngine> known) {
         Set<String> schemes = new TreeSet<>();
-        Services.find(EngineProvider.class).forEach(engine -> schemes.addAll(engine.schemes()));
+        ServiceProviders.find(EngineProvider.class).forEach(engine -> schemes.addAll(engine.schemes()));
         return new IllegalArgumentException("address: '" + address + "' (expected: "
                 + known.map(engine -> engine.artifact() + " on the class path, which opens it")
                         .orElseGet(() -> "one that begins with one of " + schemes
@@ -174,7 +174,7 @@ public final class TernMQBuilder {
                 instance,
                 Optional.ofNullable(credentials),
                 Optional.ofNullable(tls),
-                Stream.concat(converters.stream(), Services.find(BodyConverter.class))
+                Stream.concat(converters.stream(), ServiceProviders.find(BodyConverter.class))
                         .toList(),
                 sendInterceptors,
                 consumeInterceptors,

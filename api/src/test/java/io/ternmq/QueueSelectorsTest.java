@@ -53,7 +53,7 @@ class QueueSelectorsTest {
     @Test
     void aSlowOrFailingBrokerIsLeftAloneForAWhile() {
         AtomicLong nowMs = new AtomicLong();
-        QueueSelector selector = new LeastLatency(() -> Instant.ofEpochMilli(nowMs.get()));
+        QueueSelector selector = new LeastLatencySelector(() -> Instant.ofEpochMilli(nowMs.get()));
         PARTITIONS.forEach(partition -> selector.sent(partition, 1_000_000, false));
         selector.sent(PARTITIONS.get(0), 5_000_000, true);
         for (int i = 0; i < 12; i++) {
@@ -70,7 +70,7 @@ class QueueSelectorsTest {
     @Test
     void whereAllAreAvoidedTheOneThatComesBackFirstIsTaken() {
         AtomicLong nowMs = new AtomicLong();
-        QueueSelector selector = new LeastLatency(() -> Instant.ofEpochMilli(nowMs.get()));
+        QueueSelector selector = new LeastLatencySelector(() -> Instant.ofEpochMilli(nowMs.get()));
         selector.sent(PARTITIONS.get(0), 1_000_000, true);
         nowMs.addAndGet(Duration.ofSeconds(5).toMillis());
         selector.sent(PARTITIONS.get(1), 1_000_000, true);

@@ -1,6 +1,6 @@
 /**
  * The benchmarks behind {@code docs/PERFORMANCE.md}. {@code bench/compare} runs the whole comparison;
- * {@link io.ternmq.bench.Main} lists the individual tools.
+ * {@link io.ternmq.bench.BenchMain} lists the individual tools.
  */
 @NullMarked
 package io.ternmq.bench;

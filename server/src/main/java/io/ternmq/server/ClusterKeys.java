@@ -2,9 +2,9 @@ package io.ternmq.server;
 
 import io.ternmq.broker.account.SecretKeys;
 import io.ternmq.broker.catalog.Catalog;
-import io.ternmq.broker.command.Refusal;
-import io.ternmq.broker.command.RefusedException;
-import io.ternmq.cluster.Address;
+import io.ternmq.broker.command.ErrorCode;
+import io.ternmq.broker.command.RejectedException;
+import io.ternmq.cluster.NodeAddress;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -38,25 +38,25 @@ final class ClusterKeys implements SecretKeys, AutoCloseable {
         created.setDaemon(true);
         return created;
     });
-    private volatile @Nullable String problemOfOthers;
+    private volatile @Nullable String peerProblem;
     private boolean loggedOwnProblem;
 
     /** The cluster as this node sees it. */
     interface Nodes {
-        Address own();
+        NodeAddress self();
 
         /** Returns the other nodes, or null while the membership is unknown. */
         @Nullable
-        List<Address> others();
+        List<NodeAddress> others();
 
         /** Returns the node's {@link #respond response}, or null if it runs an earlier version. */
         @Nullable
-        String ask(Address node, String request) throws IOException;
+        String request(NodeAddress node, String request) throws IOException;
 
         /** Returns the catalog of the metadata shard. */
         Catalog catalog();
 
-        boolean leadsFirstShard();
+        boolean isMetadataLeader();
     }
 
     /** @param isEncrypted whether nodes use mutual TLS */
@@ -77,55 +77,55 @@ final class ClusterKeys implements SecretKeys, AutoCloseable {
     }
 
     @Override
-    public byte[] make() {
-        return file.make();
+    public byte[] create() {
+        return file.create();
     }
 
     @Override
     public void requireOnAllNodes() {
-        List<Address> others = nodes.others();
+        List<NodeAddress> others = nodes.others();
         if (others == null) {
-            throw new RefusedException(Refusal.BUSY, "this node is still starting; try again");
+            throw new RejectedException(ErrorCode.BUSY, "this node is still starting; try again");
         }
         byte[] key = file.find();
-        List<String> lacking = new ArrayList<>();
-        for (Address node : others) {
+        List<String> problems = new ArrayList<>();
+        for (NodeAddress node : others) {
             try {
-                Optional.ofNullable(share(key, node)).ifPresent(lacking::add);
+                Optional.ofNullable(share(key, node)).ifPresent(problems::add);
             } catch (IOException e) {
-                lacking.add(node + " cannot be checked: " + e.getMessage());
+                problems.add(node + " cannot be checked: " + e.getMessage());
             }
         }
-        if (!lacking.isEmpty()) {
-            throw new RefusedException(Refusal.NOT_PERMITTED, advice(lacking) + ", then repeat the request");
+        if (!problems.isEmpty()) {
+            throw new RejectedException(ErrorCode.NOT_PERMITTED, advice(problems) + ", then repeat the request");
         }
     }
 
     @Override
     public @Nullable String problemOfOtherNodes() {
-        return problemOfOthers;
+        return peerProblem;
     }
 
-    private String advice(List<String> lacking) {
-        return "key file: " + String.join(", ", lacking) + " (expected: the same key on all nodes). Copy "
-                + file.path().toAbsolutePath() + " from " + nodes.own()
+    private String advice(List<String> problems) {
+        return "key file: " + String.join(", ", problems) + " (expected: the same key on all nodes). Copy "
+                + file.path().toAbsolutePath() + " from " + nodes.self()
                 + " to access.key in each data directory, or to access.key-file"
                 + " where that is set. No restart is needed";
     }
 
     /** Returns the problem with that node's key, or null if the node now has this key. */
-    private @Nullable String share(byte[] key, Address node) throws IOException {
-        String there = nodes.ask(node, COMPARE);
-        if (NO_KEY.equals(there) && isEncrypted) {
-            there = nodes.ask(node, STORE + Base64.getEncoder().encodeToString(key));
+    private @Nullable String share(byte[] key, NodeAddress node) throws IOException {
+        String remoteFingerprint = nodes.request(node, COMPARE);
+        if (NO_KEY.equals(remoteFingerprint) && isEncrypted) {
+            remoteFingerprint = nodes.request(node, STORE + Base64.getEncoder().encodeToString(key));
         }
-        if (there == null) {
+        if (remoteFingerprint == null) {
             throw new IOException("it runs an earlier version");
         }
-        if (there.equals(SecretKeys.fingerprint(key))) {
+        if (remoteFingerprint.equals(SecretKeys.fingerprint(key))) {
             return null;
         }
-        return node + (there.equals(NO_KEY) ? " has none" : " has another one");
+        return node + (remoteFingerprint.equals(NO_KEY) ? " has none" : " has another one");
     }
 
     /** Stores an offered key if this node has none, and returns the fingerprint of this node's key. */
@@ -142,30 +142,30 @@ final class ClusterKeys implements SecretKeys, AutoCloseable {
         try {
             byte[] key = file.reload();
             String inUse = SecretKeys.fingerprintInUse(nodes.catalog());
-            boolean isRight = key.length > 0
-                    && (inUse == null ? nodes.leadsFirstShard() : inUse.equals(SecretKeys.fingerprint(key)));
-            if (inUse != null && !isRight && !isEncrypted && !loggedOwnProblem) {
+            boolean isValid = key.length > 0
+                    && (inUse == null ? nodes.isMetadataLeader() : inUse.equals(SecretKeys.fingerprint(key)));
+            if (inUse != null && !isValid && !isEncrypted && !loggedOwnProblem) {
                 LOG.error(
                         "{} is missing or is not the cluster's key: logins fail while this node is the leader. " + "Copy it from another node",
                         file.path());
             }
-            loggedOwnProblem = inUse != null && !isRight;
-            problemOfOthers = isRight ? checkOthers(key) : null;
+            loggedOwnProblem = inUse != null && !isValid;
+            peerProblem = isValid ? checkOthers(key) : null;
         } catch (RuntimeException e) { // an uncaught exception would cancel the periodic check
             LOG.warn("The key file could not be checked: {}", e.getMessage());
         }
     }
 
     private @Nullable String checkOthers(byte[] key) {
-        List<String> lacking = new ArrayList<>();
-        for (Address node : Objects.requireNonNullElse(nodes.others(), List.<Address>of())) {
+        List<String> problems = new ArrayList<>();
+        for (NodeAddress node : Objects.requireNonNullElse(nodes.others(), List.<NodeAddress>of())) {
             try {
-                Optional.ofNullable(share(key, node)).ifPresent(lacking::add);
+                Optional.ofNullable(share(key, node)).ifPresent(problems::add);
             } catch (IOException e) {
                 LOG.debug("Key check of {} failed, retrying later", node, e); // health reports unreachable nodes anyway
             }
         }
-        return lacking.isEmpty() ? null : advice(lacking);
+        return problems.isEmpty() ? null : advice(problems);
     }
 
     /** Does not interrupt: that would abort a write of the key file. */

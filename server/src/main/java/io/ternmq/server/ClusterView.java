@@ -1,11 +1,11 @@
 package io.ternmq.server;
 
 import io.ternmq.broker.access.Cluster;
-import io.ternmq.broker.access.OtherShard;
+import io.ternmq.broker.access.PeerShard;
 import io.ternmq.broker.access.Replicas;
-import io.ternmq.broker.access.ShardCopy;
+import io.ternmq.broker.access.PeerShardReader;
 import io.ternmq.broker.account.SecretKeys;
-import io.ternmq.broker.manage.FirstShard;
+import io.ternmq.broker.manage.MetadataShardView;
 import io.ternmq.http.shards.ClusterShards;
 import java.util.List;
 import java.util.function.Supplier;
@@ -25,9 +25,9 @@ import org.jspecify.annotations.Nullable;
  */
 record ClusterView(
         Supplier<Replicas> replicas,
-        Supplier<List<OtherShard>> otherShards,
-        List<ShardCopy> copies,
-        @Nullable FirstShard first,
+        Supplier<List<PeerShard>> otherShards,
+        List<PeerShardReader> copies,
+        @Nullable MetadataShardView first,
         Cluster operations,
         ClusterShards shards,
         @Nullable SecretKeys keys,

@@ -2,8 +2,8 @@ package io.ternmq.server;
 
 import io.ternmq.cluster.ClusterLayout;
 import io.ternmq.cluster.ClusterNode;
-import io.ternmq.cluster.ShardPlace;
-import io.ternmq.registry.Registration;
+import io.ternmq.cluster.ShardSpec;
+import io.ternmq.registry.RegistryRegistration;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,14 +28,14 @@ import org.jspecify.annotations.Nullable;
 public final class ClusteredServer implements AutoCloseable {
     private static final long LEADERS_NS_MAX = TimeUnit.SECONDS.toNanos(5);
 
-    private final ClusterPlace place;
+    private final NodeConfig config;
     private final BooleanSupplier stopped;
     private final List<NodeShard> shards = new CopyOnWriteArrayList<>();
     private final CompletableFuture<String> failure = new CompletableFuture<>();
-    private volatile @Nullable Registration registration;
+    private volatile @Nullable RegistryRegistration registryRegistration;
 
-    private ClusteredServer(ClusterPlace place, BooleanSupplier stopped) {
-        this.place = place;
+    private ClusteredServer(NodeConfig config, BooleanSupplier stopped) {
+        this.config = config;
         this.stopped = stopped;
     }
 
@@ -46,44 +46,44 @@ public final class ClusteredServer implements AutoCloseable {
      * @throws IOException if a directory or port cannot be used
      * @throws SettingException if settings conflict
      */
-    public static ClusteredServer start(Settings settings) throws IOException {
-        return start(settings, () -> false);
+    public static ClusteredServer start(ServerConfig serverConfig) throws IOException {
+        return start(serverConfig, () -> false);
     }
 
     /**
-     * Like {@link #start(Settings)}, but can be cancelled.
+     * Like {@link #start(ServerConfig)}, but can be cancelled.
      *
      * @param stopped polled while waiting for other nodes; true aborts the start with an {@link IOException}
      */
-    public static ClusteredServer start(Settings settings, BooleanSupplier stopped) throws IOException {
-        OwnName.await(settings, stopped);
-        int wanted = settings.get(ServerSetting.CLUSTER_SHARDS);
-        var wantedLayout = new ClusterLayout(wanted, settings.get(ServerSetting.CLUSTER_REPLICAS));
-        ClusterPlace place = ClusterPlace.of(settings, shard(settings, 0, wantedLayout));
-        SettingsByShard.check(settings, wanted);
-        if (ClusterNode.isNew(place.cluster()) && Files.exists(place.cluster().shardFolder())) {
-            SettingsByShard.checkFolder(
-                    place.settings(), wanted); // before a restored directory persists the wrong shard count
+    public static ClusteredServer start(ServerConfig serverConfig, BooleanSupplier stopped) throws IOException {
+        AdvertisedHostResolver.await(serverConfig, stopped);
+        int configuredShards = serverConfig.get(ServerSetting.CLUSTER_SHARDS);
+        var configuredLayout = new ClusterLayout(configuredShards, serverConfig.get(ServerSetting.CLUSTER_REPLICAS));
+        NodeConfig config = NodeConfig.of(serverConfig, shard(serverConfig, 0, configuredLayout));
+        SettingsByShard.check(serverConfig, configuredShards);
+        if (ClusterNode.isNew(config.cluster()) && Files.exists(config.cluster().shardDirectory())) {
+            SettingsByShard.checkDirectory(
+                    config.settings(), configuredShards); // before a restored directory persists the wrong shard count
         }
-        Optional<ServiceRegistration> registry = ServiceRegistration.of(place.settings());
-        Rehearsal.run(place.settings());
-        var server = new ClusteredServer(place, stopped);
-        boolean belongs = false;
+        Optional<ServiceRegistration> registry = ServiceRegistration.of(config.settings());
+        ServerWarmUp.run(config.settings());
+        var server = new ClusteredServer(config, stopped);
+        boolean started = false;
         try {
-            ClusterLayout layout = server.add(place).layout();
+            ClusterLayout layout = server.add(config).layout();
             int count = layout.shards();
-            SettingsByShard.check(settings, count);
-            SettingsByShard.checkFolder(place.settings(), count);
+            SettingsByShard.check(serverConfig, count);
+            SettingsByShard.checkDirectory(config.settings(), count);
             for (int number = 1; number < count; number++) {
-                Settings own = SettingsByShard.of(place.settings(), number);
-                NodeShard unused = server.add(ClusterPlace.of(own, shard(settings, number, layout)));
+                ServerConfig shardSettings = SettingsByShard.of(config.settings(), number);
+                NodeShard unused = server.add(NodeConfig.of(shardSettings, shard(serverConfig, number, layout)));
             }
             server.awaitLeaders();
-            server.registration = registry.map(found -> found.add(server)).orElse(null);
-            belongs = true;
+            server.registryRegistration = registry.map(found -> found.add(server)).orElse(null);
+            started = true;
             return server;
         } finally {
-            if (!belongs) {
+            if (!started) {
                 server.close();
             }
         }
@@ -96,13 +96,13 @@ public final class ClusteredServer implements AutoCloseable {
         shards.forEach(shard -> shard.awaitLeader(endNs - clock.nanoTime()));
     }
 
-    private static ShardPlace shard(Settings settings, int number, ClusterLayout layout) {
-        return new ShardPlace(number, layout, settings.get(ServerSetting.CLUSTER_BALANCE_DELAY));
+    private static ShardSpec shard(ServerConfig serverConfig, int number, ClusterLayout layout) {
+        return new ShardSpec(number, layout, serverConfig.get(ServerSetting.CLUSTER_BALANCE_DELAY));
     }
 
-    private NodeShard add(ClusterPlace shardPlace) throws IOException {
+    private NodeShard add(NodeConfig shardConfig) throws IOException {
         var shard = new NodeShard(
-                shardPlace,
+                shardConfig,
                 shards,
                 () -> failure.isDone() || stopped.getAsBoolean(),
                 failure::complete,
@@ -116,22 +116,22 @@ public final class ClusteredServer implements AutoCloseable {
     /**
      * Inspects the data directory of a stopped node for forced recovery after a permanent loss of quorum.
      *
-     * @param leaves whether to detach the log from the old cluster, so that it can bootstrap a new one
+     * @param detach whether to detach the log from the old cluster, so that it can bootstrap a new one
      * @throws IOException if the directory is not a cluster node's, is in use, or an I/O error occurs
      */
-    public static NodeRescue rescue(Settings settings, Path data, boolean leaves) throws IOException {
-        return NodeRescue.run(settings, data, leaves, SystemEpochClock.INSTANCE);
+    public static NodeRescue rescue(ServerConfig serverConfig, Path data, boolean detach) throws IOException {
+        return NodeRescue.run(serverConfig, data, detach, SystemEpochClock.INSTANCE);
     }
 
     /** Returns the directory of each shard in a node's data directory, indexed by shard number. */
-    public static List<Path> shardFolders(Path data) {
-        List<Path> folders = new ArrayList<>(List.of(data));
-        for (Path next = DataFolder.ofShard(data, 1);
+    public static List<Path> shardDirectories(Path data) {
+        List<Path> directories = new ArrayList<>(List.of(data));
+        for (Path next = DataDirectory.ofShard(data, 1);
                 Files.exists(next);
-                next = DataFolder.ofShard(data, folders.size())) {
-            folders.add(next);
+                next = DataDirectory.ofShard(data, directories.size())) {
+            directories.add(next);
         }
-        return folders;
+        return directories;
     }
 
     /**
@@ -148,8 +148,8 @@ public final class ClusteredServer implements AutoCloseable {
         return shards.get(number);
     }
 
-    public ClusterPlace place() {
-        return place;
+    public NodeConfig config() {
+        return config;
     }
 
     /** Returns the numbers of the shards that this node currently leads. */
@@ -168,7 +168,7 @@ public final class ClusteredServer implements AutoCloseable {
     /** Transfers leadership, flushes the logs, and releases ports and directories. */
     @Override
     public void close() {
-        Registration registered = registration;
+        RegistryRegistration registered = registryRegistration;
         if (registered != null) {
             registered.close();
         }

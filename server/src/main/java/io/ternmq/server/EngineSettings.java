@@ -5,7 +5,7 @@ import io.ternmq.broker.ShardSettings;
 import io.ternmq.broker.access.CreationRules;
 import io.ternmq.broker.catalog.Rate;
 import io.ternmq.broker.memory.MemoryBudget;
-import io.ternmq.broker.send.SendTerms;
+import io.ternmq.broker.send.ProduceOptions;
 import io.ternmq.broker.transaction.TransactionSettings;
 import io.ternmq.grpc.GrpcSettings;
 import io.ternmq.http.HttpSettings;
@@ -17,7 +17,7 @@ import io.ternmq.mqtt.MqttSettings;
 import io.ternmq.mqtt.session.SessionLimits;
 import io.ternmq.protocol.message.HostAddress;
 import io.ternmq.remoting.RemotingSettings;
-import io.ternmq.remoting.connection.ConnectionLimits;
+import io.ternmq.remoting.connection.RemotingLimits;
 import io.ternmq.tls.ServerTls;
 import io.ternmq.tls.TlsFiles;
 import java.io.UncheckedIOException;
@@ -41,164 +41,164 @@ final class EngineSettings {
     private EngineSettings() {}
 
     /** @param newLogId the id to use if a new log is created */
-    static ShardSettings shard(Settings settings, long newLogId) {
-        ShardSettings shard = shard(settings);
+    static ShardSettings shard(ServerConfig serverConfig, long newLogId) {
+        ShardSettings shard = shard(serverConfig);
         return shard.withLog(shard.log().withNewLogId(newLogId));
     }
 
-    static ShardSettings shard(Settings settings) {
-        ShardSettings.Flush flush = switch (settings.get(ServerSetting.FLUSH)) {
+    static ShardSettings shard(ServerConfig serverConfig) {
+        ShardSettings.Flush flush = switch (serverConfig.get(ServerSetting.FLUSH)) {
             case SYNC -> ShardSettings.Flush.SYNC;
             case ASYNC -> ShardSettings.Flush.ASYNC;
         };
-        ShardSettings shard = ShardSettings.of(log(settings, flush), flush);
-        int openMessagesMax = settings.get(ServerSetting.OPEN_MESSAGES_MAX);
+        ShardSettings shard = ShardSettings.of(log(serverConfig, flush), flush);
+        int openMessagesMax = serverConfig.get(ServerSetting.OPEN_MESSAGES_MAX);
         return new ShardSettings(
                 shard.log(),
                 flush,
-                settings.get(ServerSetting.FLUSH_INTERVAL).intValue(),
+                serverConfig.get(ServerSetting.FLUSH_INTERVAL).intValue(),
                 shard.mailboxCountMax(),
                 shard.mailboxBytesMax(),
-                transactions(settings),
-                settings.get(ServerSetting.QUEUE_LOCK_TIME),
+                transactions(serverConfig),
+                serverConfig.get(ServerSetting.QUEUE_LOCK_TIME),
                 openMessagesMax == 0 ? shard.openMessagesMax() : openMessagesMax,
-                memory(settings));
+                memory(serverConfig));
     }
 
     /** @return a new budget; the shards of a node must share one */
-    static MemoryBudget memory(Settings settings) {
-        long sizeBytes = settings.get(ServerSetting.MEMORY_BUDGET);
+    static MemoryBudget memory(ServerConfig serverConfig) {
+        long sizeBytes = serverConfig.get(ServerSetting.MEMORY_BUDGET);
         MemoryBudget budget = sizeBytes == 0 ? MemoryBudget.ofHeap() : new MemoryBudget(sizeBytes);
         return budget.withDirectMemory(PlatformDependent.maxDirectMemory());
     }
 
-    private static TransactionSettings transactions(Settings settings) {
+    private static TransactionSettings transactions(ServerConfig serverConfig) {
         return new TransactionSettings(
-                settings.get(ServerSetting.TRANSACTION_TIMEOUT),
-                settings.get(ServerSetting.TRANSACTION_CHECK_INTERVAL),
-                settings.get(ServerSetting.TRANSACTION_CHECK_MAX),
-                settings.get(ServerSetting.TRANSACTION_UNDECIDED_MAX));
+                serverConfig.get(ServerSetting.TRANSACTION_TIMEOUT),
+                serverConfig.get(ServerSetting.TRANSACTION_CHECK_INTERVAL),
+                serverConfig.get(ServerSetting.TRANSACTION_CHECK_MAX),
+                serverConfig.get(ServerSetting.TRANSACTION_UNDECIDED_MAX));
     }
 
-    private static LogSettings log(Settings settings, ShardSettings.Flush flush) {
+    private static LogSettings log(ServerConfig serverConfig, ShardSettings.Flush flush) {
         LogSettings log = LogSettings.defaults();
-        int segmentBytes = settings.get(ServerSetting.SEGMENT_SIZE).intValue();
-        long retentionBytes = settings.get(ServerSetting.RETENTION_SIZE);
-        var retain = new LogSettings.Retain(
-                settings.get(ServerSetting.RETENTION_TIME), retentionBytes == 0 ? Long.MAX_VALUE : retentionBytes);
-        var checkpoint = new LogSettings.CheckpointEvery(
-                settings.get(ServerSetting.CHECKPOINT_SIZE), settings.get(ServerSetting.CHECKPOINT_INTERVAL));
+        int segmentBytes = serverConfig.get(ServerSetting.SEGMENT_SIZE).intValue();
+        long retentionBytes = serverConfig.get(ServerSetting.RETENTION_SIZE);
+        var retentionPolicy = new LogSettings.RetentionPolicy(
+                serverConfig.get(ServerSetting.RETENTION_TIME), retentionBytes == 0 ? Long.MAX_VALUE : retentionBytes);
+        var checkpoint = new LogSettings.CheckpointInterval(
+                serverConfig.get(ServerSetting.CHECKPOINT_SIZE), serverConfig.get(ServerSetting.CHECKPOINT_INTERVAL));
         // zero-filling ahead speeds up fsync, which only pays off when producers wait for it
         int zeroFillAheadBytes =
                 flush == ShardSettings.Flush.SYNC ? Math.min(log.zeroFillAheadBytes(), segmentBytes) : 0;
         return log.withSizes(segmentBytes, zeroFillAheadBytes, log.entryBytes())
-                .withSpace(retain, settings.get(ServerSetting.RESERVE_SIZE))
+                .withSpace(retentionPolicy, serverConfig.get(ServerSetting.RESERVE_SIZE))
                 .withCheckpoint(checkpoint)
-                .withScrub(settings.get(ServerSetting.SCRUB_RATE).intValue());
+                .withScrub(serverConfig.get(ServerSetting.SCRUB_RATE).intValue());
     }
 
     /** @throws SettingException if the host does not resolve */
-    static RemotingSettings remoting(Settings settings) {
-        InetAddress listen = ListenAddress.of(settings.get(ServerSetting.HOST));
-        String advertise = settings.get(ServerSetting.ADVERTISE);
+    static RemotingSettings remoting(ServerConfig serverConfig) {
+        InetAddress listen = ListenAddress.of(serverConfig.get(ServerSetting.HOST));
+        String advertise = serverConfig.get(ServerSetting.ADVERTISE);
         return RemotingSettings.of(
                         listen.getHostAddress(),
-                        settings.get(ServerSetting.NAME_SERVER_PORT),
-                        settings.get(ServerSetting.BROKER_PORT))
+                        serverConfig.get(ServerSetting.NAME_SERVER_PORT),
+                        serverConfig.get(ServerSetting.BROKER_PORT))
                 .withAdvertisedHost(advertise.isEmpty() ? ListenAddress.advertised(listen) : advertise)
-                .withNames(settings.get(ServerSetting.CLUSTER_NAME), settings.get(ServerSetting.BROKER_NAME))
-                .withCreation(creation(settings))
-                .withTls(tls(settings))
-                .withLimits(limits(settings));
+                .withNames(serverConfig.get(ServerSetting.CLUSTER_NAME), serverConfig.get(ServerSetting.BROKER_NAME))
+                .withCreation(creation(serverConfig))
+                .withTls(tls(serverConfig))
+                .withLimits(limits(serverConfig));
     }
 
     /** @throws SettingException if the host does not resolve, or only one of certificate and key is set */
-    static GrpcSettings grpc(Settings settings) {
-        InetAddress listen = ListenAddress.of(settings.get(ServerSetting.HOST));
-        String advertise = settings.get(ServerSetting.ADVERTISE);
-        GrpcSettings defaults = GrpcSettings.of(listen.getHostAddress(), settings.get(ServerSetting.GRPC_PORT));
+    static GrpcSettings grpc(ServerConfig serverConfig) {
+        InetAddress listen = ListenAddress.of(serverConfig.get(ServerSetting.HOST));
+        String advertise = serverConfig.get(ServerSetting.ADVERTISE);
+        GrpcSettings defaults = GrpcSettings.of(listen.getHostAddress(), serverConfig.get(ServerSetting.GRPC_PORT));
         return new GrpcSettings(
                 defaults.host(),
                 defaults.port(),
                 advertise.isEmpty() ? ListenAddress.advertised(listen) : advertise,
-                settings.get(ServerSetting.BROKER_NAME),
-                creation(settings),
-                grpcTls(settings),
+                serverConfig.get(ServerSetting.BROKER_NAME),
+                creation(serverConfig),
+                grpcTls(serverConfig),
                 defaults.limits(),
-                sendRate(settings));
+                sendRate(serverConfig));
     }
 
     /**
      * @param brokerPort the advertised broker port
      * @param startedMs when the server started serving, in epoch milliseconds
      */
-    static HttpSettings http(Settings settings, ServerTls tls, int brokerPort, long startedMs, ClusterShards shards) {
-        InetAddress listen = ListenAddress.of(settings.get(ServerSetting.HOST));
-        String advertise = settings.get(ServerSetting.ADVERTISE);
+    static HttpSettings http(ServerConfig serverConfig, ServerTls tls, int brokerPort, long startedMs, ClusterShards shards) {
+        InetAddress listen = ListenAddress.of(serverConfig.get(ServerSetting.HOST));
+        String advertise = serverConfig.get(ServerSetting.ADVERTISE);
         String advertised = advertise.isEmpty() ? ListenAddress.advertised(listen) : advertise;
-        Set<String> names = new HashSet<>(List.of(settings.get(ServerSetting.HTTP_HOST_NAMES)
+        Set<String> names = new HashSet<>(List.of(serverConfig.get(ServerSetting.HTTP_HOST_NAMES)
                 .toLowerCase(Locale.ROOT)
                 .split(",")));
         names.add(advertised.toLowerCase(Locale.ROOT));
-        ClusterPlace.firstNodes(settings).forEach(node -> names.add(node.host().toLowerCase(Locale.ROOT)));
-        PortList ports = settings.get(ServerSetting.HTTP_PORTS);
+        NodeConfig.bootstrapNodes(serverConfig).forEach(node -> names.add(node.host().toLowerCase(Locale.ROOT)));
+        PortList ports = serverConfig.get(ServerSetting.HTTP_PORTS);
         return new HttpSettings(
                 listen.getHostAddress(),
                 ports.ports(),
-                ports.yields(),
+                ports.allowsFallback(),
                 names,
-                TrustedProxies.parse(settings.get(ServerSetting.HTTP_TRUSTED_PROXIES)),
+                TrustedProxies.parse(serverConfig.get(ServerSetting.HTTP_TRUSTED_PROXIES)),
                 tls,
-                Path.of(settings.get(ServerSetting.DATA_DIR)),
-                SettingsByShard.nodeFolder(settings),
-                settings.get(ServerSetting.RESERVE_SIZE),
-                creation(settings),
+                Path.of(serverConfig.get(ServerSetting.DATA_DIR)),
+                SettingsByShard.nodeDirectory(serverConfig),
+                serverConfig.get(ServerSetting.RESERVE_SIZE),
+                creation(serverConfig),
                 new ServerResource.Identity(
                         "TernMQ",
                         Version.current(),
-                        settings.get(ServerSetting.CLUSTER_NAME),
-                        settings.get(ServerSetting.BROKER_NAME),
+                        serverConfig.get(ServerSetting.CLUSTER_NAME),
+                        serverConfig.get(ServerSetting.BROKER_NAME),
                         advertised + ":" + brokerPort,
                         Instant.ofEpochMilli(startedMs)),
                 ServerSetting.all().stream()
                         .map(setting -> new ServerResource.SettingView(
                                 setting.key(),
-                                settings.written(setting).text(),
-                                settings.written(setting).source(),
+                                serverConfig.rawValue(setting).text(),
+                                serverConfig.rawValue(setting).source(),
                                 setting.doc()))
                         .toList(),
                 shards);
     }
 
     /** @param brokerPort the advertised broker port */
-    static MqttSettings mqtt(Settings settings, ServerTls tls, int brokerPort) {
-        PortList wanted = settings.get(ServerSetting.MQTT_PORTS);
-        boolean isDefault = wanted.yields() && wanted.ports().equals(List.of(MQTT_PORT));
-        boolean hasCertificate = !settings.get(ServerSetting.TLS_CERTIFICATE).isEmpty();
+    static MqttSettings mqtt(ServerConfig serverConfig, ServerTls tls, int brokerPort) {
+        PortList configured = serverConfig.get(ServerSetting.MQTT_PORTS);
+        boolean isDefault = configured.allowsFallback() && configured.ports().equals(List.of(MQTT_PORT));
+        boolean hasCertificate = !serverConfig.get(ServerSetting.TLS_CERTIFICATE).isEmpty();
         SessionLimits limits = SessionLimits.DEFAULT;
         return new MqttSettings(
-                ListenAddress.of(settings.get(ServerSetting.HOST)).getHostAddress(),
-                isDefault && hasCertificate ? List.of(MQTT_PORT, MQTT_TLS_PORT) : wanted.ports(),
-                wanted.yields(),
-                sendTerms(settings, brokerPort),
+                ListenAddress.of(serverConfig.get(ServerSetting.HOST)).getHostAddress(),
+                isDefault && hasCertificate ? List.of(MQTT_PORT, MQTT_TLS_PORT) : configured.ports(),
+                configured.allowsFallback(),
+                sendOptions(serverConfig, brokerPort),
                 tls,
-                io.ternmq.mqtt.connection.ConnectionLimits.DEFAULT.with(
-                        settings.get(ServerSetting.CONNECTIONS_MAX),
-                        settings.get(ServerSetting.STALL_TIMEOUT),
-                        settings.get(ServerSetting.MQTT_TOPIC_ALIASES_MAX)),
+                io.ternmq.mqtt.connection.MqttConnectionLimits.DEFAULT.with(
+                        serverConfig.get(ServerSetting.CONNECTIONS_MAX),
+                        serverConfig.get(ServerSetting.STALL_TIMEOUT),
+                        serverConfig.get(ServerSetting.MQTT_TOPIC_ALIASES_MAX)),
                 new SessionLimits(
-                        TimeUnit.MILLISECONDS.toSeconds(settings.get(ServerSetting.MQTT_SESSION_EXPIRY_MAX)),
-                        settings.get(ServerSetting.MQTT_SESSION_MESSAGES_MAX),
+                        TimeUnit.MILLISECONDS.toSeconds(serverConfig.get(ServerSetting.MQTT_SESSION_EXPIRY_MAX)),
+                        serverConfig.get(ServerSetting.MQTT_SESSION_MESSAGES_MAX),
                         limits.subscriptionsMax(),
                         limits.rowsMax(),
                         limits.memoryBytesMax()));
     }
 
     /** @throws SettingException if the key file exists but contains no valid key */
-    static SecretKeyFile secretKeys(Settings settings) {
-        String file = settings.get(ServerSetting.ACCESS_KEY_FILE);
+    static SecretKeyFile secretKeys(ServerConfig serverConfig) {
+        String file = serverConfig.get(ServerSetting.ACCESS_KEY_FILE);
         var keys = new SecretKeyFile(
-                file.isEmpty() ? DataFolder.secretKey(Path.of(settings.get(ServerSetting.DATA_DIR))) : Path.of(file));
+                file.isEmpty() ? DataDirectory.secretKey(Path.of(serverConfig.get(ServerSetting.DATA_DIR))) : Path.of(file));
         try {
             byte[] unused = keys.find();
             return keys;
@@ -208,31 +208,31 @@ final class EngineSettings {
     }
 
     /** @param brokerPort the advertised broker port */
-    static SendTerms sendTerms(Settings settings, int brokerPort) {
-        InetAddress listen = ListenAddress.of(settings.get(ServerSetting.HOST));
-        String advertise = settings.get(ServerSetting.ADVERTISE);
+    static ProduceOptions sendOptions(ServerConfig serverConfig, int brokerPort) {
+        InetAddress listen = ListenAddress.of(serverConfig.get(ServerSetting.HOST));
+        String advertise = serverConfig.get(ServerSetting.ADVERTISE);
         String advertised = advertise.isEmpty() ? ListenAddress.advertised(listen) : advertise;
-        return new SendTerms(
+        return new ProduceOptions(
                 HostAddress.of(new InetSocketAddress(advertised, brokerPort)),
-                settings.get(ServerSetting.CLUSTER_NAME),
-                settings.get(ServerSetting.CREATE_TOPICS));
+                serverConfig.get(ServerSetting.CLUSTER_NAME),
+                serverConfig.get(ServerSetting.CREATE_TOPICS));
     }
 
     /** @throws SettingException if only one of certificate and key is set, or they are unusable */
-    private static ServerTls tls(Settings settings) {
-        return tls(settings, ServerSetting.TLS_CERTIFICATE, ServerSetting.TLS_KEY);
+    private static ServerTls tls(ServerConfig serverConfig) {
+        return tls(serverConfig, ServerSetting.TLS_CERTIFICATE, ServerSetting.TLS_KEY);
     }
 
-    private static ServerTls grpcTls(Settings settings) {
-        boolean hasOwn = !settings.get(ServerSetting.GRPC_CERTIFICATE).isEmpty()
-                || !settings.get(ServerSetting.GRPC_KEY).isEmpty();
-        return hasOwn ? tls(settings, ServerSetting.GRPC_CERTIFICATE, ServerSetting.GRPC_KEY) : tls(settings);
+    private static ServerTls grpcTls(ServerConfig serverConfig) {
+        boolean hasOwn = !serverConfig.get(ServerSetting.GRPC_CERTIFICATE).isEmpty()
+                || !serverConfig.get(ServerSetting.GRPC_KEY).isEmpty();
+        return hasOwn ? tls(serverConfig, ServerSetting.GRPC_CERTIFICATE, ServerSetting.GRPC_KEY) : tls(serverConfig);
     }
 
-    private static ServerTls tls(Settings settings, Setting<String> certificateSetting, Setting<String> keySetting) {
-        String certificate = settings.get(certificateSetting);
-        String key = settings.get(keySetting);
-        String authorities = settings.get(ServerSetting.TLS_CLIENT_AUTHORITIES);
+    private static ServerTls tls(ServerConfig serverConfig, Setting<String> certificateSetting, Setting<String> keySetting) {
+        String certificate = serverConfig.get(certificateSetting);
+        String key = serverConfig.get(keySetting);
+        String authorities = serverConfig.get(ServerSetting.TLS_CLIENT_AUTHORITIES);
         if (certificate.isEmpty() != key.isEmpty()) {
             Setting<String> missing = certificate.isEmpty() ? certificateSetting : keySetting;
             throw new SettingException(missing.key() + ": '' (expected: a file path, since certificate and key must be set together)");
@@ -248,34 +248,34 @@ final class EngineSettings {
                         Path.of(key),
                         authorities.isEmpty() ? Optional.empty() : Optional.of(Path.of(authorities))));
         try {
-            return new ServerTls(files, settings.get(ServerSetting.TLS_REQUIRED));
+            return new ServerTls(files, serverConfig.get(ServerSetting.TLS_REQUIRED));
         } catch (IllegalArgumentException e) {
             throw new SettingException(certificateSetting.key() + ", " + keySetting.key() + ": " + e.getMessage());
         }
     }
 
-    private static CreationRules creation(Settings settings) {
-        return new CreationRules(settings.get(ServerSetting.CREATE_TOPICS), settings.get(ServerSetting.CREATE_GROUPS));
+    private static CreationRules creation(ServerConfig serverConfig) {
+        return new CreationRules(serverConfig.get(ServerSetting.CREATE_TOPICS), serverConfig.get(ServerSetting.CREATE_GROUPS));
     }
 
-    private static ConnectionLimits limits(Settings settings) {
-        ConnectionLimits defaults = ConnectionLimits.DEFAULT;
-        return new ConnectionLimits(
+    private static RemotingLimits limits(ServerConfig serverConfig) {
+        RemotingLimits defaults = RemotingLimits.DEFAULT;
+        return new RemotingLimits(
                 defaults.wire(),
-                settings.get(ServerSetting.CONNECTIONS_MAX),
-                settings.get(ServerSetting.REQUESTS_MAX),
-                settings.get(ServerSetting.WAITING_PULLS_MAX),
-                settings.get(ServerSetting.IN_FLIGHT_SIZE),
-                settings.get(ServerSetting.UNPARSED_SIZE),
+                serverConfig.get(ServerSetting.CONNECTIONS_MAX),
+                serverConfig.get(ServerSetting.REQUESTS_MAX),
+                serverConfig.get(ServerSetting.WAITING_PULLS_MAX),
+                serverConfig.get(ServerSetting.IN_FLIGHT_SIZE),
+                serverConfig.get(ServerSetting.UNPARSED_SIZE),
                 defaults.outboundBytesMax(),
                 defaults.writeHighBytes(),
                 defaults.writeLowBytes(),
-                settings.get(ServerSetting.STALL_TIMEOUT),
-                settings.get(ServerSetting.IDLE_TIMEOUT),
-                sendRate(settings));
+                serverConfig.get(ServerSetting.STALL_TIMEOUT),
+                serverConfig.get(ServerSetting.IDLE_TIMEOUT),
+                sendRate(serverConfig));
     }
 
-    private static Rate sendRate(Settings settings) {
-        return new Rate(settings.get(ServerSetting.SEND_RATE), settings.get(ServerSetting.SEND_BYTE_RATE));
+    private static Rate sendRate(ServerConfig serverConfig) {
+        return new Rate(serverConfig.get(ServerSetting.SEND_RATE), serverConfig.get(ServerSetting.SEND_BYTE_RATE));
     }
 }

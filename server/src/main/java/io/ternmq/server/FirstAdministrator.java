@@ -4,10 +4,10 @@ import io.ternmq.broker.account.AccessMode;
 import io.ternmq.broker.account.AccountChange;
 import io.ternmq.broker.account.Role;
 import io.ternmq.broker.account.Secrets;
-import io.ternmq.broker.command.Refusal;
-import io.ternmq.broker.command.RefusedException;
-import io.ternmq.broker.manage.Desk;
-import io.ternmq.broker.manage.Management;
+import io.ternmq.broker.command.ErrorCode;
+import io.ternmq.broker.command.RejectedException;
+import io.ternmq.broker.manage.AdminService;
+import io.ternmq.broker.manage.AdminExecutor;
 import io.ternmq.broker.manage.Topics;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -29,16 +29,16 @@ final class FirstAdministrator {
      * @param file the credentials file; an existing one is replaced, since it is useless without the user
      * @throws SettingException if the file cannot be written; no user is created then
      */
-    static void make(AccessMode mode, Management management, Path file) {
+    static void createIfAbsent(AccessMode mode, AdminExecutor adminExecutor, Path file) {
         if (mode != AccessMode.REQUIRED) {
             return;
         }
-        String first = management.askHere(desk -> attempt(desk, file, ""));
+        String first = adminExecutor.callBlocking(adminService -> attempt(adminService, file, ""));
         if (!first.isEmpty()) {
             String[] rejection = {first}; // runs of a periodic task never overlap
-            management.every(RETRY_MS, desk -> {
+            adminExecutor.schedulePeriodic(RETRY_MS, adminService -> {
                 if (!rejection[0].isEmpty()) {
-                    rejection[0] = attempt(desk, file, rejection[0]);
+                    rejection[0] = attempt(adminService, file, rejection[0]);
                 }
             });
         }
@@ -50,24 +50,24 @@ final class FirstAdministrator {
      * @param before the previous attempt's result, which is not logged again
      * @return the rejection reason; empty if a user now exists
      */
-    private static String attempt(Desk desk, Path file, String before) {
-        if (!desk.accounts().list().isEmpty()) {
+    private static String attempt(AdminService adminService, Path file, String before) {
+        if (!adminService.accounts().list().isEmpty()) {
             return "";
         }
 
         String secret = Secrets.random();
         try {
             boolean unused = Files.deleteIfExists(file);
-            OwnersFile.create(file, "user=" + NAME + "\nsecret=" + secret + "\n");
+            OwnerOnlyFile.create(file, "user=" + NAME + "\nsecret=" + secret + "\n");
         } catch (IOException unwritable) {
             throw new SettingException(
                     ServerSetting.ACCESS.key() + ": cannot write the first administrator's credentials: " + unwritable);
         }
         AccountChange administrator = new AccountChange(Role.ADMIN, null, null, secret, null);
         try {
-            var unused = desk.accounts().put(NAME, administrator, Topics.Mode.CREATE);
-        } catch (RefusedException rejected) {
-            if (rejected.refusal() != Refusal.NOT_PERMITTED && rejected.refusal() != Refusal.BUSY) {
+            var unused = adminService.accounts().put(NAME, administrator, Topics.Mode.CREATE);
+        } catch (RejectedException rejected) {
+            if (rejected.errorCode() != ErrorCode.NOT_PERMITTED && rejected.errorCode() != ErrorCode.BUSY) {
                 throw rejected; // the user may have been stored, so keep the file
             }
             boolean unused = file.toFile().delete();

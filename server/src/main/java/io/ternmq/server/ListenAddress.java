@@ -33,7 +33,7 @@ final class ListenAddress {
         }
         try (Stream<InetAddress> candidates = NetworkInterface.networkInterfaces()
                 .flatMap(NetworkInterface::inetAddresses)
-                .filter(ListenAddress::isUsefulToOthers)) {
+                .filter(ListenAddress::isExternallyReachable)) {
             return candidates
                     .findFirst()
                     .map(InetAddress::getHostAddress)
@@ -44,7 +44,7 @@ final class ListenAddress {
         }
     }
 
-    private static boolean isUsefulToOthers(InetAddress address) {
+    private static boolean isExternallyReachable(InetAddress address) {
         return address instanceof Inet4Address && !address.isLoopbackAddress() && !address.isLinkLocalAddress();
     }
 }

@@ -16,35 +16,35 @@ import org.jspecify.annotations.Nullable;
  * @param positionBytes the log end position, highest on the most up-to-date node; negative if the node has no replica
  *     of the shard
  * @param completed the number of pending Raft log entries that were applied to the log
- * @param aside where the old cluster's files were moved; null if the node still belongs to that cluster
+ * @param backupDirectory where the old cluster's files were moved; null if the node still belongs to that cluster
  * @param replicas the node's previous {@code cluster.replicas}
  */
 public record NodeRescue(
-        long positionBytes, int completed, @Nullable Path aside, int replicas) {
-    private static final long NOT_HERE = -1;
+        long positionBytes, int completed, @Nullable Path backupDirectory, int replicas) {
+    private static final long NO_REPLICA = -1;
 
     /** Returns whether the node has a replica of the shard. */
-    public boolean isHere() {
-        return positionBytes != NOT_HERE;
+    public boolean hasReplica() {
+        return positionBytes != NO_REPLICA;
     }
 
-    static NodeRescue run(Settings settings, Path data, boolean leaves, EpochClock clock) throws IOException {
-        Path cluster = DataFolder.cluster(data);
+    static NodeRescue run(ServerConfig serverConfig, Path data, boolean detach, EpochClock clock) throws IOException {
+        Path cluster = DataDirectory.cluster(data);
         if (!ClusterRescue.hasShard(cluster)) {
-            return new NodeRescue(NOT_HERE, 0, null, ClusterRescue.replicas(cluster));
+            return new NodeRescue(NO_REPLICA, 0, null, ClusterRescue.replicas(cluster));
         }
-        if (!Files.isDirectory(cluster) || !Files.isDirectory(DataFolder.shard(data))) {
+        if (!Files.isDirectory(cluster) || !Files.isDirectory(DataDirectory.shard(data))) {
             throw new IOException(data + ": not a cluster node (expected: the data directory of a cluster node)");
         }
         try (ShardLog log = ShardLog.open(
-                EngineSettings.shard(settings),
-                DiskDirectory.open(DataFolder.shard(data)),
+                EngineSettings.shard(serverConfig),
+                DiskDirectory.open(DataDirectory.shard(data)),
                 clock,
-                ShardListener.SILENT)) {
+                ShardListener.NO_OP)) {
             int completed = ClusterRescue.complete(cluster, log.log());
             int replicas = ClusterRescue.replicas(cluster);
             return new NodeRescue(
-                    log.log().end().position(), completed, leaves ? ClusterRescue.leave(cluster) : null, replicas);
+                    log.log().end().position(), completed, detach ? ClusterRescue.leave(cluster) : null, replicas);
         }
     }
 }

@@ -3,22 +3,22 @@ package io.ternmq.server;
 import io.ternmq.broker.Shard;
 import io.ternmq.broker.ShardLog;
 import io.ternmq.broker.access.Follower;
-import io.ternmq.broker.access.OtherShard;
+import io.ternmq.broker.access.PeerShard;
 import io.ternmq.broker.access.Replicas;
 import io.ternmq.broker.catalog.Catalog;
-import io.ternmq.broker.manage.FirstShard;
+import io.ternmq.broker.manage.MetadataShardView;
 import io.ternmq.broker.memory.MemoryBudget;
 import io.ternmq.broker.repeat.RecentSends;
 import io.ternmq.broker.request.CommittedReplies;
-import io.ternmq.cluster.Address;
+import io.ternmq.cluster.NodeAddress;
 import io.ternmq.cluster.ClusterLayout;
 import io.ternmq.cluster.ClusterNode;
 import io.ternmq.cluster.DifferentSettingsException;
 import io.ternmq.cluster.LeadershipLostException;
-import io.ternmq.cluster.Placement;
-import io.ternmq.cluster.Relay.ServingNode;
+import io.ternmq.cluster.ReplicaPlacement;
+import io.ternmq.cluster.LeaderProxy.ServingNode;
 import io.ternmq.cluster.ShardHost;
-import io.ternmq.cluster.ShardPlace;
+import io.ternmq.cluster.ShardSpec;
 import io.ternmq.http.shards.ClusterShards;
 import io.ternmq.http.shards.ShardAddress;
 import io.ternmq.log.storage.DiskDirectory;
@@ -42,32 +42,32 @@ import org.slf4j.LoggerFactory;
  * One shard of the cluster on this node. Serves clients while this node is the leader, and proxies them to the leader
  * otherwise. The same ports stay open throughout, except briefly during a leader change.
  */
-final class NodeShard implements ShardHost, FirstShard, AutoCloseable {
+final class NodeShard implements ShardHost, MetadataShardView, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NodeShard.class);
     private static final Catalog NO_TOPICS = new Catalog();
     private static final int BROKER_PORT_INDEX = 1;
     private static final long SUCCESSOR_NS_MAX = TimeUnit.SECONDS.toNanos(2);
 
-    private final Settings settings;
-    private final ClusterPlace place;
+    private final ServerConfig serverConfig;
+    private final NodeConfig config;
     private final List<NodeShard> all;
     private final BooleanSupplier stopped;
     private final Consumer<String> failure;
     private final EpochClock clock;
     private final NanoClock nanoClock;
     private final MemoryBudget memory;
-    private final RecentSends recentSends = RecentSends.inHeapOf(
+    private final RecentSends recentSends = RecentSends.forHeap(
             Math.min(Runtime.getRuntime().maxMemory(), Long.getLong("tern.preallocateForBytes", Long.MAX_VALUE)));
     private volatile @Nullable ClusterNode node;
     private CommittedReplies replies = new CommittedReplies();
     private volatile @Nullable TernServer serving;
     private final RelayedPorts ports;
-    private final LedCluster operations;
+    private final LeaderClusterAdmin operations;
 
     /** One per node: all shards share the instance of shard 0. */
     private final ClusterKeys keys;
 
-    private final OtherNodesHelp help = new OtherNodesHelp();
+    private final PeerRecovery peerRecovery = new PeerRecovery();
     private volatile boolean closing;
 
     /**
@@ -76,30 +76,30 @@ final class NodeShard implements ShardHost, FirstShard, AutoCloseable {
      * @param failure receives the reason if the shard cannot recover on this node
      */
     NodeShard(
-            ClusterPlace place,
+            NodeConfig config,
             List<NodeShard> all,
             BooleanSupplier stopped,
             Consumer<String> failure,
             EpochClock clock,
             NanoClock nanoClock) {
-        this.settings = place.settings();
-        this.place = place;
+        this.serverConfig = config.settings();
+        this.config = config;
         this.all = all;
-        this.memory = all.isEmpty() ? EngineSettings.memory(settings) : all.get(0).memory;
+        this.memory = all.isEmpty() ? EngineSettings.memory(serverConfig) : all.get(0).memory;
         this.stopped = stopped;
         this.failure = failure;
         this.clock = clock;
         this.nanoClock = nanoClock;
         this.keys = all.isEmpty()
                 ? new ClusterKeys(
-                        EngineSettings.secretKeys(settings), place.cluster().identity() != null, new KeyHolders())
+                        EngineSettings.secretKeys(serverConfig), config.cluster().identity() != null, new KeyHolders())
                 : all.get(0).keys;
-        this.operations = new LedCluster(place.cluster());
-        this.ports = new RelayedPorts(place, this::standIn, clock, nanoClock);
+        this.operations = new LeaderClusterAdmin(config.cluster());
+        this.ports = new RelayedPorts(config, this::fallback, clock, nanoClock);
     }
 
     /** Returns the ports of another shard that has a leader, or null. */
-    private @Nullable RelayedPorts standIn() {
+    private @Nullable RelayedPorts fallback() {
         return all.stream()
                 .filter(shard -> shard.number() > 0 && (shard.serving != null || shard.ports.leader() != null))
                 .findFirst()
@@ -110,24 +110,24 @@ final class NodeShard implements ShardHost, FirstShard, AutoCloseable {
     /** Bootstraps, joins or rejoins a cluster; see {@link ClusteredServer#start}. */
     void start() throws IOException {
         try {
-            ports.take(ClusterNode.isNew(place.cluster()));
-        } catch (IOException taken) {
-            throw new SettingException(taken.getMessage() + " (expected: a free port)");
+            ports.reserve(ClusterNode.isNew(config.cluster()));
+        } catch (IOException inUse) {
+            throw new SettingException(inUse.getMessage() + " (expected: a free port)");
         }
-        boolean belongs = false;
+        boolean joined = false;
         try {
-            ClusterNode started = ClusterNode.start(place.cluster(), this, stopped, clock, nanoClock);
+            ClusterNode started = ClusterNode.start(config.cluster(), this, stopped, clock, nanoClock);
             node = started;
-            help.begin(started);
-            ports.begin();
+            peerRecovery.begin(started);
+            ports.start();
             if (number() == 0) {
                 keys.start();
             }
-            belongs = true;
+            joined = true;
         } catch (DifferentSettingsException different) {
             throw new SettingException(String.valueOf(different.getMessage()));
         } finally {
-            if (!belongs) {
+            if (!joined) {
                 ports.close();
             }
         }
@@ -158,24 +158,24 @@ final class NodeShard implements ShardHost, FirstShard, AutoCloseable {
     }
 
     private int number() {
-        return place.cluster().shard().number();
+        return config.cluster().shard().number();
     }
 
     ClusterLayout layout() {
         return startedNode().layout();
     }
 
-    private List<Address> members() {
+    private List<NodeAddress> members() {
         ClusterNode current = node;
         return current == null ? List.of() : current.members();
     }
 
     @Override
-    public Placement placement() {
-        List<List<Address>> members = all.stream().map(NodeShard::members).toList();
-        boolean isKnown = members.size() == place.cluster().shard().count()
+    public ReplicaPlacement placement() {
+        List<List<NodeAddress>> members = all.stream().map(NodeShard::members).toList();
+        boolean isKnown = members.size() == config.cluster().shard().count()
                 && members.stream().noneMatch(List::isEmpty);
-        return isKnown ? new Placement(members) : Placement.UNKNOWN;
+        return isKnown ? new ReplicaPlacement(members) : ReplicaPlacement.UNKNOWN;
     }
 
     @Override
@@ -198,50 +198,50 @@ final class NodeShard implements ShardHost, FirstShard, AutoCloseable {
     private List<ShardAddress> addresses() {
         ClusterNode current = node;
         return SettingsByShard.addresses(
-                settings,
+                serverConfig,
                 current == null
-                        ? place.cluster().shard().count()
+                        ? config.cluster().shard().count()
                         : current.layout().shards());
     }
 
     /**
      * Returns all other shards, including those not started yet, because routes must not depend on startup progress.
      */
-    private List<OtherShard> others() {
+    private List<PeerShard> others() {
         NodeShard first = all.get(0);
         ClusterNode started = first.node;
         int count = started == null
-                ? place.cluster().shard().count()
+                ? config.cluster().shard().count()
                 : started.layout().shards();
         return IntStream.range(0, count)
                 .filter(number -> number != number())
                 .mapToObj(number -> number < all.size() && all.get(number).node != null
-                        ? all.get(number).seenFrom(this)
-                        : notStarted(number, first.settings))
+                        ? all.get(number).asPeerOf(this)
+                        : notStarted(number, first.serverConfig))
                 .toList();
     }
 
-    private OtherShard notStarted(int number, Settings ofFirst) {
-        int portsAbove = (number - number()) * ShardPlace.PORTS_APART;
-        Address own = place.cluster().own();
-        String address = new Address(own.host(), own.port() + portsAbove).toString();
-        String name = SettingsByShard.brokerName(ofFirst.get(ServerSetting.BROKER_NAME), number);
-        return new OtherShard(number, name, address, address, portsAbove, NO_TOPICS);
+    private PeerShard notStarted(int number, ServerConfig metadataSettings) {
+        int portsAbove = (number - number()) * ShardSpec.PORTS_APART;
+        NodeAddress own = config.cluster().own();
+        String address = new NodeAddress(own.host(), own.port() + portsAbove).toString();
+        String name = SettingsByShard.brokerName(metadataSettings.get(ServerSetting.BROKER_NAME), number);
+        return new PeerShard(number, name, address, address, portsAbove, NO_TOPICS);
     }
 
-    private OtherShard seenFrom(NodeShard shard) {
-        String own = place.cluster().own().toString(); // this address proxies to the leader
+    private PeerShard asPeerOf(NodeShard shard) {
+        String own = config.cluster().own().toString(); // this address proxies to the leader
         ServingNode other = ports.leader();
         boolean isServedHere = serving != null;
         String address = isServedHere || other == null
                 ? own
-                : new Address(other.host(), other.ports().get(BROKER_PORT_INDEX)).toString();
-        return new OtherShard(
+                : new NodeAddress(other.host(), other.ports().get(BROKER_PORT_INDEX)).toString();
+        return new PeerShard(
                 number(),
-                settings.get(ServerSetting.BROKER_NAME),
+                serverConfig.get(ServerSetting.BROKER_NAME),
                 address,
                 isServedHere ? replicas().proxy() : own,
-                (number() - shard.number()) * ShardPlace.PORTS_APART,
+                (number() - shard.number()) * ShardSpec.PORTS_APART,
                 catalog());
     }
 
@@ -250,82 +250,82 @@ final class NodeShard implements ShardHost, FirstShard, AutoCloseable {
     @Override
     public ShardLog open(long newLogId) throws IOException {
         replies = new CommittedReplies();
-        var shardSettings = EngineSettings.shard(settings, newLogId).withMemory(memory);
-        var directory = DiskDirectory.open(DataFolder.shard(Path.of(settings.get(ServerSetting.DATA_DIR))));
+        var shardSettings = EngineSettings.shard(serverConfig, newLogId).withMemory(memory);
+        var directory = DiskDirectory.open(DataDirectory.shard(Path.of(serverConfig.get(ServerSetting.DATA_DIR))));
         return ShardLog.open(shardSettings, directory, clock, events(), recentSends);
     }
 
     @Override
     public void lead(ShardLog log) {
         Shard shard;
-        if (settings.get(ServerSetting.CLUSTER_ACKNOWLEDGE) == AcknowledgeMode.LEADER) {
-            log.answerSealed();
+        if (serverConfig.get(ServerSetting.CLUSTER_ACKNOWLEDGE) == AcknowledgeMode.LEADER) {
+            log.enableEarlyAck();
         }
         try {
-            shard = Shard.lead(EngineSettings.shard(settings), log, clock, nanoClock, events());
+            shard = Shard.lead(EngineSettings.shard(serverConfig), log, clock, nanoClock, events());
         } catch (RuntimeException | Error e) {
             closeQuietly(log);
             throw e;
         }
-        FirstShard first = number() == 0 ? null : all.get(0);
+        MetadataShardView first = number() == 0 ? null : all.get(0);
         serving = TernServer.serve(
-                settings,
+                serverConfig,
                 shard,
                 replies,
                 new ClusterView(
                         this::replicas,
                         this::others,
-                        NodeCopy.ofOthers(number(), addresses().size(), all),
+                        NodeShardReplica.ofOthers(number(), addresses().size(), all),
                         first,
                         operations,
                         new ClusterShards(number(), all.get(0)::addresses),
                         keys,
-                        ports::free));
+                        ports::release));
         ports.servedHere();
         LOG.info("This node leads {}and serves clients", name());
     }
 
     /** Returns the shard name with a trailing space, or an empty string if there is only one shard. */
     private String name() {
-        return place.cluster().shard().count() == 1 ? "" : "shard " + number() + " ";
+        return config.cluster().shard().count() == 1 ? "" : "shard " + number() + " ";
     }
 
     private ShardEvents events() {
-        return new ShardEvents(replies, LeadershipLostException.class::isInstance, help);
+        return new ShardEvents(replies, LeadershipLostException.class::isInstance, peerRecovery);
     }
 
     /**
      * Buffers corruption reports, because the log is opened, and may be found corrupt, before this node joins the Raft
      * group.
      */
-    private final class OtherNodesHelp implements ShardEvents.OtherNodes {
-        private final Map<Long, Long> damagedBefore = new HashMap<>();
+    private final class PeerRecovery implements ShardEvents.ClusterListener {
+        private final Map<Long, Long> pendingCorruptions = new HashMap<>();
 
         synchronized void begin(ClusterNode started) {
-            damagedBefore.forEach(started::heal);
-            damagedBefore.clear();
+            pendingCorruptions.forEach(started::repair);
+            pendingCorruptions.clear();
         }
 
         @Override
-        public void lead() {
+        public void onLeaderChange() {
             TernServer served = serving;
             if (served != null) {
-                served.hangUp();
+                served.closeClientConnections();
             }
         }
 
         @Override
-        public synchronized void damaged(long position, long bytes) {
+        public synchronized void onCorruption(long position, long bytes) {
             ClusterNode current = node;
             if (current != null) {
-                current.heal(position, bytes);
+                current.repair(position, bytes);
             } else {
-                damagedBefore.put(position, bytes);
+                pendingCorruptions.put(position, bytes);
             }
         }
 
         @Override
-        public void full(boolean isFull) {
+        public void onDiskFull(boolean isFull) {
             ClusterNode current = node;
             if (current != null) {
                 current.diskFull(isFull);
@@ -341,23 +341,23 @@ final class NodeShard implements ShardHost, FirstShard, AutoCloseable {
     /** Any node with a replica of any shard may have to check a login. */
     private final class KeyHolders implements ClusterKeys.Nodes {
         @Override
-        public Address own() {
-            return place.cluster().own();
+        public NodeAddress self() {
+            return config.cluster().own();
         }
 
         @Override
-        public @Nullable List<Address> others() {
+        public @Nullable List<NodeAddress> others() {
             return members().isEmpty()
                     ? null
                     : all.stream()
                             .flatMap(shard -> shard.members().stream())
                             .distinct()
-                            .filter(node -> !node.equals(own()))
+                            .filter(node -> !node.equals(self()))
                             .toList();
         }
 
         @Override
-        public @Nullable String ask(Address other, String request) throws IOException {
+        public @Nullable String request(NodeAddress other, String request) throws IOException {
             return startedNode().requestKeyExchange(other, request);
         }
 
@@ -367,7 +367,7 @@ final class NodeShard implements ShardHost, FirstShard, AutoCloseable {
         }
 
         @Override
-        public boolean leadsFirstShard() {
+        public boolean isMetadataLeader() {
             return isServedHere();
         }
     }
@@ -375,12 +375,12 @@ final class NodeShard implements ShardHost, FirstShard, AutoCloseable {
     private Replicas replicas() {
         ClusterNode current = node;
         if (current == null) {
-            return new Replicas(place.cluster().own().toString(), 0, List.of());
+            return new Replicas(config.cluster().own().toString(), 0, List.of());
         }
         List<Follower> followers = current.followers().stream()
                 .map(view -> new Follower(view.address().toString(), view.behind(), view.behindMs(), view.silentMs()))
                 .toList();
-        return new Replicas(place.cluster().own().toString(), current.term(), followers);
+        return new Replicas(config.cluster().own().toString(), current.term(), followers);
     }
 
     private static void closeQuietly(ShardLog log) {
@@ -396,13 +396,13 @@ final class NodeShard implements ShardHost, FirstShard, AutoCloseable {
         TernServer served = serving;
         if (served != null) {
             if (isReplaced) {
-                served.hangUp();
+                served.closeClientConnections();
             }
             served.close();
             serving = null; // until it is closed, the shard may still learn of a new leader
             LOG.info("This node does not lead {}any more", name());
         }
-        ports.takeBack();
+        ports.resume();
     }
 
     @Override
@@ -419,7 +419,7 @@ final class NodeShard implements ShardHost, FirstShard, AutoCloseable {
     private void startWithoutLog() {
         startedNode().close();
         try {
-            ClusterNode started = ClusterNode.start(place.cluster(), this, this::isStopped, clock, nanoClock);
+            ClusterNode started = ClusterNode.start(config.cluster(), this, this::isStopped, clock, nanoClock);
             node = started;
             if (closing) {
                 started.close();
@@ -451,7 +451,7 @@ final class NodeShard implements ShardHost, FirstShard, AutoCloseable {
         }
         ClusterNode current = node;
         if (current != null) {
-            if (current.handOver()) {
+            if (current.transferLeadership()) {
                 ports.awaitLeader(SUCCESSOR_NS_MAX); // so that clients are proxied to the new leader before this node stops
             }
             current.close();
@@ -460,19 +460,19 @@ final class NodeShard implements ShardHost, FirstShard, AutoCloseable {
     }
 
     /** Returns the listener ports, in an order that is the same on all nodes. */
-    static List<Integer> ports(Settings settings) {
-        int broker = settings.get(ServerSetting.BROKER_PORT);
+    static List<Integer> ports(ServerConfig serverConfig) {
+        int broker = serverConfig.get(ServerSetting.BROKER_PORT);
         List<Integer> ports = new ArrayList<>(List.of(
-                settings.get(ServerSetting.NAME_SERVER_PORT),
+                serverConfig.get(ServerSetting.NAME_SERVER_PORT),
                 broker,
                 broker - 2,
-                settings.get(ServerSetting.GRPC_ENABLED) ? settings.get(ServerSetting.GRPC_PORT) : 0));
+                serverConfig.get(ServerSetting.GRPC_ENABLED) ? serverConfig.get(ServerSetting.GRPC_PORT) : 0));
         ports.addAll(
-                settings.get(ServerSetting.HTTP_ENABLED)
-                        ? settings.get(ServerSetting.HTTP_PORTS).ports()
+                serverConfig.get(ServerSetting.HTTP_ENABLED)
+                        ? serverConfig.get(ServerSetting.HTTP_PORTS).ports()
                         : List.of(0));
-        PortList mqtt = settings.get(ServerSetting.MQTT_PORTS);
-        if (settings.get(ServerSetting.MQTT_ENABLED) && !mqtt.yields()) { // with fallback to a free port, it could differ from node to node
+        PortList mqtt = serverConfig.get(ServerSetting.MQTT_PORTS);
+        if (serverConfig.get(ServerSetting.MQTT_ENABLED) && !mqtt.allowsFallback()) { // with fallback to a free port, it could differ from node to node
             ports.addAll(mqtt.ports());
         }
         return List.copyOf(ports);

@@ -8,9 +8,9 @@ import java.util.Optional;
  * Ports to listen on.
  *
  * @param ports 0 means any free port
- * @param yields whether to fall back to a free port if one is in use
+ * @param allowsFallback whether to fall back to a free port if one is in use
  */
-public record PortList(List<Integer> ports, boolean yields) {
+public record PortList(List<Integer> ports, boolean allowsFallback) {
     private static final int PORT_MAX = 65_535;
     private static final int COUNT_MAX = 16;
 
@@ -25,9 +25,9 @@ public record PortList(List<Integer> ports, boolean yields) {
         return new ValueType<>() {
             @Override
             public Optional<PortList> parse(String text) {
-                boolean yields = text.endsWith("?");
-                return ports(yields ? text.substring(0, text.length() - 1) : text)
-                        .map(ports -> new PortList(ports, yields));
+                boolean allowsFallback = text.endsWith("?");
+                return ports(allowsFallback ? text.substring(0, text.length() - 1) : text)
+                        .map(ports -> new PortList(ports, allowsFallback));
             }
 
             @Override

@@ -33,16 +33,16 @@ public record Quantity(String what, long min, long max, String zeroMeans, List<U
     /**
      * @param factor the size in the smallest unit
      * @param name the canonical name
-     * @param others accepted aliases
+     * @param aliases accepted aliases
      */
-    record Unit(long factor, String name, List<String> others) {
+    record Unit(long factor, String name, List<String> aliases) {
 
         Unit(long factor, String name, String... others) {
             this(factor, name, List.of(others));
         }
 
-        boolean isCalled(String text) {
-            return name.equalsIgnoreCase(text) || others.stream().anyMatch(text::equalsIgnoreCase);
+        boolean matches(String text) {
+            return name.equalsIgnoreCase(text) || aliases.stream().anyMatch(text::equalsIgnoreCase);
         }
     }
 
@@ -85,7 +85,7 @@ public record Quantity(String what, long min, long max, String zeroMeans, List<U
         return unitName.isEmpty()
                 ? Optional.of(1L)
                 : units.stream()
-                        .filter(unit -> unit.isCalled(unitName))
+                        .filter(unit -> unit.matches(unitName))
                         .findFirst()
                         .map(Unit::factor);
     }

@@ -1,7 +1,7 @@
 package io.ternmq.server;
 
-import io.ternmq.cluster.Relay;
-import io.ternmq.cluster.Relay.ServingNode;
+import io.ternmq.cluster.LeaderProxy;
+import io.ternmq.cluster.LeaderProxy.ServingNode;
 import io.ternmq.http.LeaderlessHttp;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -30,25 +30,25 @@ final class RelayedPorts implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RelayedPorts.class);
     private static final int HTTP_PORT_INDEX = 4;
     /** Longer than a leader election takes. */
-    private static final long STAND_IN_AFTER_NS = TimeUnit.SECONDS.toNanos(2);
+    private static final long FALLBACK_AFTER_NS = TimeUnit.SECONDS.toNanos(2);
 
     private static final long LEADERLESS_NS_MAX = TimeUnit.SECONDS.toNanos(3);
-    private static final long AGAIN_MS = 1_000;
+    private static final long RETRY_MS = 1_000;
 
     /** For this long after stepping down, other nodes may still forward clients here. */
     private static final long STEP_DOWN_NS = TimeUnit.SECONDS.toNanos(1);
 
-    private final ClusterPlace place;
-    private final Supplier<@Nullable RelayedPorts> standIn;
+    private final NodeConfig config;
+    private final Supplier<@Nullable RelayedPorts> fallback;
     private final NanoClock nanoClock;
-    private final Relay relay;
+    private final LeaderProxy leaderProxy;
 
     /** Null for all but the metadata shard, and if HTTP is disabled. */
-    private final @Nullable Relay httpRelay;
+    private final @Nullable LeaderProxy httpRelay;
 
     private volatile State state = State.STARTING;
     /** Released once a leader is known; reset when this node steps down. */
-    private volatile CountDownLatch led = new CountDownLatch(1);
+    private volatile CountDownLatch leaderKnown = new CountDownLatch(1);
 
     private volatile @Nullable ServingNode leader;
     private volatile long leaderLostNs;
@@ -64,43 +64,43 @@ final class RelayedPorts implements AutoCloseable {
     }
 
     /**
-     * @param standIn supplies another shard that has a leader, used while this one has none; supplies null if there is
+     * @param fallback supplies another shard that has a leader, used while this one has none; supplies null if there is
      *     no such shard
      */
-    RelayedPorts(ClusterPlace place, Supplier<@Nullable RelayedPorts> standIn, EpochClock clock, NanoClock nanoClock) {
-        this.place = place;
-        this.standIn = standIn;
+    RelayedPorts(NodeConfig config, Supplier<@Nullable RelayedPorts> fallback, EpochClock clock, NanoClock nanoClock) {
+        this.config = config;
+        this.fallback = fallback;
         this.nanoClock = nanoClock;
         this.leaderLostNs = nanoClock.nanoTime();
-        Settings settings = place.settings();
-        int httpCount = place.cluster().shard().number() == 0 && settings.get(ServerSetting.HTTP_ENABLED)
-                ? settings.get(ServerSetting.HTTP_PORTS).ports().size()
+        ServerConfig serverConfig = config.settings();
+        int httpCount = config.cluster().shard().number() == 0 && serverConfig.get(ServerSetting.HTTP_ENABLED)
+                ? serverConfig.get(ServerSetting.HTTP_PORTS).ports().size()
                 : 0;
         IntPredicate isHttp = index -> index >= HTTP_PORT_INDEX && index < HTTP_PORT_INDEX + httpCount;
-        this.relay = new Relay(place.listenHost(), ports(place, isHttp.negate()), this::answering, this::expectsLeader);
+        this.leaderProxy = new LeaderProxy(config.listenHost(), ports(config, isHttp.negate()), this::target, this::expectsLeader);
         this.httpRelay = httpCount == 0
                 ? null
-                : new Relay(
-                        place.listenHost(),
-                        ports(place, isHttp),
-                        this::answering,
+                : new LeaderProxy(
+                        config.listenHost(),
+                        ports(config, isHttp),
+                        this::target,
                         this::expectsLeader,
-                        new Relay.Fallback(
+                        new LeaderProxy.Fallback(
                                 LeaderlessHttp::isLivenessProbe,
                                 new LeaderlessHttp(
-                                        EngineSettings.remoting(settings).tls(), clock::time)::serve));
+                                        EngineSettings.remoting(serverConfig).tls(), clock::time)::serve));
     }
 
     /** Returns all ports in order, with 0 for those not selected. */
-    private static List<Integer> ports(ClusterPlace place, IntPredicate isWanted) {
-        List<Integer> all = place.cluster().ports();
+    private static List<Integer> ports(NodeConfig config, IntPredicate isSelected) {
+        List<Integer> all = config.cluster().ports();
         return IntStream.range(0, all.size())
-                .mapToObj(index -> isWanted.test(index) ? all.get(index) : 0)
+                .mapToObj(index -> isSelected.test(index) ? all.get(index) : 0)
                 .toList();
     }
 
-    private void forEachRelay(Consumer<Relay> action) {
-        action.accept(relay);
+    private void forEachRelay(Consumer<LeaderProxy> action) {
+        action.accept(leaderProxy);
         if (httpRelay != null) {
             action.accept(httpRelay);
         }
@@ -113,11 +113,11 @@ final class RelayedPorts implements AutoCloseable {
      *     them, because a startup script may wait for that before it starts the other nodes
      * @throws IOException if a port is in use
      */
-    void take(boolean isNew) throws IOException {
+    void reserve(boolean isNew) throws IOException {
         if (isNew) {
-            relay.listen();
+            leaderProxy.listen();
         } else {
-            relay.reserve();
+            leaderProxy.reserve();
         }
         if (httpRelay != null) {
             httpRelay.listen();
@@ -125,18 +125,18 @@ final class RelayedPorts implements AutoCloseable {
     }
 
     /** Starts proxying clients as soon as there is a leader. */
-    synchronized void begin() {
+    synchronized void start() {
         if (state == State.STARTING) {
             state = State.RELAYED;
         }
         update();
-        relay.every(AGAIN_MS, this::update);
+        leaderProxy.scheduleRepeating(RETRY_MS, this::update);
     }
 
     /** Resumes proxying after this node has stepped down. */
-    synchronized void takeBack() {
+    synchronized void resume() {
         state = State.RELAYED;
-        led = new CountDownLatch(1);
+        leaderKnown = new CountDownLatch(1);
         leaderLostNs = nanoClock.nanoTime();
         update();
     }
@@ -147,13 +147,13 @@ final class RelayedPorts implements AutoCloseable {
             return;
         }
         try {
-            boolean isUseful = leader != null || (hasHeardOfLeader() && expectsLeader()) || standIn.get() != null;
-            if (isUseful) {
-                relay.listen();
+            boolean shouldListen = leader != null || (hasSeenLeader() && expectsLeader()) || fallback.get() != null;
+            if (shouldListen) {
+                leaderProxy.listen();
             } else {
-                relay.reserve();
+                leaderProxy.reserve();
             }
-            if (httpRelay != null && (isUseful || nanoClock.nanoTime() - leaderLostNs >= STEP_DOWN_NS)) {
+            if (httpRelay != null && (shouldListen || nanoClock.nanoTime() - leaderLostNs >= STEP_DOWN_NS)) {
                 httpRelay.listen();
             }
         } catch (IOException e) {
@@ -165,19 +165,19 @@ final class RelayedPorts implements AutoCloseable {
      * Until this node learns of the next leader, other nodes may still consider it the leader and would proxy clients
      * here, where they would only wait.
      */
-    private boolean hasHeardOfLeader() {
-        return led.getCount() == 0;
+    private boolean hasSeenLeader() {
+        return leaderKnown.getCount() == 0;
     }
 
     /** Releases the ports for the local server, which is about to bind them. */
-    synchronized void free() {
+    synchronized void release() {
         state = State.SERVED_HERE;
-        forEachRelay(Relay::rest);
+        forEachRelay(LeaderProxy::stopListening);
     }
 
     /** Signals that the local server has bound the ports. */
     void servedHere() {
-        led.countDown();
+        leaderKnown.countDown();
     }
 
     /** @param node the leader; null if none is known or this node is the leader */
@@ -188,11 +188,11 @@ final class RelayedPorts implements AutoCloseable {
         }
         leader = node;
         if (before != null) {
-            forEachRelay(Relay::hangUp); // clients reconnect and reach the new leader
+            forEachRelay(LeaderProxy::closeProxiedConnections); // clients reconnect and reach the new leader
         }
         update();
         if (node != null) {
-            led.countDown();
+            leaderKnown.countDown();
         }
     }
 
@@ -205,7 +205,7 @@ final class RelayedPorts implements AutoCloseable {
     /** Waits until there is a leader and clients are served. */
     void awaitLeader(long nanosMax) {
         try {
-            boolean unused = led.await(nanosMax, TimeUnit.NANOSECONDS);
+            boolean unused = leaderKnown.await(nanosMax, TimeUnit.NANOSECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -215,21 +215,21 @@ final class RelayedPorts implements AutoCloseable {
      * Returns the node to proxy to. While the metadata shard has no leader, another shard serves HTTP on its ports,
      * because those are the well-known ones.
      */
-    private @Nullable ServingNode answering() {
+    private @Nullable ServingNode target() {
         if (state == State.SERVED_HERE) {
-            return here(place.cluster().ports());
+            return localNode(config.cluster().ports());
         }
         if (state == State.STARTING) {
             return null; // otherwise the node would report ready while still joining
         }
         ServingNode current = leader;
         if (current != null
-                || place.cluster().shard().number() > 0
-                || nanoClock.nanoTime() - leaderLostNs < STAND_IN_AFTER_NS) {
+                || config.cluster().shard().number() > 0
+                || nanoClock.nanoTime() - leaderLostNs < FALLBACK_AFTER_NS) {
             return current;
         }
-        RelayedPorts other = standIn.get();
-        return other == null ? null : other.httpHere();
+        RelayedPorts other = fallback.get();
+        return other == null ? null : other.localHttp();
     }
 
     /** A partitioned node finds no leader even if one was elected long ago, so the wait is limited. */
@@ -237,18 +237,18 @@ final class RelayedPorts implements AutoCloseable {
         return state == State.SERVED_HERE || leader != null || nanoClock.nanoTime() - leaderLostNs < LEADERLESS_NS_MAX;
     }
 
-    private ServingNode httpHere() {
-        List<Integer> all = place.cluster().ports();
+    private ServingNode localHttp() {
+        List<Integer> all = config.cluster().ports();
         List<Integer> ports = new ArrayList<>(Collections.nCopies(HTTP_PORT_INDEX, 0));
         ports.addAll(all.subList(HTTP_PORT_INDEX, all.size()));
-        return here(ports);
+        return localNode(ports);
     }
 
-    private ServingNode here(List<Integer> ports) {
-        boolean isEverywhere =
-                ListenAddress.of(place.settings().get(ServerSetting.HOST)).isAnyLocalAddress();
+    private ServingNode localNode(List<Integer> ports) {
+        boolean isWildcard =
+                ListenAddress.of(config.settings().get(ServerSetting.HOST)).isAnyLocalAddress();
         // avoid the loopback address, whose clients are exempt from TLS
-        return new ServingNode(isEverywhere ? place.cluster().own().host() : place.listenHost(), ports);
+        return new ServingNode(isWildcard ? config.cluster().own().host() : config.listenHost(), ports);
     }
 
     /** Closes all proxied connections and releases the ports. */
@@ -257,6 +257,6 @@ final class RelayedPorts implements AutoCloseable {
         synchronized (this) {
             closed = true; // a late leader change must not bind the ports again
         }
-        forEachRelay(Relay::close);
+        forEachRelay(LeaderProxy::close);
     }
 }

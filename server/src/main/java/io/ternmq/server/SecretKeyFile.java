@@ -16,7 +16,7 @@ final class SecretKeyFile implements SecretKeys {
     private static final Logger LOG = LoggerFactory.getLogger(SecretKeyFile.class);
 
     private final Path file;
-    private volatile byte[] known = new byte[0];
+    private volatile byte[] cached = new byte[0];
 
     SecretKeyFile(Path file) {
         this.file = file;
@@ -24,7 +24,7 @@ final class SecretKeyFile implements SecretKeys {
 
     @Override
     public byte[] find() {
-        return known.length > 0 ? known : reload();
+        return cached.length > 0 ? cached : reload();
     }
 
     Path path() {
@@ -34,28 +34,28 @@ final class SecretKeyFile implements SecretKeys {
     /** Rereads the file, which may have been replaced. Returns the last known key if the file is missing. */
     synchronized byte[] reload() {
         if (!Files.exists(file)) {
-            return known;
+            return cached;
         }
         try {
             byte[] key = Base64.getDecoder().decode(TextFile.read(file).trim());
             if (key.length == KEY_BYTES) {
-                known = key;
+                cached = key;
                 return key;
             }
         } catch (IllegalArgumentException e) { // omit the cause, which would reveal part of the file
-            throw damaged();
+            throw corrupt();
         } catch (IOException e) {
             throw new UncheckedIOException("key file " + file + ": " + e.getMessage(), e);
         }
-        throw damaged();
+        throw corrupt();
     }
 
-    private IllegalStateException damaged() {
+    private IllegalStateException corrupt() {
         return new IllegalStateException("key file: " + file + " (expected: " + KEY_BYTES + " bytes in Base64)");
     }
 
     @Override
-    public byte[] make() {
+    public byte[] create() {
         byte[] key = new byte[KEY_BYTES];
         new SecureRandom().nextBytes(key);
         return storeIfAbsent(key);
@@ -64,11 +64,11 @@ final class SecretKeyFile implements SecretKeys {
     /** Stores the key unless the file exists, and returns the key now in the file. */
     synchronized byte[] storeIfAbsent(byte[] key) {
         try {
-            OwnersFile.create(file, Base64.getEncoder().encodeToString(key) + "\n");
-            known = key;
+            OwnerOnlyFile.create(file, Base64.getEncoder().encodeToString(key) + "\n");
+            cached = key;
             LOG.info("Wrote the key file {}: keep a copy of it", file);
             return key;
-        } catch (FileAlreadyExistsException made) {
+        } catch (FileAlreadyExistsException exists) {
             return find();
         } catch (IOException e) {
             throw new UncheckedIOException(e);

@@ -39,7 +39,7 @@ public final class ServerSetting {
 
     public static final Setting<String> ADVERTISE = new Setting<>(
             "server.advertise",
-            Text.host().orNothing(),
+            Text.host().orEmpty(),
             "",
             "Host name or address advertised to clients. If empty: the listen address or, when " + "listening on all addresses, the machine's first non-loopback address.");
 
@@ -115,11 +115,11 @@ public final class ServerSetting {
             "Maximum number of topic aliases per MQTT 5 connection. Eclipse Paho for Java uses " + "aliases whenever they are allowed, and then cannot recover from a lost connection.");
 
     public static final Setting<String> GRPC_CERTIFICATE = new Setting<>(
-            "grpc.tls-certificate", Text.file().orNothing(), "", "Overrides tls.certificate for gRPC clients.");
+            "grpc.tls-certificate", Text.file().orEmpty(), "", "Overrides tls.certificate for gRPC clients.");
 
     public static final Setting<String> GRPC_KEY = new Setting<>(
             "grpc.tls-key",
-            Text.file().orNothing(),
+            Text.file().orEmpty(),
             "",
             "File with the private key of grpc.tls-certificate, in PEM (PKCS#8), without a password.");
 
@@ -137,13 +137,13 @@ public final class ServerSetting {
 
     public static final Setting<String> TLS_CERTIFICATE = new Setting<>(
             "tls.certificate",
-            Text.file().orNothing(),
+            Text.file().orEmpty(),
             "",
             "PEM file with the server's TLS certificate, followed by its chain. Reloaded when it " + "changes. If empty: a self-signed certificate is generated on each start.");
 
     public static final Setting<String> TLS_KEY = new Setting<>(
             "tls.key",
-            Text.file().orNothing(),
+            Text.file().orEmpty(),
             "",
             "File with the private key of tls.certificate, in PEM (PKCS#8), without a password.");
 
@@ -155,7 +155,7 @@ public final class ServerSetting {
 
     public static final Setting<String> TLS_CLIENT_AUTHORITIES = new Setting<>(
             "tls.client-authorities",
-            Text.file().orNothing(),
+            Text.file().orEmpty(),
             "",
             "PEM file with the CA certificates for client certificates. If set, TLS clients must " + "present a certificate (mutual TLS). Requires tls.certificate.");
 
@@ -180,19 +180,19 @@ public final class ServerSetting {
 
     public static final Setting<String> CLUSTER_TLS_CERTIFICATE = new Setting<>(
             "cluster.tls-certificate",
-            Text.file().orNothing(),
+            Text.file().orEmpty(),
             "",
             "PEM file with this node's certificate, issued for its address. If set, nodes use mutual " + "TLS and reject peers without a trusted certificate. Read at startup.");
 
     public static final Setting<String> CLUSTER_TLS_KEY = new Setting<>(
             "cluster.tls-key",
-            Text.file().orNothing(),
+            Text.file().orEmpty(),
             "",
             "File with the private key of cluster.tls-certificate, in PEM (PKCS#8), without a password.");
 
     public static final Setting<String> CLUSTER_TLS_AUTHORITIES = new Setting<>(
             "cluster.tls-authorities",
-            Text.file().orNothing(),
+            Text.file().orEmpty(),
             "",
             "PEM file with the CA certificate for this cluster's nodes. Any certificate from this CA " + "can read and change the cluster, so use a dedicated CA.");
 
@@ -242,25 +242,25 @@ public final class ServerSetting {
 
     public static final Setting<String> REGISTRY_CREDENTIALS_FILE = new Setting<>(
             "registry.credentials-file",
-            Text.file().orNothing(),
+            Text.file().orEmpty(),
             "",
             "File whose only line is a token for Consul, or USER:PASSWORD for etcd.");
 
     public static final Setting<String> REGISTRY_TLS_AUTHORITIES = new Setting<>(
             "registry.tls-authorities",
-            Text.file().orNothing(),
+            Text.file().orEmpty(),
             "",
             "PEM file with the CA certificates for the registry, or java for the JVM's trust store. " + "If empty: connections to the registry are not encrypted.");
 
     public static final Setting<String> REGISTRY_TLS_CERTIFICATE = new Setting<>(
             "registry.tls-certificate",
-            Text.file().orNothing(),
+            Text.file().orEmpty(),
             "",
             "PEM file with the client certificate for a registry that requires mutual TLS.");
 
     public static final Setting<String> REGISTRY_TLS_KEY = new Setting<>(
             "registry.tls-key",
-            Text.file().orNothing(),
+            Text.file().orEmpty(),
             "",
             "File with the private key of registry.tls-certificate, in PEM (PKCS#8), without a password.");
 
@@ -516,9 +516,9 @@ public final class ServerSetting {
     }
 
     /** Returns whether the settings configure a cluster node. A standalone server loads no cluster classes. */
-    public static boolean isInCluster(Settings settings) {
-        return !settings.get(CLUSTER_NODES).isEmpty()
-                || !settings.get(CLUSTER_JOIN).isEmpty();
+    public static boolean isInCluster(ServerConfig serverConfig) {
+        return !serverConfig.get(CLUSTER_NODES).isEmpty()
+                || !serverConfig.get(CLUSTER_JOIN).isEmpty();
     }
 
     /** Returns the keys of all settings, in documentation order. */

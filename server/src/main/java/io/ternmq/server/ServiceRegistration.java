@@ -1,7 +1,7 @@
 package io.ternmq.server;
 
 import io.ternmq.cluster.ClusterSettings;
-import io.ternmq.registry.Registration;
+import io.ternmq.registry.RegistryRegistration;
 import io.ternmq.registry.RegistryAccess;
 import io.ternmq.registry.ServiceAddress;
 import io.ternmq.registry.ServiceInstance;
@@ -21,12 +21,12 @@ public final class ServiceRegistration {
     private static final int GRPC = 3;
     private static final int HTTP = 4;
 
-    private final Settings settings;
+    private final ServerConfig serverConfig;
     private final ServiceAddress address;
     private final RegistryAccess access;
 
-    private ServiceRegistration(Settings settings, ServiceAddress address, RegistryAccess access) {
-        this.settings = settings;
+    private ServiceRegistration(ServerConfig serverConfig, ServiceAddress address, RegistryAccess access) {
+        this.serverConfig = serverConfig;
         this.address = address;
         this.access = access;
     }
@@ -37,24 +37,24 @@ public final class ServiceRegistration {
      * @return empty if no registry is configured
      * @throws SettingException if a file cannot be used
      */
-    public static Optional<ServiceRegistration> of(Settings settings) {
-        String address = settings.get(ServerSetting.REGISTRY_ADDRESS);
+    public static Optional<ServiceRegistration> of(ServerConfig serverConfig) {
+        String address = serverConfig.get(ServerSetting.REGISTRY_ADDRESS);
         if (address.isEmpty()) {
             return Optional.empty();
         }
         try {
             return Optional.of(new ServiceRegistration(
-                    settings, ServiceAddress.parse(address), RegistryAccess.read(access(settings))));
-        } catch (IllegalArgumentException wrong) {
-            throw new SettingException(String.valueOf(wrong.getMessage()));
+                    serverConfig, ServiceAddress.parse(address), RegistryAccess.read(access(serverConfig))));
+        } catch (IllegalArgumentException invalid) {
+            throw new SettingException(String.valueOf(invalid.getMessage()));
         }
     }
 
     /** Registers a started standalone server. Close the result before the server. */
-    public Registration add(TernServer server) {
-        String advertise = settings.get(ServerSetting.ADVERTISE);
+    public RegistryRegistration add(TernServer server) {
+        String advertise = serverConfig.get(ServerSetting.ADVERTISE);
         String host = advertise.isEmpty()
-                ? ListenAddress.advertised(ListenAddress.of(settings.get(ServerSetting.HOST)))
+                ? ListenAddress.advertised(ListenAddress.of(serverConfig.get(ServerSetting.HOST)))
                 : advertise;
         List<Integer> httpPorts = server.httpPorts();
         Map<String, String> metadata = metadata(server.grpcPort(), httpPorts.isEmpty() ? 0 : httpPorts.get(0));
@@ -63,13 +63,13 @@ public final class ServiceRegistration {
     }
 
     /** Registers a started cluster node and keeps its role up to date. Close the result before the server. */
-    public Registration add(ClusteredServer server) {
-        ClusterSettings cluster = server.place().cluster();
-        Map<String, String> always =
+    public RegistryRegistration add(ClusteredServer server) {
+        ClusterSettings cluster = server.config().cluster();
+        Map<String, String> staticMetadata =
                 metadata(cluster.ports().get(GRPC), cluster.ports().get(HTTP));
         return start(() -> {
             List<Integer> led = server.ledShards();
-            Map<String, String> metadata = new LinkedHashMap<>(always);
+            Map<String, String> metadata = new LinkedHashMap<>(staticMetadata);
             metadata.put(ServiceInstance.ROLE, led.isEmpty() ? "follower" : ServiceInstance.LEADER);
             metadata.put("leads-shards", led.stream().map(String::valueOf).collect(Collectors.joining(",")));
             return new ServiceInstance(cluster.own().host(), cluster.own().port(), server.isReady(), metadata);
@@ -79,7 +79,7 @@ public final class ServiceRegistration {
     private Map<String, String> metadata(int grpcPort, int httpPort) {
         Map<String, String> metadata = new LinkedHashMap<>();
         metadata.put("version", Version.current());
-        metadata.put("cluster", settings.get(ServerSetting.CLUSTER_NAME));
+        metadata.put("cluster", serverConfig.get(ServerSetting.CLUSTER_NAME));
         if (grpcPort > 0) {
             metadata.put("grpc-port", String.valueOf(grpcPort));
         }
@@ -89,15 +89,15 @@ public final class ServiceRegistration {
         return metadata;
     }
 
-    private Registration start(Supplier<ServiceInstance> server) {
-        Duration timeToLive = Duration.ofMillis(settings.get(ServerSetting.REGISTRY_TIME_TO_LIVE));
-        return Registration.start(address, access, timeToLive, server);
+    private RegistryRegistration start(Supplier<ServiceInstance> server) {
+        Duration timeToLive = Duration.ofMillis(serverConfig.get(ServerSetting.REGISTRY_TIME_TO_LIVE));
+        return RegistryRegistration.start(address, access, timeToLive, server);
     }
 
     static boolean isAddress(String text) {
         try {
             return !ServiceAddress.parse(text).servers().isEmpty();
-        } catch (IllegalArgumentException none) {
+        } catch (IllegalArgumentException invalid) {
             return false;
         }
     }
@@ -107,12 +107,12 @@ public final class ServiceRegistration {
      *
      * @throws SettingException if the credentials file cannot be read
      */
-    public static Map<String, String> access(Settings settings) {
+    public static Map<String, String> access(ServerConfig serverConfig) {
         Map<String, String> access = new LinkedHashMap<>();
-        access.put(RegistryAccess.CREDENTIALS, credentials(settings.get(ServerSetting.REGISTRY_CREDENTIALS_FILE)));
-        access.put(RegistryAccess.TLS_AUTHORITIES, settings.get(ServerSetting.REGISTRY_TLS_AUTHORITIES));
-        access.put(RegistryAccess.TLS_CERTIFICATE, settings.get(ServerSetting.REGISTRY_TLS_CERTIFICATE));
-        access.put(RegistryAccess.TLS_KEY, settings.get(ServerSetting.REGISTRY_TLS_KEY));
+        access.put(RegistryAccess.CREDENTIALS, credentials(serverConfig.get(ServerSetting.REGISTRY_CREDENTIALS_FILE)));
+        access.put(RegistryAccess.TLS_AUTHORITIES, serverConfig.get(ServerSetting.REGISTRY_TLS_AUTHORITIES));
+        access.put(RegistryAccess.TLS_CERTIFICATE, serverConfig.get(ServerSetting.REGISTRY_TLS_CERTIFICATE));
+        access.put(RegistryAccess.TLS_KEY, serverConfig.get(ServerSetting.REGISTRY_TLS_KEY));
         access.values().removeIf(String::isEmpty);
         return access;
     }

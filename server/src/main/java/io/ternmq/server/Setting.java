@@ -14,7 +14,7 @@ public record Setting<T>(String key, ValueType<T> type, String defaultText, Stri
 
     public Setting {
         if (type.parse(defaultText).isEmpty()) {
-            throw new IllegalArgumentException(complaint(key, defaultText, type));
+            throw new IllegalArgumentException(errorMessage(key, defaultText, type));
         }
     }
 
@@ -26,10 +26,10 @@ public record Setting<T>(String key, ValueType<T> type, String defaultText, Stri
      */
     T parse(String text, String source) {
         Optional<T> value = type.parse(text);
-        return value.orElseThrow(() -> new SettingException(complaint(key, text, type) + " in " + source));
+        return value.orElseThrow(() -> new SettingException(errorMessage(key, text, type) + " in " + source));
     }
 
-    private static String complaint(String key, String text, ValueType<?> type) {
+    private static String errorMessage(String key, String text, ValueType<?> type) {
         String hint = type.hint().isEmpty() ? "" : "; " + type.hint();
         return key + ": '" + text + "' (expected: " + type.expectation() + hint + ")";
     }

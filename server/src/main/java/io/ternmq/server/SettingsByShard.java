@@ -1,6 +1,6 @@
 package io.ternmq.server;
 
-import static io.ternmq.cluster.ShardPlace.PORTS_APART;
+import static io.ternmq.cluster.ShardSpec.PORTS_APART;
 
 import io.ternmq.http.shards.ShardAddress;
 import java.net.InetAddress;
@@ -20,23 +20,23 @@ final class SettingsByShard {
 
     /** Internal, set only in derived shard settings: the node's data directory, which contains all shards. */
     private static final Setting<String> NODE_DIR =
-            new Setting<>("node.dir", Text.path().orNothing(), "", "");
+            new Setting<>("node.dir", Text.path().orEmpty(), "", "");
 
     private SettingsByShard() {}
 
     /** @throws SettingException if the shards' ports would exceed the port range */
-    static void check(Settings settings, int count) {
-        int last = settings.get(ServerSetting.BROKER_PORT) + (count - 1) * PORTS_APART + 1;
+    static void check(ServerConfig serverConfig, int count) {
+        int last = serverConfig.get(ServerSetting.BROKER_PORT) + (count - 1) * PORTS_APART + 1;
         if (last > PORT_MAX) {
-            throw new SettingException(ServerSetting.BROKER_PORT.key() + ": " + settings.get(ServerSetting.BROKER_PORT)
+            throw new SettingException(ServerSetting.BROKER_PORT.key() + ": " + serverConfig.get(ServerSetting.BROKER_PORT)
                     + " (expected: a port low enough for " + count + " shards, which are " + PORTS_APART
                     + " ports apart)");
         }
     }
 
     /** @throws SettingException if the data directory contains more shards, whose messages would be inaccessible */
-    static void checkFolder(Settings settings, int count) {
-        Path next = DataFolder.ofShard(Path.of(settings.get(ServerSetting.DATA_DIR)), count);
+    static void checkDirectory(ServerConfig serverConfig, int count) {
+        Path next = DataDirectory.ofShard(Path.of(serverConfig.get(ServerSetting.DATA_DIR)), count);
         if (Files.exists(next)) {
             throw new SettingException(ServerSetting.CLUSTER_SHARDS.key() + ": " + count
                     + " (expected: more, since the data directory contains " + next + ")");
@@ -44,67 +44,67 @@ final class SettingsByShard {
     }
 
     /** Derives the settings of shard {@code number} from those of shard 0. */
-    static Settings of(Settings settings, int number) {
-        int above = number * PORTS_APART;
-        Path node = Path.of(settings.get(ServerSetting.DATA_DIR));
-        PortList http = settings.get(ServerSetting.HTTP_PORTS);
-        String keyFile = settings.get(ServerSetting.ACCESS_KEY_FILE);
-        return settings.with(NODE_DIR, node.toString())
-                .with(ServerSetting.DATA_DIR, DataFolder.ofShard(node, number).toString())
+    static ServerConfig of(ServerConfig serverConfig, int number) {
+        int portOffset = number * PORTS_APART;
+        Path node = Path.of(serverConfig.get(ServerSetting.DATA_DIR));
+        PortList http = serverConfig.get(ServerSetting.HTTP_PORTS);
+        String keyFile = serverConfig.get(ServerSetting.ACCESS_KEY_FILE);
+        return serverConfig.with(NODE_DIR, node.toString())
+                .with(ServerSetting.DATA_DIR, DataDirectory.ofShard(node, number).toString())
                 .with(ServerSetting.NAME_SERVER_PORT, 0)
-                .with(ServerSetting.BROKER_PORT, settings.get(ServerSetting.BROKER_PORT) + above)
-                .with(ServerSetting.GRPC_PORT, above(settings.get(ServerSetting.GRPC_PORT), above))
+                .with(ServerSetting.BROKER_PORT, serverConfig.get(ServerSetting.BROKER_PORT) + portOffset)
+                .with(ServerSetting.GRPC_PORT, shiftPort(serverConfig.get(ServerSetting.GRPC_PORT), portOffset))
                 .with(
                         ServerSetting.HTTP_PORTS,
                         new PortList(
                                 http.ports().stream()
-                                        .map(port -> above(port, above))
+                                        .map(port -> shiftPort(port, portOffset))
                                         .toList(),
-                                http.yields()))
+                                http.allowsFallback()))
                 .with(ServerSetting.MQTT_ENABLED, false) // MQTT clients know only one server
-                .with(ServerSetting.BROKER_NAME, brokerName(settings.get(ServerSetting.BROKER_NAME), number))
+                .with(ServerSetting.BROKER_NAME, brokerName(serverConfig.get(ServerSetting.BROKER_NAME), number))
                 .with(
                         ServerSetting.ACCESS_KEY_FILE,
-                        keyFile.isEmpty() ? DataFolder.secretKey(node).toString() : keyFile)
+                        keyFile.isEmpty() ? DataDirectory.secretKey(node).toString() : keyFile)
                 .with(ServerSetting.CREATE_TOPICS, false) // the metadata shard creates topics, and the other shards replicate them
-                .with(ServerSetting.CLUSTER_NODES, above(settings.get(ServerSetting.CLUSTER_NODES), above))
-                .with(ServerSetting.CLUSTER_JOIN, above(settings.get(ServerSetting.CLUSTER_JOIN), above));
+                .with(ServerSetting.CLUSTER_NODES, shiftPort(serverConfig.get(ServerSetting.CLUSTER_NODES), portOffset))
+                .with(ServerSetting.CLUSTER_JOIN, shiftPort(serverConfig.get(ServerSetting.CLUSTER_JOIN), portOffset));
     }
 
     /** Returns this node's HTTP address for each shard, given the settings of shard 0. */
-    static List<ShardAddress> addresses(Settings settings, int count) {
-        InetAddress listen = ListenAddress.of(settings.get(ServerSetting.HOST));
+    static List<ShardAddress> addresses(ServerConfig serverConfig, int count) {
+        InetAddress listen = ListenAddress.of(serverConfig.get(ServerSetting.HOST));
         String host = (listen.isAnyLocalAddress() ? InetAddress.getLoopbackAddress() : listen).getHostAddress();
-        int port = settings.get(ServerSetting.HTTP_PORTS).ports().get(0);
+        int port = serverConfig.get(ServerSetting.HTTP_PORTS).ports().get(0);
         return IntStream.range(0, count)
                 .mapToObj(number -> new ShardAddress(
-                        brokerName(settings.get(ServerSetting.BROKER_NAME), number),
+                        brokerName(serverConfig.get(ServerSetting.BROKER_NAME), number),
                         host,
-                        above(port, number * PORTS_APART)))
+                        shiftPort(port, number * PORTS_APART)))
                 .toList();
     }
 
-    static String brokerName(String ofFirst, int number) {
-        return number == 0 ? ofFirst : ofFirst + "-shard-" + number;
+    static String brokerName(String baseName, int number) {
+        return number == 0 ? baseName : baseName + "-shard-" + number;
     }
 
     /** Returns the node's data directory, which holds the files that all shards share. */
-    static Path nodeFolder(Settings settings) {
-        String node = settings.get(NODE_DIR);
-        return Path.of(node.isEmpty() ? settings.get(ServerSetting.DATA_DIR) : node);
+    static Path nodeDirectory(ServerConfig serverConfig) {
+        String node = serverConfig.get(NODE_DIR);
+        return Path.of(node.isEmpty() ? serverConfig.get(ServerSetting.DATA_DIR) : node);
     }
 
-    private static int above(int port, int above) {
-        return port == 0 ? 0 : port + above;
+    private static int shiftPort(int port, int portOffset) {
+        return port == 0 ? 0 : port + portOffset;
     }
 
-    private static String above(String addresses, int above) {
+    private static String shiftPort(String addresses, int portOffset) {
         return addresses.isEmpty()
                 ? ""
                 : Arrays.stream(addresses.split(",", -1))
                         .map(address -> {
                             int colon = address.lastIndexOf(':') + 1;
-                            return address.substring(0, colon) + (Integer.parseInt(address.substring(colon)) + above);
+                            return address.substring(0, colon) + (Integer.parseInt(address.substring(colon)) + portOffset);
                         })
                         .collect(Collectors.joining(","));
     }

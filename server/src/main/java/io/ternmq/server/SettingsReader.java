@@ -16,7 +16,7 @@ public final class SettingsReader {
     private static final Pattern URL = Pattern.compile("(?i)(jdbc:|[a-z][a-z0-9+]+://).*", Pattern.DOTALL);
 
     private final Map<String, Object> valueByKey = new HashMap<>();
-    private final Map<String, Settings.Written> writtenByKey = new HashMap<>();
+    private final Map<String, ServerConfig.RawValue> rawValueByKey = new HashMap<>();
 
     /**
      * Reads a UTF-8 properties file.
@@ -58,7 +58,7 @@ public final class SettingsReader {
             rejectUrl(text.trim(), source);
         }
         valueByKey.put(key, setting.parse(text.trim(), source));
-        writtenByKey.put(key, new Settings.Written(text.trim(), source));
+        rawValueByKey.put(key, new ServerConfig.RawValue(text.trim(), source));
         return this;
     }
 
@@ -78,7 +78,7 @@ public final class SettingsReader {
     }
 
     /** Returns the values read so far, with defaults for the rest. */
-    public Settings settings() {
-        return new Settings(valueByKey, writtenByKey);
+    public ServerConfig settings() {
+        return new ServerConfig(valueByKey, rawValueByKey);
     }
 }

@@ -17,34 +17,34 @@ final class ShardEvents implements ShardListener {
 
     private final CommittedReplies replies;
     private final Predicate<Throwable> isExpectedEnd;
-    private final OtherNodes otherNodes;
+    private final ClusterListener clusterListener;
 
     /** Receives the shard events that other nodes can help with. Implementations must not block. */
-    interface OtherNodes {
+    interface ClusterListener {
         /** The no-op listener of a standalone server. */
-        OtherNodes ALONE = new OtherNodes() {
+        ClusterListener NONE = new ClusterListener() {
             @Override
-            public void lead() {}
+            public void onLeaderChange() {}
 
             @Override
-            public void damaged(long position, long bytes) {}
+            public void onCorruption(long position, long bytes) {}
 
             @Override
-            public void full(boolean isFull) {}
+            public void onDiskFull(boolean isFull) {}
         };
 
         /** Another node is becoming leader. Called before the aborted requests get their responses. */
-        void lead();
+        void onLeaderChange();
 
         /** A range of the log is corrupt. */
-        void damaged(long position, long bytes);
+        void onCorruption(long position, long bytes);
 
         /** The disk became full and sends are rejected, or space is available again. */
-        void full(boolean isFull);
+        void onDiskFull(boolean isFull);
     }
 
     ShardEvents(CommittedReplies replies) {
-        this(replies, cause -> false, OtherNodes.ALONE);
+        this(replies, cause -> false, ClusterListener.NONE);
     }
 
     /**
@@ -52,21 +52,21 @@ final class ShardEvents implements ShardListener {
      *
      * @param isExpectedEnd tests whether the shard stopped because of a leader change
      */
-    ShardEvents(CommittedReplies replies, Predicate<Throwable> isExpectedEnd, OtherNodes otherNodes) {
+    ShardEvents(CommittedReplies replies, Predicate<Throwable> isExpectedEnd, ClusterListener clusterListener) {
         this.replies = replies;
         this.isExpectedEnd = isExpectedEnd;
-        this.otherNodes = otherNodes;
+        this.clusterListener = clusterListener;
     }
 
     @Override
-    public void batchAnswered() {
-        replies.handOver();
+    public void batchCompleted() {
+        replies.flush();
     }
 
     @Override
     public void shardStopped(Throwable cause) {
         if (isExpectedEnd.test(cause)) {
-            otherNodes.lead();
+            clusterListener.onLeaderChange();
             LOG.info("Stopped serving clients: {}", cause.getMessage());
         } else {
             LOG.error(
@@ -76,23 +76,23 @@ final class ShardEvents implements ShardListener {
     }
 
     @Override
-    public void failed(Throwable cause) {
+    public void onFailure(Throwable cause) {
         LOG.error("The log failed and accepts no more writes.", cause);
     }
 
     @Override
-    public void opening(long readBytes, long totalBytes) {
+    public void onRecoveryProgress(long readBytes, long totalBytes) {
         LOG.info("Opening the log: {} of {} MiB read", readBytes / MIB, totalBytes / MIB);
     }
 
     @Override
-    public void damaged(long position, long bytes, String reason) {
+    public void onCorruption(long position, long bytes, String reason) {
         LOG.error("Corrupt log data at position {}, {} bytes: {}", position, bytes, reason);
-        otherNodes.damaged(position, bytes);
+        clusterListener.onCorruption(position, bytes);
     }
 
     @Override
-    public void tornTailCut(long position, long bytes) {
+    public void onTornTailTruncated(long position, long bytes) {
         LOG.warn(
                 "Truncated {} unacknowledged bytes at position {} after an unclean shutdown",
                 bytes,
@@ -134,10 +134,10 @@ final class ShardEvents implements ShardListener {
     }
 
     @Override
-    public void timeUnseen(long unseenMs) {
+    public void clockJumped(long jumpMs) {
         LOG.warn(
                 "The clock jumped {} ahead since the server last read it: it was set forward, or the " + "server was down that long. Nothing is deleted because of this: retention of earlier " + "messages is extended by the same time. If the clock is wrong, correct it.",
-                Duration.ofMillis(unseenMs));
+                Duration.ofMillis(jumpMs));
     }
 
     @Override
@@ -148,29 +148,29 @@ final class ShardEvents implements ShardListener {
     }
 
     @Override
-    public void retentionHeld(long bytes) {
+    public void retentionPaused(long bytes) {
         LOG.warn(
                 "The log exceeds its retention limits: most of the {} excess bytes are pending scheduled " + "messages, so no space is freed until more of them are delivered",
                 bytes);
     }
 
     @Override
-    public void checkpointKept(long position, long bytes) {
+    public void onCheckpointCompleted(long position, long bytes) {
         LOG.debug("Checkpoint of {} bytes at position {}", bytes, position);
     }
 
     @Override
-    public void checkpointFailed(Throwable cause) {
+    public void onCheckpointFailed(Throwable cause) {
         LOG.warn("Failed to write a checkpoint, retrying later: {}", cause.toString());
     }
 
     @Override
-    public void segmentDeleted(String name) {
+    public void onSegmentDeleted(String name) {
         LOG.info("Deleted segment {}: retention", name);
     }
 
     @Override
-    public void segmentNotDeleted(String name, Throwable cause) {
+    public void onSegmentDeletionFailed(String name, Throwable cause) {
         LOG.warn(
                 "Failed to delete or truncate segment {}, retrying later: {}",
                 name,
@@ -178,8 +178,8 @@ final class ShardEvents implements ShardListener {
     }
 
     @Override
-    public void diskFull(boolean full) {
-        otherNodes.full(full);
+    public void onDiskFull(boolean full) {
+        clusterListener.onDiskFull(full);
         if (full) {
             LOG.error("The disk is full except for its reserve: sends are rejected until space is freed");
         } else {

@@ -2,22 +2,22 @@ package io.ternmq.server;
 
 import io.ternmq.broker.Shard;
 import io.ternmq.broker.access.Broker;
-import io.ternmq.broker.manage.CatalogCopy;
+import io.ternmq.broker.manage.MetadataReplicator;
 import io.ternmq.broker.manage.FailedLogins;
-import io.ternmq.broker.manage.FirstShard;
+import io.ternmq.broker.manage.MetadataShardView;
 import io.ternmq.broker.member.MemberMemory;
 import io.ternmq.broker.member.Membership;
 import io.ternmq.broker.request.CommittedReplies;
 import io.ternmq.grpc.GrpcServer;
 import io.ternmq.grpc.GrpcSettings;
 import io.ternmq.http.HttpServer;
-import io.ternmq.http.Services;
-import io.ternmq.http.api.FirstDefinitions;
+import io.ternmq.http.BackgroundServices;
+import io.ternmq.http.api.InitialDefinitions;
 import io.ternmq.http.shards.ClusterShards;
 import io.ternmq.log.RecoveryReport;
 import io.ternmq.log.storage.DiskDirectory;
 import io.ternmq.mqtt.MqttServer;
-import io.ternmq.registry.Registration;
+import io.ternmq.registry.RegistryRegistration;
 import io.ternmq.remoting.RemotingServer;
 import io.ternmq.remoting.RemotingSettings;
 import io.ternmq.tls.ServerTls;
@@ -46,27 +46,27 @@ import org.slf4j.LoggerFactory;
 public final class TernServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(TernServer.class);
 
-    private final Settings settings;
+    private final ServerConfig serverConfig;
     private final Broker broker;
     private final RemotingServer remoting;
-    private final Services services;
+    private final BackgroundServices backgroundServices;
     private final @Nullable GrpcServer grpc;
     private final @Nullable HttpServer http;
     private final @Nullable MqttServer mqtt;
-    private volatile @Nullable Registration registration;
+    private volatile @Nullable RegistryRegistration registryRegistration;
 
     private TernServer(
-            Settings settings,
+            ServerConfig serverConfig,
             Broker broker,
             RemotingServer remoting,
-            Services services,
+            BackgroundServices backgroundServices,
             @Nullable GrpcServer grpc,
             @Nullable HttpServer http,
             @Nullable MqttServer mqtt) {
-        this.settings = settings;
+        this.serverConfig = serverConfig;
         this.broker = broker;
         this.remoting = remoting;
-        this.services = services;
+        this.backgroundServices = backgroundServices;
         this.grpc = grpc;
         this.http = http;
         this.mqtt = mqtt;
@@ -75,31 +75,31 @@ public final class TernServer implements AutoCloseable {
     /**
      * Recovers the data directory, then opens the ports.
      *
-     * @param settings a broker port of 0 picks a free port, and a name server port of 0 shares it
+     * @param serverConfig a broker port of 0 picks a free port, and a name server port of 0 shares it
      * @throws IOException if the data directory is unusable or locked by another process
      * @throws SettingException if a setting names something missing or unusable
-     * @throws io.ternmq.log.LogRefusedException if the log cannot be opened without data loss
+     * @throws io.ternmq.log.LogOpenException if the log cannot be opened without data loss
      * @throws io.ternmq.broker.access.CannotListenException if a port is in use
      */
-    public static TernServer start(Settings settings) throws IOException {
-        return start(settings, SystemEpochClock.INSTANCE, SystemNanoClock.INSTANCE);
+    public static TernServer start(ServerConfig serverConfig) throws IOException {
+        return start(serverConfig, SystemEpochClock.INSTANCE, SystemNanoClock.INSTANCE);
     }
 
     /** Starts a server with the given clocks. */
-    static TernServer start(Settings settings, EpochClock clock, NanoClock elapsed) throws IOException {
-        RemotingSettings remotingSettings = EngineSettings.remoting(settings);
-        GrpcSettings grpcSettings = EngineSettings.grpc(settings);
-        Optional<ServiceRegistration> registry = ServiceRegistration.of(settings);
+    static TernServer start(ServerConfig serverConfig, EpochClock clock, NanoClock elapsed) throws IOException {
+        RemotingSettings remotingSettings = EngineSettings.remoting(serverConfig);
+        GrpcSettings grpcSettings = EngineSettings.grpc(serverConfig);
+        Optional<ServiceRegistration> registry = ServiceRegistration.of(serverConfig);
         var replies = new CommittedReplies();
         Shard shard = Shard.open(
-                EngineSettings.shard(settings),
-                DiskDirectory.open(DataFolder.shard(Path.of(settings.get(ServerSetting.DATA_DIR)))),
+                EngineSettings.shard(serverConfig),
+                DiskDirectory.open(DataDirectory.shard(Path.of(serverConfig.get(ServerSetting.DATA_DIR)))),
                 clock,
                 elapsed,
                 new ShardEvents(replies));
         TernServer server =
-                serve(settings, remotingSettings, grpcSettings, shard, replies, ClusterView.NONE, clock, elapsed);
-        server.registration = registry.map(found -> found.add(server)).orElse(null);
+                serve(serverConfig, remotingSettings, grpcSettings, shard, replies, ClusterView.NONE, clock, elapsed);
+        server.registryRegistration = registry.map(found -> found.add(server)).orElse(null);
         return server;
     }
 
@@ -110,11 +110,11 @@ public final class TernServer implements AutoCloseable {
      * @param replies the responses that the shard's listener releases
      * @param cluster the other nodes and shards
      */
-    static TernServer serve(Settings settings, Shard shard, CommittedReplies replies, ClusterView cluster) {
+    static TernServer serve(ServerConfig serverConfig, Shard shard, CommittedReplies replies, ClusterView cluster) {
         return serve(
-                settings,
-                EngineSettings.remoting(settings),
-                EngineSettings.grpc(settings),
+                serverConfig,
+                EngineSettings.remoting(serverConfig),
+                EngineSettings.grpc(serverConfig),
                 shard,
                 replies,
                 cluster,
@@ -123,7 +123,7 @@ public final class TernServer implements AutoCloseable {
     }
 
     private static TernServer serve(
-            Settings settings,
+            ServerConfig serverConfig,
             RemotingSettings remotingSettings,
             GrpcSettings grpcSettings,
             Shard shard,
@@ -131,139 +131,139 @@ public final class TernServer implements AutoCloseable {
             ClusterView cluster,
             EpochClock clock,
             NanoClock elapsed) {
-        boolean serves = false;
+        boolean started = false;
         try {
-            if (settings.get(ServerSetting.ACCEPT_DAMAGE)) {
-                shard.acceptDamage();
+            if (serverConfig.get(ServerSetting.ACCEPT_DAMAGE)) {
+                shard.acceptCorruption();
             }
             shard.start();
-            long lockMs = settings.get(ServerSetting.ORDER_LOCK_TIME);
+            long lockMs = serverConfig.get(ServerSetting.ORDER_LOCK_TIME);
             var broker = new Broker(shard, new Membership(elapsed, lockMs, MemberMemory.DEFAULT), replies, clock);
-            broker.leads(cluster.replicas());
-            broker.besides(cluster.otherShards());
-            broker.reads(cluster.copies());
-            broker.steers(cluster.operations());
-            FirstShard first = cluster.first();
+            broker.setReplicas(cluster.replicas());
+            broker.setPeerShards(cluster.otherShards());
+            broker.setLocalReplicas(cluster.copies());
+            broker.setClusterAdmin(cluster.operations());
+            MetadataShardView first = cluster.first();
             if (first != null) {
-                broker.authentication().usersOf(first::catalog);
+                broker.authentication().setUserCatalog(first::catalog);
             }
             broker.authentication()
                     .configure(
-                            settings.get(ServerSetting.ACCESS),
-                            Objects.requireNonNullElseGet(cluster.keys(), () -> EngineSettings.secretKeys(settings)),
+                            serverConfig.get(ServerSetting.ACCESS),
+                            Objects.requireNonNullElseGet(cluster.keys(), () -> EngineSettings.secretKeys(serverConfig)),
                             new Bcrypt());
-            TernServer server = open(settings, remotingSettings, grpcSettings, broker, cluster);
-            serves = true;
+            TernServer server = open(serverConfig, remotingSettings, grpcSettings, broker, cluster);
+            started = true;
             return server;
         } finally {
-            if (!serves) {
+            if (!started) {
                 shard.close(); // also releases the data directory, so that the start can be retried
             }
         }
     }
 
     private static TernServer open(
-            Settings settings,
+            ServerConfig serverConfig,
             RemotingSettings remotingSettings,
             GrpcSettings grpcSettings,
             Broker broker,
             ClusterView cluster) {
         try {
-            return openPorts(settings, remotingSettings, grpcSettings, broker, cluster);
-        } catch (RuntimeException cannotServe) {
+            return openPorts(serverConfig, remotingSettings, grpcSettings, broker, cluster);
+        } catch (RuntimeException startFailure) {
             broker.close();
-            throw cannotServe;
+            throw startFailure;
         }
     }
 
     private static TernServer openPorts(
-            Settings settings,
+            ServerConfig serverConfig,
             RemotingSettings remotingSettings,
             GrpcSettings grpcSettings,
             Broker broker,
             ClusterView cluster) {
         cluster.freePorts().run();
         RemotingServer remoting = RemotingServer.start(remotingSettings, broker);
-        Services services = Services.of(
+        BackgroundServices backgroundServices = BackgroundServices.of(
                 broker,
-                EngineSettings.sendTerms(settings, remoting.brokerPort()),
-                settings.get(ServerSetting.BROKER_NAME),
-                Path.of(settings.get(ServerSetting.DATA_DIR)));
+                EngineSettings.sendOptions(serverConfig, remoting.brokerPort()),
+                serverConfig.get(ServerSetting.BROKER_NAME),
+                Path.of(serverConfig.get(ServerSetting.DATA_DIR)));
         FutureTask<@Nullable HttpServer> http =
-                openHttp(settings, remotingSettings.tls(), broker, services, remoting.brokerPort(), cluster.shards());
+                openHttp(serverConfig, remotingSettings.tls(), broker, backgroundServices, remoting.brokerPort(), cluster.shards());
         GrpcServer grpc = null;
         MqttServer mqtt = null;
         try {
-            fill(settings, services, cluster);
-            grpc = settings.get(ServerSetting.GRPC_ENABLED) ? openGrpc(grpcSettings, broker) : null;
-            mqtt = settings.get(ServerSetting.MQTT_ENABLED)
+            initializeMetadata(serverConfig, backgroundServices, cluster);
+            grpc = serverConfig.get(ServerSetting.GRPC_ENABLED) ? openGrpc(grpcSettings, broker) : null;
+            mqtt = serverConfig.get(ServerSetting.MQTT_ENABLED)
                     ? MqttServer.start(
-                            EngineSettings.mqtt(settings, remotingSettings.tls(), remoting.brokerPort()), broker)
+                            EngineSettings.mqtt(serverConfig, remotingSettings.tls(), remoting.brokerPort()), broker)
                     : null;
-            HttpServer openedHttp = opened(http);
+            HttpServer openedHttp = awaitHttp(http);
             if (cluster.first() == null) {
-                services.start(broker);
+                backgroundServices.start(broker);
             }
-            services.management().every(FailedLogins.EVERY_MS, FailedLogins::note);
-            warnOfAccess(settings, broker);
-            return new TernServer(settings, broker, remoting, services, grpc, openedHttp, mqtt);
-        } catch (RuntimeException cannotServe) {
+            backgroundServices.management().schedulePeriodic(FailedLogins.EVERY_MS, FailedLogins::report);
+            logAccessWarnings(serverConfig, broker);
+            return new TernServer(serverConfig, broker, remoting, backgroundServices, grpc, openedHttp, mqtt);
+        } catch (RuntimeException startFailure) {
             if (mqtt == null) {
-                closeOpened(http);
+                closeHttp(http);
             } else {
                 mqtt.close();
             }
             if (grpc != null) {
                 grpc.close();
             }
-            services.close();
+            backgroundServices.close();
             remoting.close();
-            throw cannotServe;
+            throw startFailure;
         }
     }
 
     /** Creates a new server's initial metadata on the metadata shard; other shards replicate it from there. */
-    private static void fill(Settings settings, Services services, ClusterView cluster) {
-        FirstShard first = cluster.first();
+    private static void initializeMetadata(ServerConfig serverConfig, BackgroundServices backgroundServices, ClusterView cluster) {
+        MetadataShardView first = cluster.first();
         if (first != null) {
-            services.management().every(CatalogCopy.EVERY_MS, new CatalogCopy(first)::work);
+            backgroundServices.management().schedulePeriodic(MetadataReplicator.EVERY_MS, new MetadataReplicator(first)::work);
             return;
         }
         if (cluster.shards().all().get().size() > 1) {
-            boolean unused = services.management().askHere(desk -> {
-                desk.makeShardSecret();
+            boolean unused = backgroundServices.management().callBlocking(adminService -> {
+                adminService.createShardSecret();
                 return true;
             });
         }
-        FirstAdministrator.make(
-                settings.get(ServerSetting.ACCESS),
-                services.management(),
-                DataFolder.firstAdministrator(Path.of(settings.get(ServerSetting.DATA_DIR))));
-        readDefinitions(settings.get(ServerSetting.DEFINITIONS), services);
+        FirstAdministrator.createIfAbsent(
+                serverConfig.get(ServerSetting.ACCESS),
+                backgroundServices.management(),
+                DataDirectory.firstAdministrator(Path.of(serverConfig.get(ServerSetting.DATA_DIR))));
+        readDefinitions(serverConfig.get(ServerSetting.DEFINITIONS), backgroundServices);
     }
 
-    private static void warnOfAccess(Settings settings, Broker broker) {
+    private static void logAccessWarnings(ServerConfig serverConfig, Broker broker) {
         String keyProblem = broker.authentication().keyProblem();
         if (keyProblem != null) {
             LOG.error("No client that signs its requests can log in: {}", keyProblem);
         }
-        boolean isForOthers =
-                !ListenAddress.of(settings.get(ServerSetting.HOST)).isLoopbackAddress();
-        if (isForOthers && !broker.authentication().isRequired()) {
+        boolean isExposed =
+                !ListenAddress.of(serverConfig.get(ServerSetting.HOST)).isLoopbackAddress();
+        if (isExposed && !broker.authentication().isRequired()) {
             LOG.warn(
                     "Anyone who can reach a RocketMQ port of this server has full access, because it has no " + "users. To require authentication, run: tern user create admin --role admin --save " + "admin.credentials");
         }
     }
 
-    private static void readDefinitions(String file, Services services) {
+    private static void readDefinitions(String file, BackgroundServices backgroundServices) {
         try {
             if (!file.isEmpty()
-                    && FirstDefinitions.read(
-                            Path.of(file), services.management(), services.schedules(), services.alerts())) {
+                    && InitialDefinitions.importIfEmpty(
+                            Path.of(file), backgroundServices.management(), backgroundServices.schedules(), backgroundServices.alerts())) {
                 LOG.info("Imported the definitions from {}", file);
             }
-        } catch (IllegalArgumentException wrong) {
-            throw new SettingException(ServerSetting.DEFINITIONS.key() + ": " + wrong.getMessage());
+        } catch (IllegalArgumentException invalid) {
+            throw new SettingException(ServerSetting.DEFINITIONS.key() + ": " + invalid.getMessage());
         }
     }
 
@@ -271,24 +271,24 @@ public final class TernServer implements AutoCloseable {
      * Starts HTTP in parallel on a separate thread, because it loads as many classes as all other listeners together.
      */
     private static FutureTask<@Nullable HttpServer> openHttp(
-            Settings settings, ServerTls tls, Broker broker, Services services, int brokerPort, ClusterShards shards) {
-        FutureTask<@Nullable HttpServer> opening = new FutureTask<>(() -> settings.get(ServerSetting.HTTP_ENABLED)
+            ServerConfig serverConfig, ServerTls tls, Broker broker, BackgroundServices backgroundServices, int brokerPort, ClusterShards shards) {
+        FutureTask<@Nullable HttpServer> opening = new FutureTask<>(() -> serverConfig.get(ServerSetting.HTTP_ENABLED)
                 ? HttpServer.start(
                         EngineSettings.http(
-                                settings, tls, brokerPort, broker.clock().time(), shards),
+                                serverConfig, tls, brokerPort, broker.clock().time(), shards),
                         broker,
-                        services)
+                        backgroundServices)
                 : null);
         new Thread(opening, "tern-http-start").start();
         return opening;
     }
 
-    private static @Nullable HttpServer opened(FutureTask<@Nullable HttpServer> opening) {
+    private static @Nullable HttpServer awaitHttp(FutureTask<@Nullable HttpServer> opening) {
         try {
             return opening.get();
         } catch (ExecutionException e) {
-            if (e.getCause() instanceof RuntimeException cannotServe) {
-                throw cannotServe;
+            if (e.getCause() instanceof RuntimeException startFailure) {
+                throw startFailure;
             }
             throw new IllegalStateException("Failed to start the HTTP server", e.getCause());
         } catch (InterruptedException e) {
@@ -298,9 +298,9 @@ public final class TernServer implements AutoCloseable {
     }
 
     /** Cleans up after another listener failed to start; that failure is the one reported. */
-    private static void closeOpened(FutureTask<@Nullable HttpServer> opening) {
+    private static void closeHttp(FutureTask<@Nullable HttpServer> opening) {
         try {
-            HttpServer http = opened(opening);
+            HttpServer http = awaitHttp(opening);
             if (http != null) {
                 http.close();
             }
@@ -318,8 +318,8 @@ public final class TernServer implements AutoCloseable {
         }
     }
 
-    public Settings settings() {
-        return settings;
+    public ServerConfig settings() {
+        return serverConfig;
     }
 
     public int nameServerPort() {
@@ -357,13 +357,13 @@ public final class TernServer implements AutoCloseable {
         return addresses;
     }
 
-    public boolean asksForLogin() {
+    public boolean requiresLogin() {
         return broker.authentication().isRequired();
     }
 
     /** Returns whether requests are accepted, like {@code /health/ready}. False after a disk failure, for example. */
     public boolean isReady() {
-        return broker.figures().stoppedReason() == null;
+        return broker.stats().stoppedReason() == null;
     }
 
     public RecoveryReport recoveryReport() {
@@ -374,28 +374,28 @@ public final class TernServer implements AutoCloseable {
      * Closes client connections after a leader change. RocketMQ clients treat an error response as final, but retry on
      * the new leader when their connection is closed. Thread-safe.
      */
-    void hangUp() {
-        remoting.hangUp();
+    void closeClientConnections() {
+        remoting.disconnectClients();
         if (grpc != null) {
-            grpc.hangUp();
+            grpc.disconnectClients();
         }
     }
 
     /** Stops accepting clients, flushes accepted writes, and releases the ports and the data directory. */
     @Override
     public void close() {
-        Registration registered = registration;
+        RegistryRegistration registered = registryRegistration;
         if (registered != null) {
             registered.close();
         }
-        broker.stopHandingOut();
+        broker.stopDelivery();
         if (http != null) {
             http.close();
         }
         if (mqtt != null) {
             mqtt.close();
         }
-        services.close();
+        backgroundServices.close();
         remoting.close();
         if (grpc != null) {
             grpc.close();

@@ -12,17 +12,17 @@ record Text(Predicate<String> check, String expectation) implements ValueType<St
     /** A name as RocketMQ clients accept it in routes. */
     static Text name() {
         return new Text(
-                text -> isMadeOf(text, NAME_LENGTH_MAX, "-_"),
+                text -> consistsOf(text, NAME_LENGTH_MAX, "-_"),
                 "1.." + NAME_LENGTH_MAX + " letters, digits, '-' or '_'");
     }
 
     /** A host name or an IP address, without a port. */
     static Text host() {
-        return new Text(text -> isMadeOf(text, HOST_LENGTH_MAX, ".-:%_"), "a host name or an IP address");
+        return new Text(text -> consistsOf(text, HOST_LENGTH_MAX, ".-:%_"), "a host name or an IP address");
     }
 
     /** Returns a copy that also accepts the empty string. */
-    Text orNothing() {
+    Text orEmpty() {
         return new Text(text -> text.isEmpty() || check.test(text), expectation + ", or empty");
     }
 
@@ -39,7 +39,7 @@ record Text(Predicate<String> check, String expectation) implements ValueType<St
         return check.test(text) ? Optional.of(text) : Optional.empty();
     }
 
-    private static boolean isMadeOf(String text, int lengthMax, String others) {
+    private static boolean consistsOf(String text, int lengthMax, String others) {
         return !text.isEmpty()
                 && text.length() <= lengthMax
                 && text.chars().allMatch(c -> (c < 128 && Character.isLetterOrDigit(c)) || others.indexOf(c) >= 0);

@@ -28,22 +28,22 @@ public final class AccessBench {
 
     public AccessBench(Options options, PrintStream out) {
         this.out = out;
-        work = options.folder("work");
-        tern = new TernMq(options.folder("tern"), work);
+        work = options.directory("work");
+        tern = new TernMq(options.directory("tern"), work);
         runs = options.count("runs", 3);
         seconds = Double.toString(options.secondsAsMs("seconds", 10) / 1e3);
         warmUpSeconds = Double.toString(options.secondsAsMs("warmup", 20) / 1e3);
-        options.refuseUnknown();
+        options.rejectUnknown();
     }
 
     /** One server's measurements, by run. */
-    private static final class Figures {
+    private static final class Samples {
         private final double[] sends;
         private final double[] sendCpu;
         private final double[] reads;
         private final double[] readCpu;
 
-        Figures(int runs) {
+        Samples(int runs) {
             sends = new double[runs];
             sendCpu = new double[runs];
             reads = new double[runs];
@@ -53,8 +53,8 @@ public final class AccessBench {
 
     public int run() throws IOException, InterruptedException {
         Children.endWithThisProcess();
-        Figures open = new Figures(runs);
-        Figures users = new Figures(runs);
+        Samples open = new Samples(runs);
+        Samples users = new Samples(runs);
         for (int run = 0; run < runs; run++) {
             measure("off", open, run);
             measure("required", users, run);
@@ -69,9 +69,9 @@ public final class AccessBench {
         return 0;
     }
 
-    private void measure(String access, Figures figures, int run) throws IOException, InterruptedException {
+    private void measure(String access, Samples stats, int run) throws IOException, InterruptedException {
         try (Server server = tern.start(Flush.ASYNC, "access=" + access)) {
-            Path login = tern.dataFolder().resolve("admin.credentials");
+            Path login = tern.dataDirectory().resolve("admin.credentials");
             if (!Files.exists(login)) {
                 Files.writeString(login, "user=nobody\nsecret=ignored\n");
             }
@@ -81,10 +81,10 @@ public final class AccessBench {
                     login,
                     "--mode sync --threads 64 --warmup " + warmUpSeconds + " --seconds " + seconds);
             JsonLine reads = load(access, server, login, "--mode async --backlog 600000");
-            figures.sends[run] = number(sends, "msg_s");
-            figures.sendCpu[run] = number(sends, "server_us_msg");
-            figures.reads[run] = number(reads, "msg_s");
-            figures.readCpu[run] = number(reads, "server_us_msg");
+            stats.sends[run] = number(sends, "msg_s");
+            stats.sendCpu[run] = number(sends, "server_us_msg");
+            stats.reads[run] = number(reads, "msg_s");
+            stats.readCpu[run] = number(reads, "server_us_msg");
         }
     }
 

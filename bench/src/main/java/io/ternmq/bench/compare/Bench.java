@@ -81,8 +81,8 @@ final class Bench {
 
     static JsonLine size(Contender contender) throws IOException {
         long bytes = 0;
-        for (Path folder : contender.distribution()) {
-            bytes += Folders.bytes(folder);
+        for (Path directory : contender.distribution()) {
+            bytes += Directories.bytes(directory);
         }
         return new JsonLine().put("size_mb", (double) bytes / BYTES_PER_MB);
     }

@@ -39,8 +39,8 @@ public final class ClientsBench {
 
     public ClientsBench(Options options, PrintStream out) {
         this.out = out;
-        work = options.folder("work");
-        tern = options.folder("tern");
+        work = options.directory("work");
+        tern = options.directory("tern");
         runs = options.count("runs", 2);
         seconds = Double.toString(options.secondsAsMs("seconds", 15) / 1e3);
         warmUpSeconds = Double.toString(options.secondsAsMs("warmup", 15) / 1e3);
@@ -52,22 +52,22 @@ public final class ClientsBench {
             throw new IllegalArgumentException("--only: '" + only + "' (expected: " + BACKLOG + ")");
         }
         onlyBacklog = !only.isEmpty();
-        options.refuseUnknown();
+        options.rejectUnknown();
     }
 
     public int run() throws IOException, InterruptedException {
         Children.endWithThisProcess();
-        JsonLine figures = new JsonLine().put("tool", "clients");
+        JsonLine stats = new JsonLine().put("tool", "clients");
         if (!onlyBacklog) {
-            compare(figures);
+            compare(stats);
         }
-        readBacklogs(figures);
-        out.println(figures);
+        readBacklogs(stats);
+        out.println(stats);
         out.flush();
         return 0;
     }
 
-    private void compare(JsonLine figures) throws IOException, InterruptedException {
+    private void compare(JsonLine stats) throws IOException, InterruptedException {
         double[] officialRate = new double[runs];
         double[] ownRate = new double[runs];
         double[] cpuRatio = new double[runs];
@@ -90,7 +90,7 @@ public final class ClientsBench {
                 nullRate[run] = number(print("own sync, fixed answers", fixed(server)), "msg_s");
             }
         }
-        figures.put("rate_ratio", Median.of(ownRate) / Median.of(officialRate))
+        stats.put("rate_ratio", Median.of(ownRate) / Median.of(officialRate))
                 .put("cpu_ratio", Median.of(cpuRatio))
                 .put("waiting_share_of_cpu", Median.of(waitingShare))
                 .put("share_of_fixed_answers", Median.of(ownRate) / Median.of(nullRate))
@@ -98,7 +98,7 @@ public final class ClientsBench {
     }
 
     /** Each run uses a fresh client against a warmed-up server. */
-    private void readBacklogs(JsonLine figures) throws IOException, InterruptedException {
+    private void readBacklogs(JsonLine stats) throws IOException, InterruptedException {
         double[] rate = new double[runs];
         double[] clientCpu = new double[runs];
         double[] serverCpu = new double[runs];
@@ -111,7 +111,7 @@ public final class ClientsBench {
                 serverCpu[run] = number(line, "server_us_msg");
             }
         }
-        figures.put("backlog_msg_s", Median.of(rate))
+        stats.put("backlog_msg_s", Median.of(rate))
                 .put("backlog_client_us_msg", Median.of(clientCpu))
                 .put("backlog_server_us_msg", Median.of(serverCpu));
     }

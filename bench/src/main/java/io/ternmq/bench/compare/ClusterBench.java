@@ -31,10 +31,10 @@ public final class ClusterBench {
 
     public ClusterBench(Options options, PrintStream out) {
         this.out = out;
-        Path work = options.folder("work");
+        Path work = options.directory("work");
         tool = new Tool(work);
-        tern = new TernMqCluster(options.folder("tern"), work);
-        rocketMq = new RocketMqCluster(options.folder("rocketmq"), work);
+        tern = new TernMqCluster(options.directory("tern"), work);
+        rocketMq = new RocketMqCluster(options.directory("rocketmq"), work);
         load = List.of(
                 "--threads", options.text("threads", "64"),
                 "--size", options.text("size", "1024"),
@@ -42,15 +42,15 @@ public final class ClusterBench {
                 "--seconds", options.text("seconds", "20"));
         runs = options.count("runs", 3);
         flush = Flush.valueOf(options.text("flush", "sync").toUpperCase(Locale.ROOT));
-        options.refuseUnknown();
+        options.rejectUnknown();
     }
 
-    private record Figures(double sent, double sentCpu, double nodeMib, double failoverSeconds) {}
+    private record RunStats(double sent, double sentCpu, double nodeMib, double failoverSeconds) {}
 
     public int run() throws IOException, InterruptedException {
         Children.endWithThisProcess();
-        Figures[] ofRocketMq = new Figures[runs];
-        Figures[] ofTern = new Figures[runs];
+        RunStats[] ofRocketMq = new RunStats[runs];
+        RunStats[] ofTern = new RunStats[runs];
         for (int run = 0; run < runs; run++) {
             ofRocketMq[run] = measure(rocketMq, flush);
             ofTern[run] = measure(tern, Flush.SYNC);
@@ -58,15 +58,15 @@ public final class ClusterBench {
         out.println(new JsonLine()
                 .put("tool", "cluster")
                 .put("runs", runs)
-                .put("sends_ratio", ratio(ofTern, ofRocketMq, Figures::sent))
-                .put("sends_cpu_ratio", ratio(ofTern, ofRocketMq, Figures::sentCpu))
-                .put("node_mib", median(ofTern, Figures::nodeMib))
-                .put("failover_ratio", ratio(ofTern, ofRocketMq, Figures::failoverSeconds)));
+                .put("sends_ratio", ratio(ofTern, ofRocketMq, RunStats::sent))
+                .put("sends_cpu_ratio", ratio(ofTern, ofRocketMq, RunStats::sentCpu))
+                .put("node_mib", median(ofTern, RunStats::nodeMib))
+                .put("failover_ratio", ratio(ofTern, ofRocketMq, RunStats::failoverSeconds)));
         out.flush();
         return 0;
     }
 
-    private Figures measure(ClusterContender contender, Flush how) throws IOException, InterruptedException {
+    private RunStats measure(ClusterContender contender, Flush how) throws IOException, InterruptedException {
         try (ServerProcesses servers = contender.start(how)) {
             List<String> arguments = new ArrayList<>(load);
             arguments.addAll(List.of("--connect", contender.address(), "--pids", Bench.pids(servers.processes())));
@@ -76,7 +76,7 @@ public final class ClusterBench {
             out.println(contender.name() + " "
                     + new JsonLine().putAll(sent).put("node_mib", nodeMib).put("failover_s", failoverSeconds));
             out.flush();
-            return new Figures(number(sent, "msg_s"), number(sent, "server_us_msg"), nodeMib, failoverSeconds);
+            return new RunStats(number(sent, "msg_s"), number(sent, "server_us_msg"), nodeMib, failoverSeconds);
         }
     }
 
@@ -93,11 +93,11 @@ public final class ClusterBench {
         return line.number(key).orElse(Double.NaN);
     }
 
-    private static double median(Figures[] figures, ToDoubleFunction<Figures> figure) {
-        return Median.of(Arrays.stream(figures).mapToDouble(figure).toArray());
+    private static double median(RunStats[] stats, ToDoubleFunction<RunStats> figure) {
+        return Median.of(Arrays.stream(stats).mapToDouble(figure).toArray());
     }
 
-    private static double ratio(Figures[] ofTern, Figures[] ofRocketMq, ToDoubleFunction<Figures> figure) {
+    private static double ratio(RunStats[] ofTern, RunStats[] ofRocketMq, ToDoubleFunction<RunStats> figure) {
         return median(ofTern, figure) / median(ofRocketMq, figure);
     }
 }

@@ -18,33 +18,33 @@ final class ComparisonTable {
     /** Returns one row for each metric that has a result. */
     List<String> lines() {
         List<String> lines = new ArrayList<>(List.of(HEAD, RULE));
-        for (Figure figure : Figure.values()) {
-            double ternMq = of(figure, "TernMQ");
-            double rocketMq = of(figure, "RocketMQ");
+        for (TableMetric tableMetric : TableMetric.values()) {
+            double ternMq = of(tableMetric, "TernMQ");
+            double rocketMq = of(tableMetric, "RocketMQ");
             if (!Double.isNaN(ternMq) || !Double.isNaN(rocketMq)) {
-                lines.add(row(figure, ternMq, rocketMq));
+                lines.add(row(tableMetric, ternMq, rocketMq));
             }
         }
         return lines;
     }
 
-    private String row(Figure figure, double ternMq, double rocketMq) {
-        double ceiling = results.median(figure.workload().ceiling(), "null", figure.key());
+    private String row(TableMetric tableMetric, double ternMq, double rocketMq) {
+        double ceiling = results.median(tableMetric.workload().ceiling(), "null", tableMetric.key());
         return "| "
                 + String.join(
                         " | ",
-                        figure.title(),
+                        tableMetric.title(),
                         text(ternMq),
                         text(rocketMq),
                         ratio(ternMq / rocketMq),
-                        figure.target().toString(),
+                        tableMetric.target().toString(),
                         text(ceiling),
-                        met(figure.target(), ternMq, rocketMq, ceiling))
+                        met(tableMetric.target(), ternMq, rocketMq, ceiling))
                 + " |";
     }
 
-    private double of(Figure figure, String contender) {
-        return results.median(figure.workload(), contender, figure.key());
+    private double of(TableMetric tableMetric, String contender) {
+        return results.median(tableMetric.workload(), contender, tableMetric.key());
     }
 
     private static String met(Target target, double ternMq, double rocketMq, double ceiling) {

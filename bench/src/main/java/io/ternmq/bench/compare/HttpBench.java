@@ -27,8 +27,8 @@ public final class HttpBench {
 
     public HttpBench(Options options, PrintStream out) {
         this.out = out;
-        this.work = options.folder("work");
-        this.tern = options.folder("tern");
+        this.work = options.directory("work");
+        this.tern = options.directory("tern");
         this.runs = options.count("runs", 3);
         this.load = List.of(
                 "--connections",
@@ -37,7 +37,7 @@ public final class HttpBench {
                 Double.toString(options.secondsAsMs("warmup", 15) / 1e3),
                 "--seconds",
                 Double.toString(options.secondsAsMs("seconds", 10) / 1e3));
-        options.refuseUnknown();
+        options.rejectUnknown();
     }
 
     public int run() throws IOException, InterruptedException {

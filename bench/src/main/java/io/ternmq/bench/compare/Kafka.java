@@ -16,10 +16,10 @@ import java.util.stream.Stream;
 /**
  * Apache Kafka as one combined broker and controller, started as by its own scripts, and its performance tools.
  *
- * @param libraryFolder its jars
- * @param workFolder for its log, configuration and output
+ * @param libraryDirectory its jars
+ * @param workDirectory for its log, configuration and output
  */
-record Kafka(Path libraryFolder, Path workFolder) implements Contender {
+record Kafka(Path libraryDirectory, Path workDirectory) implements Contender {
     static final String ADDRESS = "127.0.0.1:" + Ports.KAFKA;
 
     @Override
@@ -32,12 +32,12 @@ record Kafka(Path libraryFolder, Path workFolder) implements Contender {
         if (flush != Flush.ASYNC) {
             throw new IllegalArgumentException("flush: " + flush + " (expected: ASYNC, as Kafka does not fsync before acknowledging)");
         }
-        Path configuration = Folders.emptied(workFolder.resolve("kafka-conf"));
+        Path configuration = Directories.recreate(workDirectory.resolve("kafka-conf"));
         Path properties = Files.write(
                 configuration.resolve("server.properties"),
-                properties(Folders.emptied(workFolder.resolve("kafka-data"))));
+                properties(Directories.recreate(workDirectory.resolve("kafka-data"))));
         run("kafka.tools.StorageTool", List.of("format", "-t", newId(), "-c", properties.toString()));
-        ServerProcesses server = new ServerProcesses(workFolder.resolve("logs"));
+        ServerProcesses server = new ServerProcesses(workDirectory.resolve("logs"));
         server.start("kafka", command("1g", "kafka.Kafka", List.of(properties.toString())), Map.of(), Ports.KAFKA);
         return server;
     }
@@ -82,7 +82,7 @@ record Kafka(Path libraryFolder, Path workFolder) implements Contender {
                 "-Xmx" + heap,
                 "-XX:+UseG1GC",
                 "-cp",
-                libraryFolder + "/*",
+                libraryDirectory + "/*",
                 mainClass));
         command.addAll(arguments);
         return command;
@@ -99,6 +99,6 @@ record Kafka(Path libraryFolder, Path workFolder) implements Contender {
 
     @Override
     public List<Path> distribution() {
-        return List.of(libraryFolder);
+        return List.of(libraryDirectory);
     }
 }

@@ -36,14 +36,14 @@ public final class KafkaBench {
 
     public KafkaBench(Options options, PrintStream out) {
         this.out = out;
-        work = options.folder("work");
-        tern = options.folder("tern");
-        kafka = new Kafka(options.folder("kafka"), work);
+        work = options.directory("work");
+        tern = options.directory("tern");
+        kafka = new Kafka(options.directory("kafka"), work);
         messages = options.count("messages", 2_000_000);
         size = options.count("size", 100);
         runs = options.count("runs", 3);
         inFlight = Integer.toString(options.count("inflight", 8_192));
-        options.refuseUnknown();
+        options.rejectUnknown();
     }
 
     private record Rates(double sent, double sentCpu, double read, double readCpu) {}
@@ -147,8 +147,8 @@ public final class KafkaBench {
         return line.number(key).orElse(Double.NaN);
     }
 
-    private static double ratio(Rates[] ofTern, Rates[] ofKafka, ToDoubleFunction<Rates> figure) {
-        return Median.of(Arrays.stream(ofTern).mapToDouble(figure).toArray())
-                / Median.of(Arrays.stream(ofKafka).mapToDouble(figure).toArray());
+    private static double ratio(Rates[] ofTern, Rates[] ofKafka, ToDoubleFunction<Rates> metric) {
+        return Median.of(Arrays.stream(ofTern).mapToDouble(metric).toArray())
+                / Median.of(Arrays.stream(ofKafka).mapToDouble(metric).toArray());
     }
 }

@@ -27,11 +27,11 @@ public final class ManyQueuesBench {
 
     public ManyQueuesBench(Options options, PrintStream out) {
         this.out = out;
-        ternMq = new TernMq(options.folder("tern"), options.folder("work"));
-        tool = new Tool(options.folder("work"));
+        ternMq = new TernMq(options.directory("tern"), options.directory("work"));
+        tool = new Tool(options.directory("work"));
         topics = options.count("topics", 25_000);
         seconds = Double.toString(options.secondsAsMs("seconds", 20) / 1e3);
-        options.refuseUnknown();
+        options.rejectUnknown();
     }
 
     public int run() throws IOException, InterruptedException {

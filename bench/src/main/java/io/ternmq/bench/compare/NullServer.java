@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 
 /** The null responder, which stores nothing in any flush mode. */
-record NullServer(Tool tool, Path workFolder) implements Contender {
+record NullServer(Tool tool, Path workDirectory) implements Contender {
     @Override
     public String name() {
         return "null";
@@ -14,7 +14,7 @@ record NullServer(Tool tool, Path workFolder) implements Contender {
 
     @Override
     public Server start(Flush flush) throws IOException, InterruptedException {
-        ServerProcesses server = new ServerProcesses(workFolder.resolve("logs"));
+        ServerProcesses server = new ServerProcesses(workDirectory.resolve("logs"));
         server.start(
                 "null-responder",
                 tool.command("null-responder", List.of("--port", Integer.toString(Ports.NAME_SERVER))),

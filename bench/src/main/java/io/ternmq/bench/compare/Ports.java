@@ -17,7 +17,7 @@ final class Ports {
 
     private Ports() {}
 
-    static boolean answers(int port) {
+    static boolean isListening(int port) {
         try (Socket socket = new Socket()) {
             socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), CONNECT_TIMEOUT_MS);
             return true;

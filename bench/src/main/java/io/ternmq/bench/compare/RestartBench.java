@@ -29,19 +29,19 @@ public final class RestartBench {
 
     public RestartBench(Options options, PrintStream out) {
         this.out = out;
-        Path work = options.folder("work");
-        ternMq = new TernMq(options.folder("tern"), work);
+        Path work = options.directory("work");
+        ternMq = new TernMq(options.directory("tern"), work);
         tool = new Tool(work);
         logBytes = options.count("gb", 10) * BYTES_PER_GB;
         rounds = options.count("rounds", 3);
         bodyBytes = options.text("size", "1024");
-        options.refuseUnknown();
+        options.rejectUnknown();
     }
 
     public int run() throws IOException, InterruptedException {
         Children.endWithThisProcess();
         Server server = ternMq.start(Flush.ASYNC);
-        while (Folders.bytes(ternMq.dataFolder()) < logBytes) {
+        while (Directories.bytes(ternMq.dataDirectory()) < logBytes) {
             tool.run("load", load(FILL_SECONDS));
         }
         for (int round = 1; round <= rounds; round++) {
@@ -53,7 +53,7 @@ public final class RestartBench {
                 out.println(new JsonLine()
                         .put("tool", "restart")
                         .put("round", round)
-                        .put("log_gb", (double) Folders.bytes(ternMq.dataFolder()) / BYTES_PER_GB)
+                        .put("log_gb", (double) Directories.bytes(ternMq.dataDirectory()) / BYTES_PER_GB)
                         .put("ready_ms", firstSendMs - server.startMs())
                         .put("rss_mib", server.processes().residentMib()));
                 out.flush();

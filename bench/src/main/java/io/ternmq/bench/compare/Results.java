@@ -17,9 +17,9 @@ final class Results {
     /** One run of a workload against a contender. */
     private record Result(Workload workload, String contender, JsonLine line) {}
 
-    /** @param folder the directory for {@code results.jsonl} */
-    Results(Path folder) throws IOException {
-        file = Files.createDirectories(folder).resolve("results.jsonl");
+    /** @param directory the directory for {@code results.jsonl} */
+    Results(Path directory) throws IOException {
+        file = Files.createDirectories(directory).resolve("results.jsonl");
     }
 
     void add(Workload workload, String contender, JsonLine line) throws IOException {

@@ -11,11 +11,11 @@ import java.util.Map;
 /**
  * Apache RocketMQ's name server and broker, started as by its own scripts but with smaller heaps.
  *
- * @param libraryFolder its jars
- * @param workFolder for store, configuration and logs
+ * @param libraryDirectory its jars
+ * @param workDirectory for store, configuration and logs
  * @param proxy how the gRPC proxy runs
  */
-record RocketMq(Path libraryFolder, Path workFolder, Proxy proxy) implements Contender {
+record RocketMq(Path libraryDirectory, Path workDirectory, Proxy proxy) implements Contender {
     /** RocketMQ's proxy modes. */
     enum Proxy {
         NONE,
@@ -40,13 +40,13 @@ record RocketMq(Path libraryFolder, Path workFolder, Proxy proxy) implements Con
 
     @Override
     public Server start(Flush flush) throws IOException, InterruptedException {
-        Path store = Folders.emptied(workFolder.resolve("rocketmq-store"));
-        Path configuration = Folders.emptied(workFolder.resolve("rocketmq-conf"));
+        Path store = Directories.recreate(workDirectory.resolve("rocketmq-store"));
+        Path configuration = Directories.recreate(workDirectory.resolve("rocketmq-conf"));
         Path nameServerFile = Files.write(
                 configuration.resolve("namesrv.conf"),
                 List.of("listenPort=" + Ports.NAME_SERVER, "bindAddress=127.0.0.1"));
         Path brokerFile = Files.write(configuration.resolve("broker.conf"), brokerConfiguration(store, flush));
-        ServerProcesses server = new ServerProcesses(workFolder.resolve("logs"));
+        ServerProcesses server = new ServerProcesses(workDirectory.resolve("logs"));
         Map<String, String> environment = Map.of("ROCKETMQ_HOME", configuration.toString());
         server.start(
                 "rocketmq-namesrv",
@@ -110,16 +110,16 @@ record RocketMq(Path libraryFolder, Path workFolder, Proxy proxy) implements Con
                 "-Xmx" + heap,
                 "-XX:+UseG1GC",
                 "-XX:MaxDirectMemorySize=1g"));
-        command.add("-Drocketmq.home.dir=" + workFolder.resolve("rocketmq-conf"));
-        command.add("-Drocketmq.log.dir=" + workFolder.resolve("logs"));
-        command.add("-Duser.home=" + workFolder.resolve("home"));
-        command.addAll(List.of("-cp", libraryFolder + "/*", mainClass));
+        command.add("-Drocketmq.home.dir=" + workDirectory.resolve("rocketmq-conf"));
+        command.add("-Drocketmq.log.dir=" + workDirectory.resolve("logs"));
+        command.add("-Duser.home=" + workDirectory.resolve("home"));
+        command.addAll(List.of("-cp", libraryDirectory + "/*", mainClass));
         command.addAll(List.of(arguments));
         return command;
     }
 
     @Override
     public List<Path> distribution() {
-        return List.of(libraryFolder);
+        return List.of(libraryDirectory);
     }
 }

@@ -11,10 +11,10 @@ import java.util.Map;
  * Apache RocketMQ in controller mode: one name server with an embedded controller, and a replica group of three
  * brokers. A message is acknowledged once two have it. Heap sizes match the single-server comparison.
  *
- * @param libraryFolder its jars
- * @param workFolder for stores, configuration and logs
+ * @param libraryDirectory its jars
+ * @param workDirectory for stores, configuration and logs
  */
-record RocketMqCluster(Path libraryFolder, Path workFolder) implements ClusterContender {
+record RocketMqCluster(Path libraryDirectory, Path workDirectory) implements ClusterContender {
     private static final int CONTROLLER = 9_877;
     private static final int BROKERS = 3;
 
@@ -35,11 +35,11 @@ record RocketMqCluster(Path libraryFolder, Path workFolder) implements ClusterCo
 
     @Override
     public ServerProcesses start(Flush flush) throws IOException, InterruptedException {
-        Path store = Folders.emptied(workFolder.resolve("rocketmq-cluster-store"));
-        Path configuration = Folders.emptied(workFolder.resolve("rocketmq-conf"));
+        Path store = Directories.recreate(workDirectory.resolve("rocketmq-cluster-store"));
+        Path configuration = Directories.recreate(workDirectory.resolve("rocketmq-conf"));
         Path nameServerFile =
                 Files.write(configuration.resolve("namesrv.conf"), nameServer(store.resolve("controller")));
-        ServerProcesses servers = new ServerProcesses(workFolder.resolve("logs"));
+        ServerProcesses servers = new ServerProcesses(workDirectory.resolve("logs"));
         Map<String, String> environment = Map.of("ROCKETMQ_HOME", configuration.toString());
         servers.start(
                 "rocketmq-namesrv",
@@ -105,15 +105,15 @@ record RocketMqCluster(Path libraryFolder, Path workFolder) implements ClusterCo
         // the controller's serialization uses reflection on both packages
         command.add("--add-opens=java.base/java.lang=ALL-UNNAMED");
         command.add("--add-opens=java.base/java.util=ALL-UNNAMED");
-        command.add("-Drocketmq.home.dir=" + workFolder.resolve("rocketmq-conf"));
-        command.add("-Drocketmq.log.dir=" + workFolder.resolve("logs").resolve(home));
-        command.add("-Duser.home=" + workFolder.resolve("home").resolve(home));
-        command.addAll(List.of("-cp", libraryFolder + "/*", mainClass, "-c", file.toString()));
+        command.add("-Drocketmq.home.dir=" + workDirectory.resolve("rocketmq-conf"));
+        command.add("-Drocketmq.log.dir=" + workDirectory.resolve("logs").resolve(home));
+        command.add("-Duser.home=" + workDirectory.resolve("home").resolve(home));
+        command.addAll(List.of("-cp", libraryDirectory + "/*", mainClass, "-c", file.toString()));
         return command;
     }
 
     @Override
     public List<Path> distribution() {
-        return List.of(libraryFolder);
+        return List.of(libraryDirectory);
     }
 }

@@ -14,21 +14,21 @@ import java.util.concurrent.TimeUnit;
 final class ServerProcesses implements Server {
     private static final long START_TIMEOUT_MS = 240_000;
     private static final long STOP_TIMEOUT_S = 15;
-    private static final long LOOK_MS = 5;
+    private static final long POLL_MS = 5;
 
     private final List<Process> processes = new ArrayList<>();
     private final Map<Integer, Process> byPort = new HashMap<>();
-    private final Path logFolder;
+    private final Path logDirectory;
     private final long startMs = System.currentTimeMillis();
 
-    ServerProcesses(Path logFolder) throws IOException {
-        this.logFolder = Files.createDirectories(logFolder);
+    ServerProcesses(Path logDirectory) throws IOException {
+        this.logDirectory = Files.createDirectories(logDirectory);
     }
 
     /** Starts one process and waits until it listens. */
     void start(String name, List<String> command, Map<String, String> environment, int port)
             throws IOException, InterruptedException {
-        Path log = logFolder.resolve(name + ".out");
+        Path log = logDirectory.resolve(name + ".out");
         ProcessBuilder builder = new ProcessBuilder(OwnSession.of(command))
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile());
@@ -37,12 +37,12 @@ final class ServerProcesses implements Server {
         processes.add(process);
         byPort.put(port, process);
         long deadlineMs = System.currentTimeMillis() + START_TIMEOUT_MS;
-        while (!Ports.answers(port)) {
+        while (!Ports.isListening(port)) {
             if (!process.isAlive() || System.currentTimeMillis() > deadlineMs) {
                 close();
                 throw new IOException(name + " does not listen on port " + port + "; see " + log);
             }
-            TimeUnit.MILLISECONDS.sleep(LOOK_MS);
+            TimeUnit.MILLISECONDS.sleep(POLL_MS);
         }
     }
 

@@ -10,10 +10,10 @@ import java.util.Map;
 /**
  * The TernMQ server from its distribution, with default settings except for the flush mode.
  *
- * @param distributionFolder holds {@code bin/tern}
- * @param workFolder for data and logs
+ * @param distributionDirectory holds {@code bin/tern}
+ * @param workDirectory for data and logs
  */
-record TernMq(Path distributionFolder, Path workFolder) implements Contender {
+record TernMq(Path distributionDirectory, Path workDirectory) implements Contender {
     @Override
     public String name() {
         return "TernMQ";
@@ -26,18 +26,18 @@ record TernMq(Path distributionFolder, Path workFolder) implements Contender {
 
     /** Starts with additional {@code KEY=VALUE} settings. */
     Server start(Flush flush, String... settings) throws IOException, InterruptedException {
-        Folders.emptied(dataFolder());
+        Directories.recreate(dataDirectory());
         return restart(flush, settings);
     }
 
     /** Starts with the existing data. */
     Server restart(Flush flush, String... settings) throws IOException, InterruptedException {
-        ServerProcesses server = new ServerProcesses(workFolder.resolve("logs"));
+        ServerProcesses server = new ServerProcesses(workDirectory.resolve("logs"));
         List<String> command = new ArrayList<>(List.of(
-                distributionFolder.resolve("bin/tern").toString(),
+                distributionDirectory.resolve("bin/tern").toString(),
                 "server",
                 "--data",
-                dataFolder().toString(),
+                dataDirectory().toString(),
                 "--set",
                 "flush.mode=" + flush.name().toLowerCase(Locale.ROOT)));
         for (String setting : settings) {
@@ -47,12 +47,12 @@ record TernMq(Path distributionFolder, Path workFolder) implements Contender {
         return server;
     }
 
-    Path dataFolder() {
-        return workFolder.resolve("ternmq-data");
+    Path dataDirectory() {
+        return workDirectory.resolve("ternmq-data");
     }
 
     @Override
     public List<Path> distribution() {
-        return List.of(distributionFolder.resolve("bin"), distributionFolder.resolve("lib"));
+        return List.of(distributionDirectory.resolve("bin"), distributionDirectory.resolve("lib"));
     }
 }

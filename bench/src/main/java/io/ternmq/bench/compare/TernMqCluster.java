@@ -9,10 +9,10 @@ import java.util.Map;
 /**
  * A three-node TernMQ cluster with default settings.
  *
- * @param distributionFolder holds {@code bin/tern}
- * @param workFolder for data and logs
+ * @param distributionDirectory holds {@code bin/tern}
+ * @param workDirectory for data and logs
  */
-record TernMqCluster(Path distributionFolder, Path workFolder) implements ClusterContender {
+record TernMqCluster(Path distributionDirectory, Path workDirectory) implements ClusterContender {
     private static final List<Integer> NODES = List.of(Ports.BROKER, Ports.BROKER + 1_000, Ports.BROKER + 2_000);
 
     @Override
@@ -34,11 +34,11 @@ record TernMqCluster(Path distributionFolder, Path workFolder) implements Cluste
         if (flush != Flush.SYNC) {
             throw new IllegalArgumentException("flush: " + flush + " (expected: SYNC, which a cluster always does)");
         }
-        Path data = Folders.emptied(workFolder.resolve("ternmq-cluster-data"));
-        ServerProcesses servers = new ServerProcesses(workFolder.resolve("logs"));
+        Path data = Directories.recreate(workDirectory.resolve("ternmq-cluster-data"));
+        ServerProcesses servers = new ServerProcesses(workDirectory.resolve("logs"));
         for (int port : NODES) {
             List<String> command = new ArrayList<>(
-                    List.of(distributionFolder.resolve("bin/tern").toString(), "server"));
+                    List.of(distributionDirectory.resolve("bin/tern").toString(), "server"));
             command.addAll(List.of("--data", data.resolve("n" + port).toString(), "--port", Integer.toString(port)));
             command.addAll(List.of("--cluster", String.join(",", addresses())));
             servers.start("ternmq-" + port, command, Map.of(), port);
@@ -53,6 +53,6 @@ record TernMqCluster(Path distributionFolder, Path workFolder) implements Cluste
 
     @Override
     public List<Path> distribution() {
-        return List.of(distributionFolder.resolve("bin"), distributionFolder.resolve("lib"));
+        return List.of(distributionDirectory.resolve("bin"), distributionDirectory.resolve("lib"));
     }
 }

@@ -29,12 +29,12 @@ public final class TimersBench {
 
     public TimersBench(Options options, PrintStream out) {
         this.out = out;
-        ternMq = new TernMq(options.folder("tern"), options.folder("work"));
-        tool = new Tool(options.folder("work"));
+        ternMq = new TernMq(options.directory("tern"), options.directory("work"));
+        tool = new Tool(options.directory("work"));
         pending = Integer.toString(options.count("pending", 1_000_000));
         due = Integer.toString(options.count("due", 200_000));
         rate = Integer.toString(options.count("rate", 10_000));
-        options.refuseUnknown();
+        options.rejectUnknown();
     }
 
     /**

@@ -17,26 +17,26 @@ import org.jspecify.annotations.Nullable;
 /**
  * Starts this module's tools in separate processes, so that each run has a fresh client.
  *
- * @param workFolder for the client's files and error output
+ * @param workDirectory for the client's files and error output
  * @param classPath the tools' class path
  */
-record Tool(Path workFolder, String classPath) {
+record Tool(Path workDirectory, String classPath) {
 
-    Tool(Path workFolder) {
-        this(workFolder, System.getProperty("java.class.path"));
+    Tool(Path workDirectory) {
+        this(workDirectory, System.getProperty("java.class.path"));
     }
 
     /**
      * Returns a copy in which the libraries with the given name prefix are replaced by those in a directory. TernMQ's
      * client needs a different Netty than RocketMQ's, and finds no native transport if both are present.
      */
-    Tool with(Path folder, String prefix) throws IOException {
-        try (Stream<Path> libraries = Files.list(folder)) {
+    Tool with(Path directory, String prefix) throws IOException {
+        try (Stream<Path> libraries = Files.list(directory)) {
             Stream<String> others = Arrays.stream(classPath.split(File.pathSeparator))
                     .filter(library -> !isNamed(Path.of(library), prefix));
             Stream<String> wanted =
                     libraries.filter(library -> isNamed(library, prefix)).map(Path::toString);
-            return new Tool(workFolder, Stream.concat(wanted, others).collect(Collectors.joining(File.pathSeparator)));
+            return new Tool(workDirectory, Stream.concat(wanted, others).collect(Collectors.joining(File.pathSeparator)));
         }
     }
 
@@ -49,14 +49,14 @@ record Tool(Path workFolder, String classPath) {
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-Xms512m",
                 "-Xmx512m",
-                "-Duser.home=" + workFolder.resolve("home"),
+                "-Duser.home=" + workDirectory.resolve("home"),
                 "-Drocketmq.client.logLevel=WARN",
                 "-Dio.netty.tryReflectionSetAccessible=true",
                 "--add-opens=java.base/java.nio=ALL-UNNAMED",
                 "--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED",
                 "-cp",
                 classPath,
-                "io.ternmq.bench.Main",
+                "io.ternmq.bench.BenchMain",
                 tool));
         command.addAll(arguments);
         return command;
@@ -64,7 +64,7 @@ record Tool(Path workFolder, String classPath) {
 
     Running start(String tool, List<String> arguments) throws IOException {
         Process process = new ProcessBuilder(OwnSession.of(command(tool, arguments)))
-                .redirectError(Files.createDirectories(workFolder.resolve("logs"))
+                .redirectError(Files.createDirectories(workDirectory.resolve("logs"))
                         .resolve(tool + ".err")
                         .toFile())
                 .start();

@@ -30,19 +30,19 @@ public final class AppendBench {
         double[] plainMbs = new double[options.count("rounds", 5)];
         double[] logMbs = new double[plainMbs.length];
         double[] messageRates = new double[plainMbs.length];
-        try (WorkFolder folder = WorkFolder.of(options);
-                AppendingLog log = AppendingLog.open(folder.path().resolve("log"), bodyBytes)) {
-            options.refuseUnknown();
-            PlainFile plain = new PlainFile(folder.path().resolve("plain"));
+        try (WorkDirectory directory = WorkDirectory.of(options);
+                AppendingLog log = AppendingLog.open(directory.path().resolve("log"), bodyBytes)) {
+            options.rejectUnknown();
+            PlainFile plain = new PlainFile(directory.path().resolve("plain"));
             log.append(WARM_UP_COUNT, message -> 0);
-            log.force();
+            log.fsync();
             for (int round = 0; round < plainMbs.length; round++) {
                 plainMbs[round] = bytes / plain.write(bytes) / 1e6;
                 long startPosition = log.endPosition();
                 long count = bytes / bodyBytes;
                 Stopwatch stopwatch = new Stopwatch();
                 log.append(count, message -> (int) (message & 3));
-                log.force();
+                log.fsync();
                 double seconds = stopwatch.seconds();
                 logMbs[round] = (log.endPosition() - startPosition) / seconds / 1e6;
                 messageRates[round] = count / seconds;

@@ -27,7 +27,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 final class AppendingLog implements AutoCloseable {
     private static final int BATCH_COUNT = 64;
-    private static final long FORCE_EVERY_BYTES = 64L << 20;
+    private static final long FSYNC_EVERY_BYTES = 64L << 20;
     private static final int RECORD_BYTES_MAX = 64 << 10;
     private static final long KEY_SPREAD = 0x9E37_79B9_7F4A_7C15L;
 
@@ -37,7 +37,7 @@ final class AppendingLog implements AutoCloseable {
     private final UnsafeBuffer record = new UnsafeBuffer(new byte[RECORD_BYTES_MAX]);
     private final long[] keys = new long[1];
     private long messageCount;
-    private long forcedPosition;
+    private long flushedPosition;
 
     private AppendingLog(CommitLog log, int bodyBytes) {
         this.log = log;
@@ -48,13 +48,13 @@ final class AppendingLog implements AutoCloseable {
         fields.topic("bench".getBytes(StandardCharsets.US_ASCII)).body(new UnsafeBuffer(body), 0, bodyBytes);
     }
 
-    static AppendingLog open(Path folder, int bodyBytes) throws IOException {
+    static AppendingLog open(Path directory, int bodyBytes) throws IOException {
         CommitLog log = CommitLog.open(
-                DiskDirectory.open(folder),
+                DiskDirectory.open(directory),
                 LogSettings.defaults(),
                 new NoState(),
                 SystemEpochClock.INSTANCE,
-                LogListener.SILENT);
+                LogListener.NO_OP);
         return new AppendingLog(log, bodyBytes);
     }
 
@@ -70,9 +70,9 @@ final class AppendingLog implements AutoCloseable {
             long position = log.write();
             log.publish(position);
             log.workOnCheckpoint(System.currentTimeMillis());
-            if (position - forcedPosition > FORCE_EVERY_BYTES) {
-                log.forceInBackground();
-                forcedPosition = position;
+            if (position - flushedPosition > FSYNC_EVERY_BYTES) {
+                log.fsyncInBackground();
+                flushedPosition = position;
             }
         }
     }
@@ -86,8 +86,8 @@ final class AppendingLog implements AutoCloseable {
         log.endCommand();
     }
 
-    void force() {
-        log.force();
+    void fsync() {
+        log.fsync();
     }
 
     long endPosition() {

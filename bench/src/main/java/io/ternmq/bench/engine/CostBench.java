@@ -30,9 +30,9 @@ public final class CostBench {
         long partCount = options.count("messages", 10_000_000) / PARTS;
         int queues = options.count("queues", 4);
         double[] microseconds = new double[PARTS];
-        try (WorkFolder folder = WorkFolder.of(options);
-                AppendingLog log = AppendingLog.open(folder.path(), options.count("size", 100))) {
-            options.refuseUnknown();
+        try (WorkDirectory directory = WorkDirectory.of(options);
+                AppendingLog log = AppendingLog.open(directory.path(), options.count("size", 100))) {
+            options.rejectUnknown();
             for (int part = 0; part < PARTS; part++) {
                 Stopwatch stopwatch = new Stopwatch();
                 double cpuSeconds = -MachineCpu.ownSeconds();

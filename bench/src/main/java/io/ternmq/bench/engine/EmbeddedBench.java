@@ -26,12 +26,12 @@ import java.util.concurrent.atomic.AtomicInteger;
  */
 public final class EmbeddedBench {
     private static final int WARM_UP_COUNT = 200_192;
-    private static final int UNDER_WAY_MAX = 8_192;
+    private static final int IN_FLIGHT_MAX = 8_192;
     private static final int THREADS = 8;
     private static final int OPENINGS = 11;
 
     /** In-flight permits are released in chunks of this many sends. */
-    private static final int LOT = 256;
+    private static final int CHUNK = 256;
 
     private final Options options;
     private final PrintStream out;
@@ -43,8 +43,8 @@ public final class EmbeddedBench {
 
     public int run() throws IOException, InterruptedException {
         int rounds = options.count("rounds", 3);
-        int count = options.count("count", 500_000) / LOT * LOT;
-        int forces = options.count("forces", 2_000);
+        int count = options.count("count", 500_000) / CHUNK * CHUNK;
+        int fsyncs = options.count("forces", 2_000);
         int bodyBytes = options.count("size", 1_024);
         double[] plain = new double[rounds];
         double[] large = new double[rounds];
@@ -53,11 +53,11 @@ public final class EmbeddedBench {
         double[] shared = new double[rounds];
         double[] sync = new double[rounds];
         double[] openMs = new double[OPENINGS];
-        try (WorkFolder folder = WorkFolder.of(options)) {
-            options.refuseUnknown();
-            PlainFile file = new PlainFile(folder.path().resolve("plain"));
+        try (WorkDirectory directory = WorkDirectory.of(options)) {
+            options.rejectUnknown();
+            PlainFile file = new PlainFile(directory.path().resolve("plain"));
             Message message = Message.to("bench").body(new byte[bodyBytes]);
-            try (TernMQ mq = open(folder.path().resolve("async"), "async")) {
+            try (TernMQ mq = open(directory.path().resolve("async"), "async")) {
                 sendAsync(mq, message, WARM_UP_COUNT);
                 for (int round = 0; round < rounds; round++) {
                     plain[round] = count / file.write((long) count * bodyBytes, bodyBytes);
@@ -65,18 +65,18 @@ public final class EmbeddedBench {
                     async[round] = count / sendAsync(mq, message, count);
                 }
             } // closing flushes the sent data, so that it does not disturb the next measurement
-            try (TernMQ mq = open(folder.path().resolve("sync"), "sync")) {
-                sendWaiting(mq, message, forces);
+            try (TernMQ mq = open(directory.path().resolve("sync"), "sync")) {
+                sendSync(mq, message, fsyncs);
                 for (int round = 0; round < rounds; round++) {
-                    lone[round] = THREADS * file.forcesPerSecond(THREADS * (bodyBytes + 256), forces);
-                    shared[round] = new WaitingGroup(folder.path().resolve("group"), THREADS)
-                            .answersPerSecond(THREADS * (bodyBytes + 256), forces);
-                    sync[round] = forces * THREADS / sendWaiting(mq, message, forces);
+                    lone[round] = THREADS * file.fsyncsPerSecond(THREADS * (bodyBytes + 256), fsyncs);
+                    shared[round] = new GroupCommitBaseline(directory.path().resolve("group"), THREADS)
+                            .acksPerSecond(THREADS * (bodyBytes + 256), fsyncs);
+                    sync[round] = fsyncs * THREADS / sendSync(mq, message, fsyncs);
                 }
             }
             for (int i = 0; i < OPENINGS; i++) {
                 Stopwatch stopwatch = new Stopwatch();
-                TernMQ mq = TernMQ.open("file:" + folder.path().resolve("open"));
+                TernMQ mq = TernMQ.open("file:" + directory.path().resolve("open"));
                 openMs[i] = 1_000 * stopwatch.seconds();
                 mq.close();
             }
@@ -98,8 +98,8 @@ public final class EmbeddedBench {
         return 0;
     }
 
-    private static TernMQ open(Path folder, String flush) {
-        return TernMQ.at("file:" + folder)
+    private static TernMQ open(Path directory, String flush) {
+        return TernMQ.at("file:" + directory)
                 .set("flush", flush)
                 .set("partitions", "1")
                 .open();
@@ -107,25 +107,25 @@ public final class EmbeddedBench {
 
     /** Returns the elapsed seconds. */
     private static double sendAsync(TernMQ mq, Message message, int count) throws InterruptedException {
-        Semaphore lots = new Semaphore(UNDER_WAY_MAX / LOT);
+        Semaphore permits = new Semaphore(IN_FLIGHT_MAX / CHUNK);
         AtomicInteger done = new AtomicInteger();
         Stopwatch stopwatch = new Stopwatch();
         for (int i = 0; i < count; i++) {
-            if (i % LOT == 0) {
-                lots.acquire();
+            if (i % CHUNK == 0) {
+                permits.acquire();
             }
             CompletableFuture<SendReceipt> unused = mq.sendAsync(message).whenComplete((receipt, failure) -> {
-                if (done.incrementAndGet() % LOT == 0) {
-                    lots.release();
+                if (done.incrementAndGet() % CHUNK == 0) {
+                    permits.release();
                 }
             });
         }
-        lots.acquire(UNDER_WAY_MAX / LOT); // the count is a multiple of the chunk size
+        permits.acquire(IN_FLIGHT_MAX / CHUNK); // the count is a multiple of the chunk size
         return stopwatch.seconds();
     }
 
     /** Sends synchronously from each thread and returns the elapsed seconds. */
-    private static double sendWaiting(TernMQ mq, Message message, int countEach) throws InterruptedException {
+    private static double sendSync(TernMQ mq, Message message, int countEach) throws InterruptedException {
         List<Thread> threads = new ArrayList<>();
         Stopwatch stopwatch = new Stopwatch();
         for (int i = 0; i < THREADS; i++) {

@@ -44,7 +44,7 @@ final class PlainFile {
     }
 
     /** Returns the rate of sequential write-and-fsync cycles of the given size. */
-    double forcesPerSecond(int bytes, int count) throws IOException {
+    double fsyncsPerSecond(int bytes, int count) throws IOException {
         ByteBuffer buffer = ByteBuffer.allocateDirect(bytes);
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
             long end = (long) bytes * count;

@@ -31,9 +31,9 @@ public final class QueuesBench {
         int queues = options.count("queues", 100_000);
         long messages = options.count("messages", 2_000_000);
         int bodyBytes = options.count("size", 1_024);
-        try (WorkFolder folder = WorkFolder.of(options)) {
-            options.refuseUnknown();
-            Path path = folder.path();
+        try (WorkDirectory directory = WorkDirectory.of(options)) {
+            options.rejectUnknown();
+            Path path = directory.path();
             // An extra run for JIT warm-up.
             rate(path.resolve("warm-up"), bodyBytes, messages / 4, 1);
             double rateOfOne = rate(path.resolve("one"), bodyBytes, messages, 1);
@@ -55,11 +55,11 @@ public final class QueuesBench {
         return 0;
     }
 
-    private static double rate(Path folder, int bodyBytes, long messages, int queues) throws IOException {
-        try (AppendingLog log = AppendingLog.open(folder, bodyBytes)) {
+    private static double rate(Path directory, int bodyBytes, long messages, int queues) throws IOException {
+        try (AppendingLog log = AppendingLog.open(directory, bodyBytes)) {
             Stopwatch stopwatch = new Stopwatch();
             log.append(messages, message -> (int) (message * STRIDE % queues));
-            log.force();
+            log.fsync();
             return messages / stopwatch.seconds();
         }
     }

@@ -53,7 +53,7 @@ public final class HttpLoad {
         this.measuredMs = options.secondsAsMs("seconds", 10);
         this.server = ProcessGroup.parse(options.text("pids", ""));
         this.out = out;
-        options.refuseUnknown();
+        options.rejectUnknown();
         this.request = Unpooled.unreleasableBuffer(Unpooled.copiedBuffer(
                 "POST /api/v1/topics/bench/messages HTTP/1.1\r\nhost: localhost:" + port
                         + "\r\ncontent-type: application/octet-stream\r\ncontent-length: " + size + "\r\n\r\n"
@@ -121,8 +121,8 @@ public final class HttpLoad {
         }
 
         @Override
-        protected void channelRead0(ChannelHandlerContext ctx, String answer) {
-            if (!answer.startsWith("http/1.1 201")) {
+        protected void channelRead0(ChannelHandlerContext ctx, String response) {
+            if (!response.startsWith("http/1.1 201")) {
                 failed++;
             }
             latenciesUs.recordValue(

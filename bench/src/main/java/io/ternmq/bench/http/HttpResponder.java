@@ -16,7 +16,7 @@ import java.nio.charset.StandardCharsets;
 
 /** Responds to every request immediately with the same bytes, so that only the client and the network are measured. */
 public final class HttpResponder {
-    private static final ByteBuf ANSWER = Unpooled.unreleasableBuffer(Unpooled.copiedBuffer(
+    private static final ByteBuf RESPONSE = Unpooled.unreleasableBuffer(Unpooled.copiedBuffer(
             "HTTP/1.1 201 Created\r\ncontent-length: 85\r\n\r\n" + "x".repeat(85), StandardCharsets.US_ASCII));
 
     private final int port;
@@ -26,7 +26,7 @@ public final class HttpResponder {
     public HttpResponder(Options options, PrintStream out) {
         this.port = options.count("port", 8_088);
         this.out = out;
-        options.refuseUnknown();
+        options.rejectUnknown();
     }
 
     /** Serves until the process is stopped. */
@@ -42,7 +42,7 @@ public final class HttpResponder {
                         accepted.pipeline().addLast(new HttpMessages(), new SimpleChannelInboundHandler<String>() {
                             @Override
                             protected void channelRead0(ChannelHandlerContext ctx, String request) {
-                                var unused = ctx.writeAndFlush(ANSWER.duplicate());
+                                var unused = ctx.writeAndFlush(RESPONSE.duplicate());
                             }
                         });
                     }

@@ -35,7 +35,7 @@ import org.HdrHistogram.Histogram;
 public final class JdbcBench {
     private static final int THREADS = 64;
     private static final int SENDERS = 8;
-    private static final int UNDER_WAY_EACH = 64;
+    private static final int IN_FLIGHT_EACH = 64;
     private static final int STEADY = 1_000;
     private static final long SLOWEST_NANOS = TimeUnit.MINUTES.toNanos(10);
 
@@ -48,8 +48,8 @@ public final class JdbcBench {
     }
 
     @FunctionalInterface
-    private interface Making {
-        DatabaseQueue in(String url) throws Exception;
+    private interface QueueFactory {
+        DatabaseQueue create(String url) throws Exception;
     }
 
     private enum Load {
@@ -76,16 +76,16 @@ public final class JdbcBench {
         List<Queue> queues = chosen(options, Queue.class, "queues", "ternmq,polled-table,db-scheduler");
         List<Load> loads = chosen(options, Load.class, "loads", "async,waiting,steady,held");
         String unused = options.text("work", ""); // each server uses its own temporary directory
-        options.refuseUnknown();
+        options.rejectUnknown();
         for (DatabaseKind kind : databases) {
             for (Queue queue : queues) {
-                Making making = switch (queue) {
+                QueueFactory factory = switch (queue) {
                     case TERNMQ -> url -> new TernQueue(url, bodyBytes);
                     case POLLED_TABLE -> url -> new PolledTable(url, bodyBytes);
                     case DB_SCHEDULER -> url -> scheduler(kind, url, bodyBytes);
                 };
                 for (Load load : loads) {
-                    measure(kind, queue, load, seconds, making);
+                    measure(kind, queue, load, seconds, factory);
                 }
             }
         }
@@ -122,10 +122,10 @@ public final class JdbcBench {
         return new SchedulerTable(new HikariDataSource(config), kind.isPostgres(), bodyBytes);
     }
 
-    private void measure(DatabaseKind kind, Queue name, Load load, int seconds, Making making) throws Exception {
+    private void measure(DatabaseKind kind, Queue name, Load load, int seconds, QueueFactory factory) throws Exception {
         try (DatabaseServer server = DatabaseServer.durable(kind);
                 Connection holder = server.connect();
-                DatabaseQueue queue = making.in(server.url())) {
+                DatabaseQueue queue = factory.create(server.url())) {
             if (load == Load.HELD) {
                 hold(holder);
             }
@@ -191,7 +191,7 @@ public final class JdbcBench {
                 try {
                     switch (load) {
                         case ASYNC, HELD -> sendAsync(queue, endNanos, sent, 0);
-                        case WAITING -> sendWaiting(queue, endNanos, sent);
+                        case WAITING -> sendSync(queue, endNanos, sent);
                         case STEADY -> sendSteadily(queue, endNanos, sent);
                     }
                 } catch (Exception e) {
@@ -209,21 +209,21 @@ public final class JdbcBench {
 
     /** @param pauseNanos the minimum interval between sends */
     static void sendAsync(DatabaseQueue queue, long endNanos, AtomicLong sent, long pauseNanos) throws Exception {
-        Semaphore room = new Semaphore(UNDER_WAY_EACH);
+        Semaphore permits = new Semaphore(IN_FLIGHT_EACH);
         for (long next = System.nanoTime(); System.nanoTime() < endNanos; next += pauseNanos) {
             while (pauseNanos > 0 && System.nanoTime() < next) {
                 LockSupport.parkNanos(next - System.nanoTime());
             }
-            room.acquire();
+            permits.acquire();
             queue.sendAsync(System.nanoTime(), () -> {
                 sent.incrementAndGet();
-                room.release();
+                permits.release();
             });
         }
-        room.acquire(UNDER_WAY_EACH);
+        permits.acquire(IN_FLIGHT_EACH);
     }
 
-    private static void sendWaiting(DatabaseQueue queue, long endNanos, AtomicLong sent) throws Exception {
+    private static void sendSync(DatabaseQueue queue, long endNanos, AtomicLong sent) throws Exception {
         while (System.nanoTime() < endNanos) {
             queue.send(System.nanoTime());
             sent.incrementAndGet();

@@ -29,7 +29,7 @@ public final class JdbcSoak {
     private static final int REPORT_SECONDS = 60;
 
     /** Longer than the send timeout, and than the redelivery of a disconnected consumer's messages. */
-    private static final long SILENCE_NANOS = TimeUnit.MINUTES.toNanos(2);
+    private static final long STALL_NANOS = TimeUnit.MINUTES.toNanos(2);
 
     private final Options options;
     private final PrintStream out;
@@ -59,7 +59,7 @@ public final class JdbcSoak {
         boolean isHeld = options.text("held", "true").equals("true");
         List<DatabaseKind> databases = JdbcBench.databases(options);
         String unused = options.text("work", ""); // each server uses its own temporary directory
-        options.refuseUnknown();
+        options.rejectUnknown();
         if (seconds < WARM_UP_SECONDS + 2 * measured) {
             throw new IllegalArgumentException("--seconds: " + seconds + " (expected: at least "
                     + (WARM_UP_SECONDS + 2 * measured) + ", to warm up and to measure twice)");
@@ -168,7 +168,7 @@ public final class JdbcSoak {
             if (soaked.handled().get() != handled) {
                 handled = soaked.handled().get();
                 changedNanos = System.nanoTime();
-            } else if (System.nanoTime() - changedNanos > SILENCE_NANOS) {
+            } else if (System.nanoTime() - changedNanos > STALL_NANOS) {
                 throw new IllegalStateException(
                         "handled: " + handled + " messages (expected: " + soaked.sent() + ", as many as were sent)");
             }

@@ -68,10 +68,10 @@ final class SchedulerTable implements DatabaseQueue {
         SchedulerBuilder builder =
                 Scheduler.create(source, task).threads(THREADS).pollingInterval(Duration.ofMillis(100));
         // db-scheduler supports lock-and-fetch only on some databases.
-        Scheduler made =
+        Scheduler created =
                 (locksAndFetches ? builder.pollUsingLockAndFetch(1.0, 4.0) : builder.pollUsingFetch(1.0, 4.0)).build();
-        scheduler = made;
-        made.start();
+        scheduler = created;
+        created.start();
     }
 
     @Override

@@ -17,7 +17,7 @@ final class TernQueue implements DatabaseQueue {
 
     private static final int SENDING = 4;
     private static final int CONSUMING = 2;
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration SEND_TIMEOUT = Duration.ofSeconds(30);
 
     private final List<TernMQ> engines = new ArrayList<>();
     private final List<Producer> producers = new ArrayList<>();
@@ -29,7 +29,7 @@ final class TernQueue implements DatabaseQueue {
         this.url = url;
         this.bodyBytes = bodyBytes;
         for (int i = 0; i < SENDING; i++) {
-            producers.add(open().producer().timeout(PATIENCE).open());
+            producers.add(open().producer().timeout(SEND_TIMEOUT).open());
         }
     }
 

@@ -49,12 +49,12 @@ public final class FailoverLoad {
         long limitMs = options.secondsAsMs("seconds", 120);
         int routesEveryMs = options.count("routes-every-ms", 1_000);
         TransactionMQProducer producer =
-                Producers.connect(options.text("connect", "127.0.0.1:9876"), "bench_failover", made -> {
-                    made.setPollNameServerInterval(routesEveryMs);
-                    made.setSendMsgTimeout(TIMEOUT_MS);
-                    made.setRetryTimesWhenSendFailed(RETRIES);
+                Producers.connect(options.text("connect", "127.0.0.1:9876"), "bench_failover", created -> {
+                    created.setPollNameServerInterval(routesEveryMs);
+                    created.setSendMsgTimeout(TIMEOUT_MS);
+                    created.setRetryTimesWhenSendFailed(RETRIES);
                 });
-        options.refuseUnknown();
+        options.rejectUnknown();
         String topic = "bench_failover_" + System.currentTimeMillis();
         Producers.createTopic(producer, topic, 4);
         sendSteadily(producer, topic, TimeUnit.MILLISECONDS.toNanos(limitMs));

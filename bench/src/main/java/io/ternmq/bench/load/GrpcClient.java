@@ -36,8 +36,8 @@ final class GrpcClient implements LoadClient {
     }
 
     static GrpcClient start(Options options, String topic, String name) throws Exception {
-        TransactionMQProducer maker = Producers.connect(options.text("connect", "127.0.0.1:9876"), name + "_topics");
-        Producers.createTopic(maker, topic, options.count("queues", 4));
+        TransactionMQProducer admin = Producers.connect(options.text("connect", "127.0.0.1:9876"), name + "_topics");
+        Producers.createTopic(admin, topic, options.count("queues", 4));
         ClientConfiguration configuration = ClientConfiguration.newBuilder()
                 .setEndpoints(options.text("endpoint", "127.0.0.1:8081"))
                 .enableSsl(false)
@@ -56,13 +56,13 @@ final class GrpcClient implements LoadClient {
     }
 
     @Override
-    public void sendAsync(byte[] body, Acknowledgement done) {
+    public void sendAsync(byte[] body, SendCompletion done) {
         CompletableFuture<SendReceipt> unused = producer.sendAsync(message(body))
                 .whenComplete((receipt, failure) -> {
                     if (failure == null) {
-                        done.succeeded();
+                        done.onSuccess();
                     } else {
-                        done.failed(failure);
+                        done.onFailure(failure);
                     }
                 });
     }
@@ -84,13 +84,13 @@ final class GrpcClient implements LoadClient {
     }
 
     @Override
-    public Arrivals consume(Options options, String ofTopic, String group, Tally tally) throws Exception {
+    public LoadConsumer consume(Options options, String ofTopic, String group, Tally tally) throws Exception {
         createGroup(options, ofTopic, group);
         PushConsumer unused = PROVIDER.newPushConsumerBuilder()
                 .setClientConfiguration(configuration)
                 .setConsumerGroup(group)
                 .setSubscriptionExpressions(Map.of(ofTopic, FilterExpression.SUB_ALL))
-                .setConsumptionThreadCount(options.count("consume-threads", Arrivals.THREADS))
+                .setConsumptionThreadCount(options.count("consume-threads", LoadConsumer.THREADS))
                 .setMessageListener(message -> {
                     byte[] body = new byte[message.getBody().remaining()];
                     message.getBody().get(body);
@@ -98,6 +98,6 @@ final class GrpcClient implements LoadClient {
                     return ConsumeResult.SUCCESS;
                 })
                 .build();
-        return new Arrivals(tally);
+        return new LoadConsumer(tally);
     }
 }

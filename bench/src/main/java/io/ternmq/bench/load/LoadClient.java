@@ -22,10 +22,10 @@ interface LoadClient {
 
     void send(byte[] body) throws Exception;
 
-    void sendAsync(byte[] body, Acknowledgement done) throws Exception;
+    void sendAsync(byte[] body, SendCompletion done) throws Exception;
 
     /** Starts a consumer in a dedicated group that records arrivals in the tally. */
-    Arrivals consume(Options options, String topic, String group, Tally tally) throws Exception;
+    LoadConsumer consume(Options options, String topic, String group, Tally tally) throws Exception;
 
     default void sendOneWay(byte[] body) throws Exception {
         throw notMeasured("one-way");
@@ -39,7 +39,7 @@ interface LoadClient {
         throw notMeasured("batch");
     }
 
-    default void sendBatchAsync(List<byte[]> bodies, Acknowledgement done) throws Exception {
+    default void sendBatchAsync(List<byte[]> bodies, SendCompletion done) throws Exception {
         throw notMeasured("batch-async");
     }
 

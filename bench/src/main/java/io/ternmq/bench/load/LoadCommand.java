@@ -34,7 +34,7 @@ public final class LoadCommand {
     private static final long SETTLE_MS = 2_000;
 
     private final Options options;
-    private final SendShape shape;
+    private final SendProfile shape;
     private final String name = "bench_" + ProcessHandle.current().pid() + "_" + System.currentTimeMillis();
     private final String topic;
     private final Payload payload;
@@ -47,7 +47,7 @@ public final class LoadCommand {
     public LoadCommand(Options options, PrintStream out) {
         this.options = options;
         this.out = out;
-        shape = SendShape.parse(options);
+        shape = SendProfile.parse(options);
         topic = options.text("topic", name);
         payload = new Payload(System.nanoTime(), shape.bodyBytes());
         warmUpMs = options.secondsAsMs("warmup", 5);
@@ -64,7 +64,7 @@ public final class LoadCommand {
     public int run() throws Exception {
         JsonLine line = new JsonLine().put("mode", shape.mode().text()).put("threads", shape.threadCount());
         long backlogCount = options.count("backlog", 0);
-        options.count("consume-threads", Arrivals.THREADS);
+        options.count("consume-threads", LoadConsumer.THREADS);
         options.text("consume-mode", "push");
         options.text("endpoint", "127.0.0.1:8081");
         boolean consumes = options.flag("consume");
@@ -72,11 +72,11 @@ public final class LoadCommand {
         // Not closed: that takes seconds, and the process exits anyway.
         LoadClient client = LoadClient.start(options, topic, name);
         SendJob job = new SendJob(shape, client, payload, tally, backlogCount > 0 ? backlogCount : Long.MAX_VALUE);
-        options.refuseUnknown();
+        options.rejectUnknown();
         if (backlogCount > 0) {
             runBacklog(job, tally, line);
         } else if (consumes) {
-            runThrough(job, tally, line);
+            runEndToEnd(job, tally, line);
         } else {
             runSends(job);
             window.report(line, tally.acknowledgedInWindow());
@@ -95,17 +95,17 @@ public final class LoadCommand {
             job.sendAt(shape.ratePerSecond());
             TimeUnit.MILLISECONDS.sleep(SETTLE_MS);
         }
-        window.pass(measuredMs);
+        window.measure(measuredMs);
         job.stop();
         job.finish();
     }
 
-    private void runThrough(SendJob job, Tally tally, JsonLine line) throws Exception {
-        Arrivals arrivals = job.client().consume(options, topic, name + "_group", tally);
-        arrivals.awaitReady(job.client(), payload);
+    private void runEndToEnd(SendJob job, Tally tally, JsonLine line) throws Exception {
+        LoadConsumer loadConsumer = job.client().consume(options, topic, name + "_group", tally);
+        loadConsumer.awaitReady(job.client(), payload);
         runSends(job);
         window.report(line, tally.acknowledgedInWindow());
-        arrivals.awaitAll();
+        loadConsumer.awaitAll();
         tally.reportArrivals(line, job.sequenceEnd());
     }
 
@@ -114,8 +114,8 @@ public final class LoadCommand {
         job.finish();
         long startNs = System.nanoTime();
         window.open();
-        Arrivals arrivals = job.client().consume(options, topic, name + "_group", tally);
-        arrivals.awaitAll();
+        LoadConsumer loadConsumer = job.client().consume(options, topic, name + "_group", tally);
+        loadConsumer.awaitAll();
         window.close();
         window.narrow(tally.firstArrivalNs(), tally.lastArrivalNs());
         window.report(line, tally.receivedCount());

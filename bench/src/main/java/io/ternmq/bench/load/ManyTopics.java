@@ -42,7 +42,7 @@ public final class ManyTopics {
             thread.start();
             threads.add(thread);
         }
-        options.refuseUnknown();
+        options.rejectUnknown();
         for (Thread thread : threads) {
             thread.join();
         }

@@ -58,12 +58,12 @@ final class NoClient implements LoadClient {
     }
 
     @Override
-    public void sendAsync(byte[] body, Acknowledgement done) {
+    public void sendAsync(byte[] body, SendCompletion done) {
         throw onlySync("--mode: async");
     }
 
     @Override
-    public Arrivals consume(Options options, String topic, String group, Tally tally) {
+    public LoadConsumer consume(Options options, String topic, String group, Tally tally) {
         throw onlySync("--consume");
     }
 

@@ -49,7 +49,7 @@ final class Producers implements LoadClient, AutoCloseable {
     /** Connects and creates the topics, unless {@code --queues} is 0. */
     static Producers start(Options options, String topic, String name) throws MQClientException, InterruptedException {
         TransactionMQProducer producer =
-                connect(options.text("connect", "127.0.0.1:9876"), name, Login.of(options), made -> {});
+                connect(options.text("connect", "127.0.0.1:9876"), name, Login.of(options), created -> {});
         int topicCount = options.count("topics", 1);
         List<String> topics = topicCount == 1
                 ? List.of(topic)
@@ -68,16 +68,16 @@ final class Producers implements LoadClient, AutoCloseable {
         return connect(nameServer, name, null, producer -> {});
     }
 
-    /** @param more customizes the producer before it starts */
-    static TransactionMQProducer connect(String nameServer, String name, Consumer<TransactionMQProducer> more)
+    /** @param customizer customizes the producer before it starts */
+    static TransactionMQProducer connect(String nameServer, String name, Consumer<TransactionMQProducer> customizer)
             throws MQClientException {
-        return connect(nameServer, name, null, more);
+        return connect(nameServer, name, null, customizer);
     }
 
     private static TransactionMQProducer connect(
-            String nameServer, String name, @Nullable RPCHook signs, Consumer<TransactionMQProducer> more)
+            String nameServer, String name, @Nullable RPCHook signer, Consumer<TransactionMQProducer> customizer)
             throws MQClientException {
-        TransactionMQProducer producer = new TransactionMQProducer(name, signs);
+        TransactionMQProducer producer = new TransactionMQProducer(name, signer);
         producer.setTransactionListener(new CommitAtOnce());
         producer.setNamesrvAddr(nameServer);
         producer.setInstanceName(name);
@@ -87,7 +87,7 @@ final class Producers implements LoadClient, AutoCloseable {
         // With many topics, route refreshes would dominate the load.
         producer.setPollNameServerInterval(ROUTES_EVERY_MS);
         producer.setCompressMsgBodyOverHowmuch(Integer.MAX_VALUE);
-        more.accept(producer);
+        customizer.accept(producer);
         producer.start();
         return producer;
     }
@@ -144,21 +144,21 @@ final class Producers implements LoadClient, AutoCloseable {
     }
 
     @Override
-    public void sendAsync(byte[] body, Acknowledgement done)
+    public void sendAsync(byte[] body, SendCompletion done)
             throws MQClientException, RemotingException, InterruptedException {
         producer.send(message(body), callback(done));
     }
 
     @Override
-    public void sendBatchAsync(List<byte[]> bodies, Acknowledgement done)
+    public void sendBatchAsync(List<byte[]> bodies, SendCompletion done)
             throws MQClientException, RemotingException, MQBrokerException, InterruptedException {
         producer.send(messages(bodies), callback(done));
     }
 
     @Override
-    public Arrivals consume(Options options, String topic, String group, Tally tally)
+    public LoadConsumer consume(Options options, String topic, String group, Tally tally)
             throws MQClientException, InterruptedException {
-        return Arrivals.start(options, topic, group, tally, this);
+        return LoadConsumer.start(options, topic, group, tally, this);
     }
 
     /** Returns the next topic, round-robin. */
@@ -191,20 +191,20 @@ final class Producers implements LoadClient, AutoCloseable {
         }
     }
 
-    private static SendCallback callback(Acknowledgement done) {
+    private static SendCallback callback(SendCompletion done) {
         return new SendCallback() {
             @Override
             public void onSuccess(SendResult result) {
                 if (result.getSendStatus() == SendStatus.SEND_OK) {
-                    done.succeeded();
+                    done.onSuccess();
                 } else {
-                    done.failed(new MQBrokerException(0, "send status: " + result.getSendStatus()));
+                    done.onFailure(new MQBrokerException(0, "send status: " + result.getSendStatus()));
                 }
             }
 
             @Override
             public void onException(Throwable failure) {
-                done.failed(failure);
+                done.onFailure(failure);
             }
         };
     }

@@ -11,9 +11,9 @@ import java.util.concurrent.atomic.AtomicLong;
  * main thread.
  */
 final class SendJob {
-    private static final long ANSWERS_WAIT_S = 30;
+    private static final long RESPONSE_WAIT_S = 30;
 
-    private final SendShape shape;
+    private final SendProfile shape;
     private final LoadClient client;
     private final Payload payload;
     private final Tally tally;
@@ -25,7 +25,7 @@ final class SendJob {
     private volatile boolean stopped;
 
     /** @param sequenceMax the maximum number of messages to send */
-    SendJob(SendShape shape, LoadClient client, Payload payload, Tally tally, long sequenceMax) {
+    SendJob(SendProfile shape, LoadClient client, Payload payload, Tally tally, long sequenceMax) {
         this.shape = shape;
         this.client = client;
         this.payload = payload;
@@ -62,7 +62,7 @@ final class SendJob {
         for (Thread thread : threads) {
             thread.join();
         }
-        if (!permits.tryAcquire(shape.requestsInFlightMax(), ANSWERS_WAIT_S, TimeUnit.SECONDS)) {
+        if (!permits.tryAcquire(shape.requestsInFlightMax(), RESPONSE_WAIT_S, TimeUnit.SECONDS)) {
             tally.onFailed(new IllegalStateException("requests without a response"), 0);
         }
     }
@@ -81,7 +81,7 @@ final class SendJob {
         return stopped;
     }
 
-    SendShape shape() {
+    SendProfile shape() {
         return shape;
     }
 

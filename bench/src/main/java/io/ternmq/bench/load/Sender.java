@@ -10,20 +10,20 @@ final class Sender implements Runnable {
     private static final long PERMIT_WAIT_MS = 100;
 
     private final SendJob job;
-    private final SendShape shape;
-    private final Pace pace;
+    private final SendProfile shape;
+    private final SendPacer sendPacer;
 
     Sender(SendJob job, int threadIndex) {
         this.job = job;
         this.shape = job.shape();
-        this.pace = new Pace(job, threadIndex, System.nanoTime());
+        this.sendPacer = new SendPacer(job, threadIndex, System.nanoTime());
     }
 
     @Override
     public void run() {
         try {
             while (!job.isStopped()) {
-                pace.await();
+                sendPacer.await();
                 if (shape.mode().isByCallback() && !isPermitted(job.permits())) {
                     continue;
                 }
@@ -44,25 +44,25 @@ final class Sender implements Runnable {
     }
 
     private void sendOne(long sequence) throws InterruptedException {
-        long startNs = pace.startNs();
-        Acknowledgement done = new Outcome(sequence, startNs);
+        long startNs = sendPacer.startNs();
+        SendCompletion done = new Outcome(sequence, startNs);
         try {
             switch (shape.mode()) {
                 case SYNC -> {
                     job.client().send(job.payload().body(sequence, startNs));
-                    done.succeeded();
+                    done.onSuccess();
                 }
                 case TRANSACTION -> {
                     job.client().sendInTransaction(job.payload().body(sequence, startNs));
-                    done.succeeded();
+                    done.onSuccess();
                 }
                 case ONE_WAY -> {
                     job.client().sendOneWay(job.payload().body(sequence, startNs));
-                    done.succeeded();
+                    done.onSuccess();
                 }
                 case BATCH -> {
                     job.client().sendBatch(bodies(sequence, startNs));
-                    done.succeeded();
+                    done.onSuccess();
                 }
                 case ASYNC -> job.client().sendAsync(job.payload().body(sequence, startNs), done);
                 case BATCH_ASYNC -> job.client().sendBatchAsync(bodies(sequence, startNs), done);
@@ -70,7 +70,7 @@ final class Sender implements Runnable {
         } catch (InterruptedException stop) {
             throw stop;
         } catch (Exception failure) { // each client throws its own exception types
-            done.failed(failure);
+            done.onFailure(failure);
         }
     }
 
@@ -83,7 +83,7 @@ final class Sender implements Runnable {
     }
 
     /** Records the outcome of one request. */
-    private final class Outcome implements Acknowledgement {
+    private final class Outcome implements SendCompletion {
         private final long sequence;
         private final long startNs;
 
@@ -93,13 +93,13 @@ final class Sender implements Runnable {
         }
 
         @Override
-        public void succeeded() {
+        public void onSuccess() {
             job.tally().onAcknowledged(sequence, shape.batchCount(), startNs);
             release();
         }
 
         @Override
-        public void failed(Throwable failure) {
+        public void onFailure(Throwable failure) {
             job.tally().onFailed(failure, shape.batchCount());
             release();
         }

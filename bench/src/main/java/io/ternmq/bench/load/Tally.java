@@ -138,14 +138,14 @@ final class Tally {
     }
 
     private static void percentiles(JsonLine line, String name, Histogram latencies) {
-        Histogram still = latencies.copy();
-        if (still.getTotalCount() == 0) {
+        Histogram snapshot = latencies.copy();
+        if (snapshot.getTotalCount() == 0) {
             return;
         }
-        line.put(name + "_p50_us", still.getValueAtPercentile(50) / 1e3)
-                .put(name + "_p90_us", still.getValueAtPercentile(90) / 1e3)
-                .put(name + "_p99_us", still.getValueAtPercentile(99) / 1e3)
-                .put(name + "_p999_us", still.getValueAtPercentile(99.9) / 1e3)
-                .put(name + "_max_us", still.getMaxValue() / 1e3);
+        line.put(name + "_p50_us", snapshot.getValueAtPercentile(50) / 1e3)
+                .put(name + "_p90_us", snapshot.getValueAtPercentile(90) / 1e3)
+                .put(name + "_p99_us", snapshot.getValueAtPercentile(99) / 1e3)
+                .put(name + "_p999_us", snapshot.getValueAtPercentile(99.9) / 1e3)
+                .put(name + "_max_us", snapshot.getMaxValue() / 1e3);
     }
 }

@@ -38,23 +38,23 @@ final class TernClient implements LoadClient {
     }
 
     @Override
-    public void sendAsync(byte[] body, Acknowledgement done) {
+    public void sendAsync(byte[] body, SendCompletion done) {
         CompletableFuture<SendReceipt> unused = producer.sendAsync(template.body(body))
                 .whenComplete((receipt, failure) -> {
                     if (failure == null) {
-                        done.succeeded();
+                        done.onSuccess();
                     } else {
-                        done.failed(failure);
+                        done.onFailure(failure);
                     }
                 });
     }
 
     @Override
-    public Arrivals consume(Options options, String topic, String group, Tally tally) {
+    public LoadConsumer consume(Options options, String topic, String group, Tally tally) {
         Subscription unused = mq.consumer(group)
                 .on(topic, message -> tally.onReceived(message.body()))
-                .concurrency(options.count("consume-threads", Arrivals.THREADS))
+                .concurrency(options.count("consume-threads", LoadConsumer.THREADS))
                 .start();
-        return new Arrivals(tally);
+        return new LoadConsumer(tally);
     }
 }

@@ -34,8 +34,8 @@ public final class TimerLoad {
     private static final long HOUR_MS = TimeUnit.HOURS.toMillis(1);
     private static final long DAY_MS = TimeUnit.DAYS.toMillis(1);
     private static final long LATENESS_MS_MAX = TimeUnit.HOURS.toMillis(1);
-    private static final long SILENCE_MS = 20_000;
-    private static final long LOOK_MS = 50;
+    private static final long IDLE_TIMEOUT_MS = 20_000;
+    private static final long POLL_MS = 50;
     private static final int MS_PER_S = 1_000;
 
     private final String nameServer;
@@ -65,7 +65,7 @@ public final class TimerLoad {
         inFlightMax = options.count("inflight", 2_000);
         permits = new Semaphore(inFlightMax);
         payload = new Payload(System.nanoTime(), options.count("size", 100));
-        options.refuseUnknown();
+        options.rejectUnknown();
     }
 
     /**
@@ -80,13 +80,13 @@ public final class TimerLoad {
         for (int i = 0; i < pendingCount; i++) {
             send(producer, name + "_pending", Payload.PROBE, firstMs + DAY_MS * i / pendingCount);
         }
-        awaitAnswers();
+        awaitResponses();
         double pendingSeconds = (System.nanoTime() - startNs) / 1e9;
         long dueMs = System.currentTimeMillis() + leadMs;
         for (int i = 0; i < dueCount; i++) {
             send(producer, name, i, dueMs + (long) i * MS_PER_S / ratePerSecond);
         }
-        awaitAnswers();
+        awaitResponses();
         boolean inTime = System.currentTimeMillis() < dueMs;
         DefaultMQPushConsumer consumer = consume();
         awaitAll();
@@ -132,7 +132,7 @@ public final class TimerLoad {
         }
     }
 
-    private void awaitAnswers() throws InterruptedException {
+    private void awaitResponses() throws InterruptedException {
         permits.acquire(inFlightMax);
         permits.release(inFlightMax);
     }
@@ -166,13 +166,13 @@ public final class TimerLoad {
     }
 
     private void awaitAll() throws InterruptedException {
-        long silentMs = -leadMs;
+        long idleMs = -leadMs;
         long lastCount = 0;
-        while (receivedCount.get() < dueCount && silentMs < SILENCE_MS) {
-            TimeUnit.MILLISECONDS.sleep(LOOK_MS);
-            silentMs = receivedCount.get() == lastCount ? silentMs + LOOK_MS : 0;
+        while (receivedCount.get() < dueCount && idleMs < IDLE_TIMEOUT_MS) {
+            TimeUnit.MILLISECONDS.sleep(POLL_MS);
+            idleMs = receivedCount.get() == lastCount ? idleMs + POLL_MS : 0;
             lastCount = receivedCount.get();
         }
-        TimeUnit.MILLISECONDS.sleep(LOOK_MS * 20); // waits for late duplicates
+        TimeUnit.MILLISECONDS.sleep(POLL_MS * 20); // waits for late duplicates
     }
 }

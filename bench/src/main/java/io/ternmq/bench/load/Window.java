@@ -30,7 +30,7 @@ final class Window {
     }
 
     /** Keeps the window open for the given time. */
-    void pass(long measuredMs) throws InterruptedException {
+    void measure(long measuredMs) throws InterruptedException {
         open();
         TimeUnit.MILLISECONDS.sleep(measuredMs);
         close();

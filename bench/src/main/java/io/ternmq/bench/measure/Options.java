@@ -70,12 +70,12 @@ public final class Options {
      *
      * @throws IllegalArgumentException if it is missing
      */
-    public Path folder(String key) {
-        String folder = text(key, "");
-        if (folder.isEmpty()) {
+    public Path directory(String key) {
+        String directory = text(key, "");
+        if (directory.isEmpty()) {
             throw new IllegalArgumentException("--" + key + ": '' (expected: a directory)");
         }
-        return Path.of(folder).toAbsolutePath();
+        return Path.of(directory).toAbsolutePath();
     }
 
     /** Whether {@code --key} or {@code --key true} was given. */
@@ -88,7 +88,7 @@ public final class Options {
      *
      * @throws IllegalArgumentException if any option was not read
      */
-    public void refuseUnknown() {
+    public void rejectUnknown() {
         if (!unread.isEmpty()) {
             throw new IllegalArgumentException("unknown options: " + unread);
         }

@@ -15,7 +15,7 @@ final class FakeQueues {
     private static final int RECORD_FIXED_BYTES = 91;
     private static final byte[] REGION = "MSG_REGION\1DefaultRegion\2".getBytes(StandardCharsets.UTF_8);
 
-    private final long[] counts = new long[Answers.QUEUE_COUNT];
+    private final long[] counts = new long[NullResponses.QUEUE_COUNT];
     private long runId;
     private int bodyBytes = BODY_BYTES_MIN;
     private byte[] properties = {};
@@ -55,14 +55,14 @@ final class FakeQueues {
             int start = records.writerIndex();
             records.writeInt(recordBytes).writeInt(MAGIC).writeInt(0);
             records.writeInt(queueId).writeInt(0).writeLong(offset + i);
-            records.writeLong((offset + i) * Answers.QUEUE_COUNT + queueId);
+            records.writeLong((offset + i) * NullResponses.QUEUE_COUNT + queueId);
             records.writeZero(Integer.BYTES + Long.BYTES);
             records.writeInt(0x7F000001).writeInt(1);
             records.writeZero(Long.BYTES);
             records.writeInt(0x7F000001).writeInt(1);
             records.writeZero(Integer.BYTES + Long.BYTES);
             records.writeInt(bodyBytes);
-            records.writeLong(runId).writeLong((offset + i) * Answers.QUEUE_COUNT + queueId);
+            records.writeLong(runId).writeLong((offset + i) * NullResponses.QUEUE_COUNT + queueId);
             records.writeZero(bodyBytes - Long.BYTES * 2);
             records.writeByte(topicBytes.length).writeBytes(topicBytes);
             records.writeShort(properties.length).writeBytes(properties);

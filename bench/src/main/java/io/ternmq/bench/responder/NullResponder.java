@@ -31,8 +31,8 @@ public final class NullResponder {
 
     public int run() throws InterruptedException {
         int port = options.count("port", 9_876);
-        options.refuseUnknown();
-        Answers answers = new Answers(HOST, port);
+        options.rejectUnknown();
+        NullResponses nullResponses = new NullResponses(HOST, port);
         FakeQueues queues = new FakeQueues();
         // One thread suffices for the single busy connection, so no locking is needed.
         EventLoopGroup loop = Epoll.isAvailable() ? new EpollEventLoopGroup(1) : new NioEventLoopGroup(1);
@@ -47,7 +47,7 @@ public final class NullResponder {
                     protected void initChannel(Channel accepted) {
                         accepted.pipeline()
                                 .addLast(new LengthFieldBasedFrameDecoder(FRAME_BYTES_MAX, 0, 4, 0, 4))
-                                .addLast(new Responder(answers, queues));
+                                .addLast(new NullRequestHandler(nullResponses, queues));
                     }
                 })
                 .bind(HOST, port)

@@ -32,7 +32,7 @@ class SendShapeTest {
         assertThatThrownBy(() -> shape("--mode fast")).hasMessageContaining("batch-async");
     }
 
-    private static SendShape shape(String arguments) {
-        return SendShape.parse(new Options(Arrays.asList(arguments.split(" ", -1))));
+    private static SendProfile shape(String arguments) {
+        return SendProfile.parse(new Options(Arrays.asList(arguments.split(" ", -1))));
     }
 }

@@ -21,7 +21,7 @@ class OptionsTest {
     void namesWhatNobodyAskedFor() {
         Options options = new Options(List.of("--thread", "64"));
         assertThat(options.count("threads", 1)).isEqualTo(1);
-        assertThatThrownBy(options::refuseUnknown).hasMessageContaining("thread");
+        assertThatThrownBy(options::rejectUnknown).hasMessageContaining("thread");
     }
 
     @Test

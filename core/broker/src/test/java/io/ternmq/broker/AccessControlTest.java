@@ -16,21 +16,21 @@ import io.ternmq.broker.account.SecretKeys;
 import io.ternmq.broker.catalog.SettingKey;
 import io.ternmq.broker.catalog.TopicConfig;
 import io.ternmq.broker.command.Command;
-import io.ternmq.broker.command.Refusal;
-import io.ternmq.broker.command.RefusedException;
+import io.ternmq.broker.command.ErrorCode;
+import io.ternmq.broker.command.RejectedException;
 import io.ternmq.broker.manage.Accounts;
-import io.ternmq.broker.manage.Desk;
-import io.ternmq.broker.manage.Management;
+import io.ternmq.broker.manage.AdminService;
+import io.ternmq.broker.manage.AdminExecutor;
 import io.ternmq.broker.manage.ShardAccess;
 import io.ternmq.broker.manage.Topics;
 import io.ternmq.broker.member.Membership;
-import io.ternmq.broker.request.Answer;
+import io.ternmq.broker.request.Callback;
 import io.ternmq.broker.request.Client;
 import io.ternmq.broker.request.CommittedReplies;
 import io.ternmq.broker.request.Completion;
 import io.ternmq.broker.request.LoopReplies;
 import io.ternmq.broker.request.MemoryLimit;
-import io.ternmq.broker.send.SendTerms;
+import io.ternmq.broker.send.ProduceOptions;
 import io.ternmq.log.LogSettings;
 import io.ternmq.log.storage.DiskDirectory;
 import io.ternmq.protocol.message.HostAddress;
@@ -67,7 +67,7 @@ class AccessControlTest {
 
     private Shard shard;
     private Broker broker;
-    private Management management;
+    private AdminExecutor adminExecutor;
     private Authentication authentication;
 
     @BeforeEach
@@ -81,14 +81,14 @@ class AccessControlTest {
                 new HandingOver(replies));
         shard.start();
         broker = new Broker(shard, new Membership(SystemNanoClock.INSTANCE), replies, SystemEpochClock.INSTANCE);
-        management = new Management(broker, new SendTerms(ShardFixture.HOST, "cluster", true), "broker");
+        adminExecutor = new AdminExecutor(broker, new ProduceOptions(ShardFixture.HOST, "cluster", true), "broker");
         authentication = broker.authentication();
         authentication.configure(AccessMode.AUTO, new KeyInMemory(), new PlainHashing());
     }
 
     @AfterEach
     void close() {
-        management.close();
+        adminExecutor.close();
         broker.close();
         shard.close();
     }
@@ -100,9 +100,9 @@ class AccessControlTest {
 
         put("admin", ADMIN);
 
-        assertThat(authentication.anonymous()).isSameAs(Principal.STRANGER);
-        assertRefused(Refusal.UNAUTHENTICATED, () -> authentication.anonymous().toSend("orders"));
-        assertRefused(Refusal.UNAUTHENTICATED, () -> signed("nobody", "whatever"));
+        assertThat(authentication.anonymous()).isSameAs(Principal.UNAUTHENTICATED);
+        assertRefused(ErrorCode.UNAUTHENTICATED, () -> authentication.anonymous().requireSend("orders"));
+        assertRefused(ErrorCode.UNAUTHENTICATED, () -> signed("nobody", "whatever"));
     }
 
     @Test
@@ -112,24 +112,24 @@ class AccessControlTest {
 
         Principal shop = signed("shop", "shop-secret");
         assertThat(shop.name()).isEqualTo("shop");
-        shop.toSend("orders");
-        shop.toSend("orders-eu");
-        shop.toReceive("orders", "billing");
-        shop.toReceive("%RETRY%billing", "billing");
-        shop.toReceive("orders", "TOOLS_CONSUMER");
-        assertRefused(Refusal.NOT_PERMITTED, () -> shop.toReceive("payments", "TOOLS_CONSUMER"));
-        assertRefused(Refusal.NOT_PERMITTED, () -> shop.toSend("payments"));
-        assertRefused(Refusal.NOT_PERMITTED, () -> shop.toReceive("orders", "other"));
-        assertRefused(Refusal.NOT_PERMITTED, () -> shop.toReceive("%RETRY%other", "billing"));
-        assertRefused(Refusal.NOT_PERMITTED, () -> shop.toManageTopic("orders"));
-        assertRefused(Refusal.UNAUTHENTICATED, () -> signed("shop", "admin-secret"));
+        shop.requireSend("orders");
+        shop.requireSend("orders-eu");
+        shop.requireReceive("orders", "billing");
+        shop.requireReceive("%RETRY%billing", "billing");
+        shop.requireReceive("orders", "TOOLS_CONSUMER");
+        assertRefused(ErrorCode.NOT_PERMITTED, () -> shop.requireReceive("payments", "TOOLS_CONSUMER"));
+        assertRefused(ErrorCode.NOT_PERMITTED, () -> shop.requireSend("payments"));
+        assertRefused(ErrorCode.NOT_PERMITTED, () -> shop.requireReceive("orders", "other"));
+        assertRefused(ErrorCode.NOT_PERMITTED, () -> shop.requireReceive("%RETRY%other", "billing"));
+        assertRefused(ErrorCode.NOT_PERMITTED, () -> shop.requireManageTopic("orders"));
+        assertRefused(ErrorCode.UNAUTHENTICATED, () -> signed("shop", "admin-secret"));
         assertThat(authentication.login(ShardFixture.HOST, "shop", "shop-secret"))
                 .isSameAs(shop);
 
-        ask(desk -> desk.accounts().revoke("shop", Grant.Kind.TOPIC, "orders*"));
-        assertRefused(Refusal.NOT_PERMITTED, () -> signed("shop", "shop-secret").toSend("orders"));
+        ask(adminService -> adminService.accounts().revoke("shop", Grant.Kind.TOPIC, "orders*"));
+        assertRefused(ErrorCode.NOT_PERMITTED, () -> signed("shop", "shop-secret").requireSend("orders"));
         put("shop", new AccountChange(null, false, null, null, null));
-        assertRefused(Refusal.UNAUTHENTICATED, () -> signed("shop", "shop-secret"));
+        assertRefused(ErrorCode.UNAUTHENTICATED, () -> signed("shop", "shop-secret"));
     }
 
     @Test
@@ -149,16 +149,16 @@ class AccessControlTest {
         put("shop", APPLICATION);
         String identity = signed("shop", "shop-secret").identity();
 
-        assertThat(broker.authorizer().restore(identity).mayReceiveAlone("orders"))
+        assertThat(broker.authorizer().restore(identity).mayReceiveWithoutGroup("orders"))
                 .isTrue();
         assertThat(broker.authorizer().restore("shop").identity()).isEqualTo(identity);
         assertThat(broker.authorizer().restore("shop/1"))
                 .as("an earlier user of that name")
-                .isSameAs(Principal.STRANGER);
-        assertThat(broker.authorizer().restore("")).isSameAs(Principal.STRANGER);
+                .isSameAs(Principal.UNAUTHENTICATED);
+        assertThat(broker.authorizer().restore("")).isSameAs(Principal.UNAUTHENTICATED);
 
         put("shop", new AccountChange(null, false, null, null, null));
-        assertThat(broker.authorizer().restore(identity)).isSameAs(Principal.STRANGER);
+        assertThat(broker.authorizer().restore(identity)).isSameAs(Principal.UNAUTHENTICATED);
     }
 
     @Test
@@ -171,51 +171,51 @@ class AccessControlTest {
         Principal reader = authentication.login(ShardFixture.HOST, "reader", "reader-password");
         Principal operator = authentication.login(ShardFixture.HOST, "operator", "operator-password");
 
-        var unusedTopic = as(operator, desk -> desk.topics().put("orders", change(), Topics.Mode.CREATE));
-        TopicConfig seen = as(reader, desk -> desk.topics().config("orders"));
+        var unusedTopic = as(operator, adminService -> adminService.topics().put("orders", change(), Topics.Mode.CREATE));
+        TopicConfig seen = as(reader, adminService -> adminService.topics().config("orders"));
         assertThat(seen.name()).isEqualTo("orders");
-        assertThat(seen).isEqualTo(as(shop, desk -> desk.topics().config("orders")));
+        assertThat(seen).isEqualTo(as(shop, adminService -> adminService.topics().config("orders")));
         assertRefused(
-                Refusal.NOT_PERMITTED,
-                () -> as(reader, desk -> desk.topics().put("orders", change(), Topics.Mode.PUT)));
+                ErrorCode.NOT_PERMITTED,
+                () -> as(reader, adminService -> adminService.topics().put("orders", change(), Topics.Mode.PUT)));
         assertRefused(
-                Refusal.NOT_PERMITTED, () -> as(shop, desk -> desk.topics().configs()));
+                ErrorCode.NOT_PERMITTED, () -> as(shop, adminService -> adminService.topics().configs()));
         assertRefused(
-                Refusal.NOT_PERMITTED, () -> as(shop, desk -> desk.topics().remove("orders")));
+                ErrorCode.NOT_PERMITTED, () -> as(shop, adminService -> adminService.topics().remove("orders")));
         assertRefused(
-                Refusal.NOT_PERMITTED,
-                () -> as(reader, desk -> desk.keyValues().put(new SettingKey("tools", "key"), "value")));
+                ErrorCode.NOT_PERMITTED,
+                () -> as(reader, adminService -> adminService.keyValues().put(new SettingKey("tools", "key"), "value")));
         assertRefused(
-                Refusal.NOT_PERMITTED,
-                () -> as(operator, desk -> desk.accounts().list()));
-        assertRefused(Refusal.UNAUTHENTICATED, () -> as(Principal.STRANGER, Desk::condition));
+                ErrorCode.NOT_PERMITTED,
+                () -> as(operator, adminService -> adminService.accounts().list()));
+        assertRefused(ErrorCode.UNAUTHENTICATED, () -> as(Principal.UNAUTHENTICATED, AdminService::serverStats));
     }
 
     @Test
     void anAdministratorIsAlwaysLeft() {
-        assertRefused(Refusal.ILLEGAL, () -> put("shop", APPLICATION));
+        assertRefused(ErrorCode.ILLEGAL, () -> put("shop", APPLICATION));
         assertThat(authentication.isRequired()).isFalse();
         put("admin", ADMIN);
-        assertRefused(Refusal.ILLEGAL, () -> ask(desk -> desk.accounts().delete("admin")));
-        assertRefused(Refusal.ILLEGAL, () -> put("admin", new AccountChange(null, null, null, "", null)));
+        assertRefused(ErrorCode.ILLEGAL, () -> ask(adminService -> adminService.accounts().delete("admin")));
+        assertRefused(ErrorCode.ILLEGAL, () -> put("admin", new AccountChange(null, null, null, "", null)));
         put("second", ADMIN);
-        assertThat(ask(desk -> desk.accounts().delete("admin")).name()).isEqualTo("admin");
+        assertThat(ask(adminService -> adminService.accounts().delete("admin")).name()).isEqualTo("admin");
     }
 
     @Test
     void tokensStandForUsersUntilTheyEnd() {
         put("admin", ADMIN);
-        Accounts.NewToken token = ask(desk -> desk.accounts().createToken("admin", "backup", null));
-        Accounts.NewToken ended = ask(desk -> desk.accounts().createToken("admin", "old", Instant.EPOCH));
+        Accounts.NewToken token = ask(adminService -> adminService.accounts().createToken("admin", "backup", null));
+        Accounts.NewToken ended = ask(adminService -> adminService.accounts().createToken("admin", "old", Instant.EPOCH));
 
         assertThat(authentication.byToken(ShardFixture.HOST, token.token()).name())
                 .isEqualTo("admin");
-        assertRefused(Refusal.UNAUTHENTICATED, () -> authentication.byToken(ShardFixture.HOST, ended.token()));
-        ask(desk -> {
-            desk.accounts().deleteToken(token.view().id());
+        assertRefused(ErrorCode.UNAUTHENTICATED, () -> authentication.byToken(ShardFixture.HOST, ended.token()));
+        ask(adminService -> {
+            adminService.accounts().deleteToken(token.view().id());
             return true;
         });
-        assertRefused(Refusal.UNAUTHENTICATED, () -> authentication.byToken(ShardFixture.HOST, token.token()));
+        assertRefused(ErrorCode.UNAUTHENTICATED, () -> authentication.byToken(ShardFixture.HOST, token.token()));
     }
 
     @Test
@@ -224,8 +224,8 @@ class AccessControlTest {
         put("anna", new AccountChange(Role.READER, null, "annas-password", null, null));
         assertThat(broker.catalog().settings().values()).noneMatch(text -> text.contains("admin-secret"));
         assertThat(ADMIN.toString()).doesNotContain("admin-secret");
-        assertRefused(Refusal.NOT_PERMITTED, () -> ask(desk -> desk.keyValues().in(SettingKey.ACCOUNTS)));
-        assertThat(ask(desk -> desk.accounts().list()).toString()).doesNotContain("secret=");
+        assertRefused(ErrorCode.NOT_PERMITTED, () -> ask(adminService -> adminService.keyValues().in(SettingKey.ACCOUNTS)));
+        assertThat(ask(adminService -> adminService.accounts().list()).toString()).doesNotContain("secret=");
     }
 
     private static Topics.Change change() {
@@ -233,28 +233,28 @@ class AccessControlTest {
     }
 
     private void put(String name, AccountChange change) {
-        var unused = ask(desk -> desk.accounts().put(name, change, Topics.Mode.PUT));
+        var unused = ask(adminService -> adminService.accounts().put(name, change, Topics.Mode.PUT));
     }
 
-    private <T> T ask(Function<Desk, T> request) {
-        return management.askHere(request);
+    private <T> T ask(Function<AdminService, T> request) {
+        return adminExecutor.callBlocking(request);
     }
 
-    private <T> T as(Principal who, Function<Desk, T> request) {
+    private <T> T as(Principal who, Function<AdminService, T> request) {
         CompletableFuture<T> answer = new CompletableFuture<>();
-        management.ask(new Caller(shard, broker.replies(), who), request, new Answer<T>() {
+        adminExecutor.submit(new Caller(shard, broker.replies(), who), request, new Callback<T>() {
             @Override
-            public void done(T result) {
+            public void onSuccess(T result) {
                 answer.complete(result);
             }
 
             @Override
-            public void refused(RefusedException why) {
+            public void onRejected(RejectedException why) {
                 answer.completeExceptionally(why);
             }
 
             @Override
-            public void unknown(String detail) {
+            public void onUnknown(String detail) {
                 answer.completeExceptionally(new IllegalStateException(detail));
             }
         });
@@ -273,17 +273,17 @@ class AccessControlTest {
         }
     }
 
-    private static void assertRefused(Refusal refusal, ThrowingCallable call) {
+    private static void assertRefused(ErrorCode errorCode, ThrowingCallable call) {
         assertThatThrownBy(call)
                 .isInstanceOfSatisfying(
-                        RefusedException.class,
-                        why -> assertThat(why.refusal()).as(why.detail()).isEqualTo(refusal));
+                        RejectedException.class,
+                        why -> assertThat(why.errorCode()).as(why.detail()).isEqualTo(errorCode));
     }
 
     private record HandingOver(CommittedReplies replies) implements ShardListener {
         @Override
-        public void batchAnswered() {
-            replies.handOver();
+        public void batchCompleted() {
+            replies.flush();
         }
     }
 
@@ -333,7 +333,7 @@ class AccessControlTest {
         }
 
         @Override
-        public byte[] make() {
+        public byte[] create() {
             key = new byte[KEY_BYTES];
             return key;
         }

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ternmq.broker.Consuming.Held;
 import io.ternmq.broker.access.Broker;
-import io.ternmq.broker.access.QueueTurns;
+import io.ternmq.broker.access.QueueOwnership;
 import io.ternmq.broker.account.Principal;
 import io.ternmq.broker.catalog.GroupConfig;
 import io.ternmq.broker.catalog.Names;
-import io.ternmq.broker.claim.DoneOffsets;
+import io.ternmq.broker.claim.AcknowledgedOffsets;
 import io.ternmq.broker.claim.QueueClaim;
 import io.ternmq.broker.claim.StandInConnection;
 import io.ternmq.broker.command.StateCommands;
@@ -68,19 +68,19 @@ class ExclusivityTest {
 
         /** Reads what there is from where it stands, if it may. */
         List<String> pull(String topic, int queueId) {
-            QueueTurns turns = broker.turns();
+            QueueOwnership turns = broker.queueOwnership();
             QueueClaim claim = turns.claim("billing", topic, queueId, this);
-            if (claim != null && !turns.isOpen(claim, this)) {
+            if (claim != null && !turns.mayRead(claim, this)) {
                 QueueRef queue = new QueueRef("billing", topic, queueId);
-                if (!shard.<Boolean>ask(outcome -> turns.ask(queue, this, outcome))) {
+                if (!shard.<Boolean>ask(outcome -> turns.acquire(queue, this, outcome))) {
                     return List.of();
                 }
                 claim = Objects.requireNonNull(shard.shard().claims().find("billing", topic, queueId));
             }
-            return read(topic, queueId, claim == null ? null : claim.done());
+            return read(topic, queueId, claim == null ? null : claim.acknowledged());
         }
 
-        private List<String> read(String topic, int queueId, DoneOffsets done) {
+        private List<String> read(String topic, int queueId, AcknowledgedOffsets done) {
             List<String> bodies = new ArrayList<>();
             List<String> all = shard.readFrom(topic, queueId, offset);
             for (String body : all) {
@@ -98,7 +98,7 @@ class ExclusivityTest {
 
         void report(long upTo) {
             CommittedOffset offset = new CommittedOffset("billing", "orders", 0, upTo);
-            shard.<CommittedOffset>ask(outcome -> broker.turns().commit(offset, this, outcome));
+            shard.<CommittedOffset>ask(outcome -> broker.queueOwnership().commit(offset, this, outcome));
         }
 
         void leave() {

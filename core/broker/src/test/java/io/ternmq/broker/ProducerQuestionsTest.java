@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.ternmq.broker.access.Broker;
-import io.ternmq.broker.access.QuestionCourier;
+import io.ternmq.broker.access.TransactionCheckTransport;
 import io.ternmq.broker.account.Principal;
 import io.ternmq.broker.claim.Connection;
 import io.ternmq.broker.claim.StandInConnection;
@@ -30,42 +30,42 @@ class ProducerQuestionsTest {
     private static final int BODY_BYTES = 3 * 1024 * 1024;
 
     /** Fails whenever it is asked. */
-    private static final class FailingCourier implements QuestionCourier {
+    private static final class FailingCourier implements TransactionCheckTransport {
         private final AtomicInteger asked = new AtomicInteger();
 
         @Override
-        public boolean reaches(Connection producer) {
+        public boolean supports(Connection producer) {
             return true;
         }
 
         @Override
-        public boolean hasRoom(Connection producer) {
+        public boolean isWritable(Connection producer) {
             return true;
         }
 
         @Override
-        public void ask(Connection producer, HalfMessage half, byte[] message, Runnable told) {
+        public void sendCheck(Connection producer, HalfMessage half, byte[] message, Runnable told) {
             asked.incrementAndGet();
             throw new IllegalStateException("cannot ask");
         }
     }
 
     /** Notes who is asked. */
-    private static final class NotingCourier implements QuestionCourier {
+    private static final class NotingCourier implements TransactionCheckTransport {
         private final List<String> asked = new CopyOnWriteArrayList<>();
 
         @Override
-        public boolean reaches(Connection producer) {
+        public boolean supports(Connection producer) {
             return true;
         }
 
         @Override
-        public boolean hasRoom(Connection producer) {
+        public boolean isWritable(Connection producer) {
             return true;
         }
 
         @Override
-        public void ask(Connection producer, HalfMessage half, byte[] message, Runnable told) {
+        public void sendCheck(Connection producer, HalfMessage half, byte[] message, Runnable told) {
             asked.add(producer.remoteAddress());
             told.run();
         }
@@ -97,7 +97,7 @@ class ProducerQuestionsTest {
         shard.prepare("orders", 0, "paid", properties);
         NotingCourier courier = new NotingCourier();
         try (Broker broker = new Broker(shard.shard(), membership, new CommittedReplies(), clock)) {
-            broker.questions().askThrough(courier);
+            broker.transactionChecks().register(courier);
             for (int i = 0; i < 7; i++) {
                 membership.joinProducers(
                         new Member("other" + i, "JAVA", 0, from("other"), Principal.OWNER), "producers");
@@ -138,10 +138,10 @@ class ProducerQuestionsTest {
         HalfMessage half = shard.questions.get(0);
         FailingCourier courier = new FailingCourier();
         try (Broker broker = new Broker(shard.shard(), membership, new CommittedReplies(), clock)) {
-            broker.questions().askThrough(courier);
+            broker.transactionChecks().register(courier);
 
             for (int i = 0; i < 5; i++) {
-                broker.questions().ask(half);
+                broker.transactionChecks().send(half);
             }
 
             await().until(() -> courier.asked.get() == 5);

@@ -103,7 +103,7 @@ class QueueLockingTest {
         lock("a", SECOND);
         shard.advance(QueueLocks.EXPIRY_MS - 1_000);
 
-        broker.removeSilent();
+        broker.removeExpired();
         shard.work();
 
         assertThat(remembered()).isEqualTo(1);
@@ -114,8 +114,8 @@ class QueueLockingTest {
     @Test
     void renewingWritesNothing() {
         lock("a", FIRST);
-        long written = shard.shard().figures().committedPosition();
+        long written = shard.shard().stats().committedPosition();
         lock("a", FIRST);
-        assertThat(shard.shard().figures().committedPosition()).isEqualTo(written);
+        assertThat(shard.shard().stats().committedPosition()).isEqualTo(written);
     }
 }

@@ -4,16 +4,16 @@ import io.ternmq.broker.account.Principal;
 import io.ternmq.broker.catalog.Rate;
 import io.ternmq.broker.claim.Connection;
 import io.ternmq.broker.command.Command;
-import io.ternmq.broker.command.RefusedException;
+import io.ternmq.broker.command.RejectedException;
 import io.ternmq.broker.request.Client;
 import io.ternmq.broker.request.CommittedReplies;
 import io.ternmq.broker.request.Completion;
 import io.ternmq.broker.request.LoopReplies;
 import io.ternmq.broker.request.MemoryLimit;
-import io.ternmq.broker.send.Draft;
-import io.ternmq.broker.send.SendAnswer;
-import io.ternmq.broker.send.SendTerms;
-import io.ternmq.broker.send.Sending;
+import io.ternmq.broker.send.ProduceRequest;
+import io.ternmq.broker.send.ProduceCallback;
+import io.ternmq.broker.send.ProduceOptions;
+import io.ternmq.broker.send.ProduceService;
 import io.ternmq.broker.send.StoredMessages;
 import io.ternmq.broker.traffic.ClientThrottles;
 import io.ternmq.protocol.message.HostAddress;
@@ -31,7 +31,7 @@ final class Sender implements Client {
     private final ShardFixture fixture;
     private final CommittedReplies committed = new CommittedReplies();
     private final LoopReplies replies = new LoopReplies(committed, Runnable::run, () -> {});
-    private final Sending sending;
+    private final ProduceService produceService;
     boolean shardIsBusy;
     /** When the next messages are sent, by this one's clock. */
     long clockMs;
@@ -41,23 +41,23 @@ final class Sender implements Client {
 
     Sender(ShardFixture fixture, boolean makesTopics) {
         this.fixture = fixture;
-        this.sending = new Sending(
+        this.produceService = new ProduceService(
                 fixture.shard(),
-                new SendTerms(ShardFixture.HOST, "cluster", makesTopics),
+                new ProduceOptions(ShardFixture.HOST, "cluster", makesTopics),
                 group -> false,
                 (topic, kind, messages, bytes, sentMs) -> {});
     }
 
     /** What was heard of one send. */
-    static final class Heard implements SendAnswer {
+    static final class Heard implements ProduceCallback {
         final List<Long> offsets = new ArrayList<>();
         int answers;
 
         @Nullable
-        RefusedException refused;
+        RejectedException refused;
 
         @Override
-        public void done(StoredMessages stored) {
+        public void onSuccess(StoredMessages stored) {
             answers++;
             for (int i = 0; i < stored.count(); i++) {
                 offsets.add(stored.message(i).queueOffset());
@@ -65,13 +65,13 @@ final class Sender implements Client {
         }
 
         @Override
-        public void refused(RefusedException why) {
+        public void onRejected(RejectedException why) {
             answers++;
             refused = why;
         }
 
         @Override
-        public void unknown(String detail) {
+        public void onUnknown(String detail) {
             throw new AssertionError(detail);
         }
     }
@@ -95,17 +95,17 @@ final class Sender implements Client {
         return send(new TestDraft(retryTopic, body, reconsumeTimes, clockMs, List.of(properties)));
     }
 
-    private Heard send(Draft draft) {
+    private Heard send(ProduceRequest produceRequest) {
         Heard heard = new Heard();
-        sending.send(this, draft, heard);
+        produceService.send(this, produceRequest, heard);
         while (heard.answers == 0) { // once more where the topic had to be made first
             fixture.work();
-            committed.handOver();
+            committed.flush();
         }
         return heard;
     }
 
-    private static final class TestDraft implements Draft {
+    private static final class TestDraft implements ProduceRequest {
         private final String topic;
         private final byte[] body;
         private final int reconsumeTimes;
@@ -160,7 +160,7 @@ final class Sender implements Client {
         }
 
         @Override
-        public Draft keep() {
+        public ProduceRequest retain() {
             return new TestDraft(topic, new String(body, StandardCharsets.UTF_8), reconsumeTimes, bornMs, messages);
         }
     }
@@ -216,7 +216,7 @@ final class Sender implements Client {
     }
 
     @Override
-    public void sent(int messages, long bytes, long nowMs) {}
+    public void onSent(int messages, long bytes, long nowMs) {}
 
     @Override
     public ClientThrottles throttles() {

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ternmq.broker.Sender.Heard;
 import io.ternmq.broker.catalog.GroupConfig;
 import io.ternmq.broker.command.KeyHashes;
-import io.ternmq.broker.command.Refusal;
+import io.ternmq.broker.command.ErrorCode;
 import io.ternmq.broker.command.StateCommands;
 import io.ternmq.log.LogSettings;
 import io.ternmq.log.storage.FaultyDisk;
@@ -38,7 +38,7 @@ class SendingTest {
         Heard refused = new Sender(shard, false).send("unknown", "one", Map.of());
 
         assertThat(refused.refused).isNotNull();
-        assertThat(refused.refused.refusal()).isEqualTo(Refusal.UNKNOWN_TOPIC);
+        assertThat(refused.refused.errorCode()).isEqualTo(ErrorCode.UNKNOWN_TOPIC);
     }
 
     @Test
@@ -91,9 +91,9 @@ class SendingTest {
         Heard much = sender.send("orders", "x".repeat(1 << 20), large);
 
         assertThat(many.refused).isNotNull();
-        assertThat(many.refused.refusal()).isEqualTo(Refusal.TOO_LARGE);
+        assertThat(many.refused.errorCode()).isEqualTo(ErrorCode.TOO_LARGE);
         assertThat(much.refused).isNotNull();
-        assertThat(much.refused.refusal()).isEqualTo(Refusal.TOO_LARGE);
+        assertThat(much.refused.errorCode()).isEqualTo(ErrorCode.TOO_LARGE);
         assertThat(sender.send("orders", "one", Map.of()).offsets).containsExactly(0L);
     }
 
@@ -139,7 +139,7 @@ class SendingTest {
         Heard heard = sender.send("orders", "one", Map.of("TRAN_MSG", "true", "DELAY", "2"));
 
         assertThat(heard.refused).isNotNull();
-        assertThat(heard.refused.refusal()).isEqualTo(Refusal.WRONG_KIND);
+        assertThat(heard.refused.errorCode()).isEqualTo(ErrorCode.WRONG_KIND);
     }
 
     @Test
@@ -147,7 +147,7 @@ class SendingTest {
         Heard heard = sender.send("orders", "one", Map.of(), Map.of("TIMER_DELAY_MS", "1000"));
 
         assertThat(heard.refused).isNotNull();
-        assertThat(heard.refused.refusal()).isEqualTo(Refusal.WRONG_KIND);
+        assertThat(heard.refused.errorCode()).isEqualTo(ErrorCode.WRONG_KIND);
         assertThat(shard.read("orders")).isEmpty();
     }
 
@@ -170,7 +170,7 @@ class SendingTest {
         Heard heard = sender.send("latest", "one", Map.of("KEYS", "k"), Map.of());
 
         assertThat(heard.refused).isNotNull();
-        assertThat(heard.refused.refusal()).isEqualTo(Refusal.KEY_MISSING);
+        assertThat(heard.refused.errorCode()).isEqualTo(ErrorCode.KEY_MISSING);
         assertThat(sender.send("latest", "two", Map.of("KEYS", "k")).offsets).containsExactly(0L);
     }
 }

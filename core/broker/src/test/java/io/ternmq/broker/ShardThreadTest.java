@@ -9,10 +9,10 @@ import io.ternmq.broker.command.AppendCommand;
 import io.ternmq.broker.command.Command;
 import io.ternmq.broker.command.Decision;
 import io.ternmq.broker.command.EncodedMessage;
-import io.ternmq.broker.command.Refusal;
+import io.ternmq.broker.command.ErrorCode;
 import io.ternmq.broker.delay.DelayLevels;
 import io.ternmq.log.LogSettings;
-import io.ternmq.log.LogSettings.CheckpointEvery;
+import io.ternmq.log.LogSettings.CheckpointInterval;
 import io.ternmq.log.ReadLimits;
 import io.ternmq.log.ReadResult;
 import io.ternmq.log.ReadScratch;
@@ -114,13 +114,13 @@ class ShardThreadTest {
         Shard shard = open(Flush.SYNC);
         HeldUp late = new HeldUp(shard);
         assertThat(shard.submit(late)).isTrue();
-        assertThat(late.refusals).containsExactly(Refusal.STOPPED);
+        assertThat(late.refusals).containsExactly(ErrorCode.STOPPED);
     }
 
     /** Whoever hands it over has seen an open shard, which is closed before the command is in its mailbox. */
     private static final class HeldUp extends Command {
         private final Shard shard;
-        private final List<Refusal> refusals = new ArrayList<>();
+        private final List<ErrorCode> refusals = new ArrayList<>();
 
         HeldUp(Shard shard) {
             this.shard = shard;
@@ -138,12 +138,12 @@ class ShardThreadTest {
         }
 
         @Override
-        protected void committed() {
+        protected void onCommitted() {
             throw new AssertionError("closed");
         }
 
         @Override
-        protected void refused(Refusal reason, String detail) {
+        protected void onRejected(ErrorCode reason, String detail) {
             refusals.add(reason);
         }
     }
@@ -177,21 +177,21 @@ class ShardThreadTest {
     @Test
     void aShardThatNobodyUsesAnyMoreFinishesItsCheckpoint() throws Exception {
         var kept = new CountDownLatch(1);
-        LogSettings settings = LogSettings.defaults().withCheckpoint(new CheckpointEvery(1, Long.MAX_VALUE));
+        LogSettings settings = LogSettings.defaults().withCheckpoint(new CheckpointInterval(1, Long.MAX_VALUE));
         var listener = new ShardListener() {
             @Override
-            public void checkpointKept(long position, long bytes) {
+            public void onCheckpointCompleted(long position, long bytes) {
                 kept.countDown();
             }
         };
         try (Shard shard = open(settings, Flush.SYNC, listener)) {
             assertThat(kept.await(8, TimeUnit.SECONDS)).isTrue();
-            assertThat(shard.figures().stoppedReason()).isNull();
+            assertThat(shard.stats().stoppedReason()).isNull();
         }
     }
 
     private Shard open(Flush flush) throws IOException {
-        return open(LogSettings.defaults(), flush, ShardListener.SILENT);
+        return open(LogSettings.defaults(), flush, ShardListener.NO_OP);
     }
 
     private Shard open(LogSettings settings, Flush flush, ShardListener listener) throws IOException {
@@ -269,13 +269,13 @@ class ShardThreadTest {
         }
 
         @Override
-        protected void committed() {
+        protected void onCommitted() {
             answeredBy = Thread.currentThread();
             answer.complete(message(0).queueOffset());
         }
 
         @Override
-        protected void refused(Refusal reason, String detail) {
+        protected void onRejected(ErrorCode reason, String detail) {
             answer.completeExceptionally(new AssertionError(reason + " " + detail));
         }
     }

@@ -25,7 +25,7 @@ final class BatchParts {
      * @param batch the term followed by the payload
      * @param partBytesMax maximum payload size of a part
      */
-    static List<byte[]> cut(byte[] batch, int partBytesMax) {
+    static List<byte[]> split(byte[] batch, int partBytesMax) {
         int contentBytes = batch.length - Replica.FRAME_HEADER_BYTES;
         if (contentBytes <= partBytesMax) {
             return List.of(batch);

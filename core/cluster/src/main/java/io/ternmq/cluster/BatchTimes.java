@@ -23,22 +23,22 @@ final class BatchTimes {
     }
 
     private synchronized void add(long index, long nowMs) {
-        int place = (int) (count % COUNT_MAX);
-        indexes[place] = index;
-        timesMs[place] = nowMs;
+        int slot = (int) (count % COUNT_MAX);
+        indexes[slot] = index;
+        timesMs[slot] = nowMs;
         count++;
     }
 
     /** Returns the time since the first sampled batch after {@code index} was committed, or 0 if there is none. */
-    synchronized long behindMs(long index, long nowMs) {
-        long behindMs = 0;
+    synchronized long lagMs(long index, long nowMs) {
+        long lagMs = 0;
         for (long i = count - 1; i >= Math.max(0, count - COUNT_MAX); i--) {
-            int place = (int) (i % COUNT_MAX);
-            if (indexes[place] <= index) {
+            int slot = (int) (i % COUNT_MAX);
+            if (indexes[slot] <= index) {
                 break;
             }
-            behindMs = Math.max(0, nowMs - timesMs[place]);
+            lagMs = Math.max(0, nowMs - timesMs[slot]);
         }
-        return behindMs;
+        return lagMs;
     }
 }

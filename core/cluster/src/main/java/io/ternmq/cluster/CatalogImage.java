@@ -60,17 +60,17 @@ final class CatalogImage {
      * @param target must have no other writer
      * @throws IllegalArgumentException if the bytes are not a valid image
      */
-    static void show(byte[] image, Catalog target) {
+    static void apply(byte[] image, Catalog target) {
         var in = new RecordInput(new UnsafeBuffer(image), 0, image.length);
-        showDeletions(in, target.deletedTopics(), target::topicDeleted);
-        showDeletions(in, target.deletedGroups(), target::groupDeleted);
-        showTopics(in, target);
-        showGroups(in, target);
-        showSettings(in, target);
+        applyDeletions(in, target.deletedTopics(), target::topicDeleted);
+        applyDeletions(in, target.deletedGroups(), target::groupDeleted);
+        applyTopics(in, target);
+        applyGroups(in, target);
+        applySettings(in, target);
     }
 
-    private static void showTopics(RecordInput in, Catalog target) {
-        Set<String> gone = names(target.topics(), Topic::name);
+    private static void applyTopics(RecordInput in, Catalog target) {
+        Set<String> removed = names(target.topics(), Topic::name);
         for (int left = in.count(ITEM_BYTES_MIN); left > 0; left--) {
             TopicPut read = TopicPut.decode(in);
             var topic = new Topic(read.config(), read.queueNos());
@@ -80,34 +80,34 @@ final class CatalogImage {
                     || !Arrays.equals(known.queueNos(), topic.queueNos())) {
                 target.publishTopic(topic.name(), topic);
             }
-            gone.remove(topic.name());
+            removed.remove(topic.name());
         }
-        gone.forEach(name -> target.publishTopic(name, null));
+        removed.forEach(name -> target.publishTopic(name, null));
     }
 
-    private static void showGroups(RecordInput in, Catalog target) {
-        Set<String> gone = names(target.groups(), GroupConfig::name);
+    private static void applyGroups(RecordInput in, Catalog target) {
+        Set<String> removed = names(target.groups(), GroupConfig::name);
         for (int left = in.count(ITEM_BYTES_MIN); left > 0; left--) {
             GroupConfig group = GroupPut.decode(in).config();
             if (!group.equals(target.group(group.name()))) {
                 target.publishGroup(group.name(), group);
             }
-            gone.remove(group.name());
+            removed.remove(group.name());
         }
-        gone.forEach(name -> target.publishGroup(name, null));
+        removed.forEach(name -> target.publishGroup(name, null));
     }
 
-    private static void showSettings(RecordInput in, Catalog target) {
-        Set<SettingKey> gone = new HashSet<>(target.settings().keySet());
+    private static void applySettings(RecordInput in, Catalog target) {
+        Set<SettingKey> removed = new HashSet<>(target.settings().keySet());
         for (int left = in.count(ITEM_BYTES_MIN); left > 0; left--) {
             var key = new SettingKey(in.string(), in.string());
             target.publishSetting(key, in.string());
-            gone.remove(key);
+            removed.remove(key);
         }
-        gone.forEach(key -> target.publishSetting(key, null));
+        removed.forEach(key -> target.publishSetting(key, null));
     }
 
-    private static void showDeletions(RecordInput in, Deletions known, BiConsumer<String, Long> deletion) {
+    private static void applyDeletions(RecordInput in, Deletions known, BiConsumer<String, Long> deletion) {
         Map<String, Long> all = known.after(-1);
         for (int left = in.count(ITEM_BYTES_MIN); left > 0; left--) {
             String name = in.string();

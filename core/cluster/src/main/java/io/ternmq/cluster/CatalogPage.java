@@ -23,13 +23,13 @@ record CatalogPage(boolean serves, long position, long version, int imageBytes, 
                 .flip();
     }
 
-    static CatalogPage decode(ByteBuffer answer) {
-        boolean serves = answer.get() == 1;
-        long position = answer.getLong();
-        long version = answer.getLong();
-        int imageBytes = answer.getInt();
-        byte[] bytes = new byte[answer.remaining()];
-        answer.get(bytes);
+    static CatalogPage decode(ByteBuffer response) {
+        boolean serves = response.get() == 1;
+        long position = response.getLong();
+        long version = response.getLong();
+        int imageBytes = response.getInt();
+        byte[] bytes = new byte[response.remaining()];
+        response.get(bytes);
         return new CatalogPage(serves, position, version, imageBytes, bytes);
     }
 }

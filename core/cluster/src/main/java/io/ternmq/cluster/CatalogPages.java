@@ -1,7 +1,7 @@
 package io.ternmq.cluster;
 
 import io.ternmq.broker.catalog.Catalog;
-import io.ternmq.cluster.Spectators.Spectator;
+import io.ternmq.cluster.Observers.Observer;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 /** Serves a shard's catalog to nodes without a replica whenever it has changed. Single-threaded. */
 final class CatalogPages {
     private final Supplier<Catalog> catalog;
-    private final Spectators spectators;
-    private @Nullable Catalog shown;
+    private final Observers observers;
+    private @Nullable Catalog encodedCatalog;
     private long topicsVersion;
     private long settingsVersion;
     private byte[] image = new byte[0];
@@ -21,36 +21,36 @@ final class CatalogPages {
 
     /**
      * @param catalog supplies the current catalog; the instance may change
-     * @param spectators records the requesting nodes
+     * @param observers records the requesting nodes
      */
-    CatalogPages(Supplier<Catalog> catalog, Spectators spectators) {
-        this.spectators = spectators;
+    CatalogPages(Supplier<Catalog> catalog, Observers observers) {
+        this.observers = observers;
         this.catalog = catalog;
     }
 
     /** @param status this node's status, taken before the image so that the image is at least as recent */
-    ByteBuffer answer(ByteBuffer request, NodeStatus status) {
+    ByteBuffer respond(ByteBuffer request, NodeStatus status) {
         int offset = (int) request.getLong();
         long knownVersion = request.getLong();
         long copiedBytes = request.getLong();
-        spectators.heard(new Spectator(
-                Address.parse(StandardCharsets.UTF_8.decode(request).toString()), copiedBytes));
-        look();
+        observers.onHeartbeat(new Observer(
+                NodeAddress.parse(StandardCharsets.UTF_8.decode(request).toString()), copiedBytes));
+        refresh();
         boolean isWanted = offset == 0 ? knownVersion != version : knownVersion == version;
         int end = isWanted ? Math.min(image.length, offset + PeerRequest.BYTES_MAX) : offset;
         byte[] bytes = isWanted && offset >= 0 && offset < end ? Arrays.copyOfRange(image, offset, end) : new byte[0];
         return new CatalogPage(status.serves(), status.end().position(), version, image.length, bytes).encode();
     }
 
-    private void look() {
+    private void refresh() {
         Catalog current = catalog.get();
         long topicsNow = current.version();
         long settingsNow = current.settingsVersion();
-        if (current != shown || topicsNow != topicsVersion || settingsNow != settingsVersion) {
+        if (current != encodedCatalog || topicsNow != topicsVersion || settingsNow != settingsVersion) {
             image = CatalogImage.encode(current);
             version = ThreadLocalRandom.current()
                     .nextLong(); // random, so it differs between nodes and across restarts
-            shown = current;
+            encodedCatalog = current;
             topicsVersion = topicsNow;
             settingsVersion = settingsNow;
         }

@@ -25,17 +25,17 @@ final class CatchUp {
     private final RatisNode ratis;
     private final LocalMembership membership;
     private final Replica replica;
-    private final Marks marks;
-    private final Filling filling;
-    private final Order order;
-    private final Stall stall;
+    private final AppliedIndexTracker appliedIndexTracker;
+    private final LogFetcher logFetcher;
+    private final RaftRestarter raftRestarter;
+    private final StallDetector stallDetector;
     /** A copy is scheduled or running. */
-    private volatile boolean copies;
+    private volatile boolean isCopying;
 
     /** Restarts Ratis from the end of the shard's log. */
     @FunctionalInterface
-    interface Order {
-        void beginAgain() throws IOException;
+    interface RaftRestarter {
+        void restart() throws IOException;
     }
 
     CatchUp(
@@ -43,18 +43,18 @@ final class CatchUp {
             RatisNode ratis,
             LocalMembership membership,
             Replica replica,
-            Marks marks,
-            Filling filling,
-            Order order,
+            AppliedIndexTracker appliedIndexTracker,
+            LogFetcher logFetcher,
+            RaftRestarter raftRestarter,
             EpochClock clock) {
         this.settings = settings;
         this.ratis = ratis;
         this.membership = membership;
         this.replica = replica;
-        this.marks = marks;
-        this.filling = filling;
-        this.order = order;
-        this.stall = new Stall(clock, ClusterNode.STALLED_TIMEOUTS_MAX * settings.electionTimeoutMs());
+        this.appliedIndexTracker = appliedIndexTracker;
+        this.logFetcher = logFetcher;
+        this.raftRestarter = raftRestarter;
+        this.stallDetector = new StallDetector(clock, ClusterNode.STALLED_TIMEOUTS_MAX * settings.electionTimeoutMs());
     }
 
     /**
@@ -63,27 +63,27 @@ final class CatchUp {
      * @param leader the leader's latest status
      * @param canCopy whether this node has a replica, is in the Raft group and has free disk space
      */
-    void look(NodeStatus leader, boolean canCopy) {
-        long index = marks.written().index();
-        boolean lacksNothing = leader.applied().index() <= index;
-        if (stall.isStalled(lacksNothing || !canCopy || copies, index)) {
-            copies = true;
-            replica.execute(() -> copyAndBeginAgain(index));
+    void check(NodeStatus leader, boolean canCopy) {
+        long index = appliedIndexTracker.written().index();
+        boolean isCaughtUp = leader.applied().index() <= index;
+        if (stallDetector.isStalled(isCaughtUp || !canCopy || isCopying, index)) {
+            isCopying = true;
+            replica.execute(() -> copyAndRestart(index));
         }
     }
 
-    private void copyAndBeginAgain(long stalledIndex) {
+    private void copyAndRestart(long stalledIndex) {
         try {
-            if (marks.written().index() == stalledIndex) {
+            if (appliedIndexTracker.written().index() == stalledIndex) {
                 LOG.warn("This follower lags and receives no entries from the leader; copying the missing entries");
-                Mark unused = copy(ratis.division().getInfo().getLeaderId());
+                AppliedIndex unused = copy(ratis.division().getInfo().getLeaderId());
                 replica.reopen();
-                order.beginAgain();
+                raftRestarter.restart();
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         } finally {
-            copies = false;
+            isCopying = false;
         }
     }
 
@@ -93,14 +93,14 @@ final class CatchUp {
      * @param first the node to try first, or null for any
      * @return the new applied index
      */
-    Mark copy(@Nullable RaftPeerId first) throws IOException {
+    AppliedIndex copy(@Nullable RaftPeerId first) throws IOException {
         RaftGroup configured = ratis.division().getGroup(); // empty while this node joins
         RaftGroup group = configured.getPeers().isEmpty() ? membership.get().group() : configured;
         List<RaftPeer> nodes = new ArrayList<>(Peers.without(group, settings.own()));
         nodes.sort(Comparator.comparing(node -> !node.getId().equals(first)));
         replica.closeLog();
         try (var peers = new Peers(group, settings.identity())) {
-            return filling.run(nodes, peers);
+            return logFetcher.run(nodes, peers);
         }
     }
 }

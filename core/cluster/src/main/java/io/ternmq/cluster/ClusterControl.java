@@ -12,9 +12,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Administrative operations on one shard of a cluster, through any of its nodes. Not thread-safe. */
 public final class ClusterControl implements AutoCloseable {
-    static final String SILENT = "silent";
-    private static final String FOLLOWER = "follower";
-    private static final long ANSWER_MS_MAX = 15_000;
+    static final String ROLE_UNREACHABLE = "silent";
+    private static final String ROLE_FOLLOWER = "follower";
+    private static final long RESPONSE_TIMEOUT_MS = 15_000;
     private static final long ROUND_MS = 100;
     private static final int TRANSFER_ROUNDS_MAX = 150;
 
@@ -40,8 +40,8 @@ public final class ClusterControl implements AutoCloseable {
      * @param identity a TLS identity that the nodes trust; null without inter-node TLS
      * @throws IOException if the node is unreachable or belongs to no cluster
      */
-    public static ClusterControl connect(Address node, @Nullable NodeIdentity identity) throws IOException {
-        GroupInfoReply info = ShardNodes.ask(node, identity, ANSWER_MS_MAX);
+    public static ClusterControl connect(NodeAddress node, @Nullable NodeIdentity identity) throws IOException {
+        GroupInfoReply info = ShardNodes.groupInfo(node, identity, RESPONSE_TIMEOUT_MS);
         if (info == null || info.getGroup().getPeers().isEmpty()) {
             throw new IOException(node + " belongs to no cluster yet");
         }
@@ -56,13 +56,13 @@ public final class ClusterControl implements AutoCloseable {
         return group.getGroupId().equals(other.group.getGroupId());
     }
 
-    boolean isNode(Address address) {
-        return Peers.find(group, address) != null;
+    boolean isNode(NodeAddress nodeAddress) {
+        return Peers.find(group, nodeAddress) != null;
     }
 
     /** Returns the shard-specific addresses of the replicas. */
-    List<Address> members() {
-        return Membership.addresses(group.getPeers());
+    List<NodeAddress> members() {
+        return NodeMembership.addresses(group.getPeers());
     }
 
     /**
@@ -70,10 +70,10 @@ public final class ClusterControl implements AutoCloseable {
      *
      * @throws IOException if there is no quorum or the transfer fails
      */
-    void release(Address node) throws IOException {
+    void release(NodeAddress node) throws IOException {
         if (isServing(member(node))) {
             transfer(nodes().stream()
-                    .filter(other -> other.role().equals(FOLLOWER))
+                    .filter(other -> other.role().equals(ROLE_FOLLOWER))
                     .min(Comparator.comparingLong(NodeView::behind))
                     .orElseThrow(() -> new IOException("no other replica of the shard is reachable"))
                     .address());
@@ -83,46 +83,46 @@ public final class ClusterControl implements AutoCloseable {
 
     /** Returns all replicas sorted by address, followed by the learners that are still copying the shard. */
     public List<NodeView> nodes() {
-        List<NodeStatus> answers = new ArrayList<>();
+        List<NodeStatus> responses = new ArrayList<>();
         List<String> problems = new ArrayList<>();
         List<RaftPeer> all = group.getPeers().stream()
                 .sorted((a, b) -> a.getAddress().compareTo(b.getAddress()))
                 .toList();
         for (RaftPeer peer : all) {
             try {
-                answers.add(peers.status(peer.getId()));
+                responses.add(peers.status(peer.getId()));
                 problems.add("");
             } catch (IOException e) {
-                answers.add(null);
+                responses.add(null);
                 problems.add(String.valueOf(e.getMessage()));
             }
         }
-        long newest = answers.stream()
+        long newest = responses.stream()
                 .filter(status -> status != null)
                 .mapToLong(status -> status.applied().index())
                 .max()
                 .orElse(-1);
         List<NodeView> nodes = new ArrayList<>();
         for (int i = 0; i < all.size(); i++) {
-            nodes.add(view(Membership.address(all.get(i)), answers.get(i), newest, problems.get(i)));
+            nodes.add(view(NodeMembership.address(all.get(i)), responses.get(i), newest, problems.get(i)));
         }
-        answers.stream()
+        responses.stream()
                 .filter(status -> status != null && status.serves())
-                .flatMap(status -> status.spectators().stream())
-                .filter(spectator -> spectator.isCopying() && !isNode(spectator.node()))
+                .flatMap(status -> status.observers().stream())
+                .filter(observer -> observer.isCopying() && !isNode(observer.node()))
                 .forEach(copying -> nodes.add(
                         new NodeView(copying.node(), "copies", 0, -1, newest + 1, copying.copiedBytes(), null)));
         return nodes;
     }
 
-    private static NodeView view(Address address, @Nullable NodeStatus status, long newest, String problem) {
+    private static NodeView view(NodeAddress nodeAddress, @Nullable NodeStatus status, long newest, String problem) {
         if (status == null) {
-            return new NodeView(address, SILENT, 0, -1, 0, 0, problem);
+            return new NodeView(nodeAddress, ROLE_UNREACHABLE, 0, -1, 0, 0, problem);
         }
-        Mark applied = status.applied();
+        AppliedIndex applied = status.applied();
         return new NodeView(
-                address,
-                status.serves() ? "leader" : FOLLOWER,
+                nodeAddress,
+                status.serves() ? "leader" : ROLE_FOLLOWER,
                 applied.term(),
                 applied.index(),
                 newest - applied.index(),
@@ -135,14 +135,14 @@ public final class ClusterControl implements AutoCloseable {
      *
      * @throws IOException if the node is unknown, there is no leader, or the transfer times out
      */
-    public void transfer(Address to) throws IOException {
+    public void transfer(NodeAddress to) throws IOException {
         RaftPeer target = member(to);
         RaftPeer leader = leader();
-        if (Membership.address(leader).equals(to)) {
+        if (NodeMembership.address(leader).equals(to)) {
             return;
         }
-        if (!peers.handOver(leader.getId(), target.getId())) {
-            throw new IOException(Membership.address(leader) + " is no longer the leader; try again");
+        if (!peers.transferLeadership(leader.getId(), target.getId())) {
+            throw new IOException(NodeMembership.address(leader) + " is no longer the leader; try again");
         }
         for (int round = 0; round < TRANSFER_ROUNDS_MAX; round++) {
             if (isServing(target)) {
@@ -158,9 +158,9 @@ public final class ClusterControl implements AutoCloseable {
      *
      * @throws IOException if the node is unknown or is the leader, or there is no quorum
      */
-    public void remove(Address node) throws IOException {
-        RaftPeer gone = member(node);
-        if (isServing(gone)) {
+    public void remove(NodeAddress node) throws IOException {
+        RaftPeer removed = member(node);
+        if (isServing(removed)) {
             throw new IOException(
                     node + " is the leader (expected: a follower; transfer leadership with 'tern cluster transfer')");
         }
@@ -179,16 +179,16 @@ public final class ClusterControl implements AutoCloseable {
     }
 
     private boolean hasQuorum() {
-        return 2 * nodes().stream().filter(node -> !node.role().equals(SILENT)).count()
+        return 2 * nodes().stream().filter(node -> !node.role().equals(ROLE_UNREACHABLE)).count()
                 > group.getPeers().size();
     }
 
-    private RaftPeer member(Address address) throws IOException {
+    private RaftPeer member(NodeAddress nodeAddress) throws IOException {
         return group.getPeers().stream()
-                .filter(peer -> Membership.address(peer).equals(address))
+                .filter(peer -> NodeMembership.address(peer).equals(nodeAddress))
                 .findFirst()
-                .orElseThrow(() -> new IOException(address + " is not a member of the cluster (expected: one of "
-                        + group.getPeers().stream().map(Membership::address).toList() + ")"));
+                .orElseThrow(() -> new IOException(nodeAddress + " is not a member of the cluster (expected: one of "
+                        + group.getPeers().stream().map(NodeMembership::address).toList() + ")"));
     }
 
     private RaftPeer leader() throws IOException {

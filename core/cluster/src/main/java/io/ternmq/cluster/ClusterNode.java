@@ -7,7 +7,7 @@ import io.ternmq.broker.tail.LogTail;
 import io.ternmq.cluster.LogStateMachine.Events;
 import io.ternmq.log.CommitLog;
 import io.ternmq.log.LogEnd;
-import io.ternmq.log.LogRefusedException;
+import io.ternmq.log.LogOpenException;
 import io.ternmq.log.ReadScratch;
 import io.ternmq.log.storage.DiskDirectory;
 import io.ternmq.log.storage.OwnerOnly;
@@ -57,35 +57,35 @@ public final class ClusterNode implements AutoCloseable {
     private final BooleanSupplier stopped;
     private final EpochClock clock;
     private final RatisNode ratis;
-    private final Marks marks;
+    private final AppliedIndexTracker appliedIndexTracker;
     private final Replica replica;
     private final ShardReads reads;
     private final PeerService peerService;
-    private final Filling filling;
-    private final LeaderWatch leaderWatch;
-    private final OtherLeader otherLeader;
-    private final ClockWatch clockWatch;
+    private final LogFetcher logFetcher;
+    private final LeaderMonitor leaderMonitor;
+    private final LeaderLocator leaderLocator;
+    private final ClockMonitor clockMonitor;
     private final LeaderLog leaderLog;
     private final LeadershipTransfer transfer;
     private final LeaderBalance balance;
-    private final DiskWatch diskWatch;
-    private final Spectators spectators;
-    private final MembershipWatch membershipWatch;
-    private final ReplicaMoves moves;
+    private final DiskMonitor diskMonitor;
+    private final Observers observers;
+    private final MembershipMonitor membershipMonitor;
+    private final ReplicaBalancer moves;
     private final ReplicaCopy copy;
-    private final DamagedPlaces damagedPlaces;
-    private final Stall diskStall;
+    private final CorruptRanges corruptRanges;
+    private final StallDetector diskStall;
     private final CatchUp catchUp;
     private final Thread thread = new Thread(this::run, "tern-replica");
     private final CountDownLatch ended = new CountDownLatch(1);
     private volatile boolean closing;
 
     /** A Raft log write failed; Ratis does not retry until it is restarted. */
-    private volatile boolean orderFailed;
+    private volatile boolean raftFailed;
 
     private volatile ClusterLayout layout;
 
-    /** Fingerprint of the local log for bootstrap; see {@link Admission#summary}. */
+    /** Fingerprint of the local log for bootstrap; see {@link ClusterBootstrap#summary}. */
     private volatile String bootstrapData = "";
     /** Set while this node has no replica of the shard. */
     private volatile @Nullable RemoteShard remote;
@@ -95,8 +95,8 @@ public final class ClusterNode implements AutoCloseable {
             throws IOException {
         this.settings = settings;
         this.host = host;
-        this.membership = new LocalMembership(settings.folder(), settings.own());
-        Membership known = membership.find();
+        this.membership = new LocalMembership(settings.directory(), settings.own());
+        NodeMembership known = membership.find();
         if (known == null || !known.hasReplica()) {
             dropReplica(settings, known != null);
         }
@@ -107,38 +107,38 @@ public final class ClusterNode implements AutoCloseable {
         this.balance = new LeaderBalance(
                 settings.shard(), host::placement, settings.own(), settings.electionTimeoutMs(), clock);
         this.ratis = new RatisNode(this::builder);
-        this.marks = new Marks(new MarkFile(DiskDirectory.open(settings.folder())));
-        this.damagedPlaces = new DamagedPlaces(clock);
-        this.diskStall = new Stall(clock, STALLED_TIMEOUTS_MAX * settings.electionTimeoutMs());
-        this.diskWatch = new DiskWatch(settings.folder(), clock, this::transferToNodeWithSpace);
+        this.appliedIndexTracker = new AppliedIndexTracker(new AppliedIndexFile(DiskDirectory.open(settings.directory())));
+        this.corruptRanges = new CorruptRanges(clock);
+        this.diskStall = new StallDetector(clock, STALLED_TIMEOUTS_MAX * settings.electionTimeoutMs());
+        this.diskMonitor = new DiskMonitor(settings.directory(), clock, this::transferToNodeWithSpace);
         this.replica = new Replica(
                 host,
                 clock,
-                marks,
+                appliedIndexTracker,
                 LeaderLease.below(settings.electionTimeoutMs() / 2, nanoClock),
-                diskWatch::hasRoom,
+                diskMonitor::hasFreeSpace,
                 RatisSettings.PART_BYTES_MAX);
         this.leaderLog = new LeaderLog(clock, settings.shard());
         this.transfer = new LeadershipTransfer(ratis, replica, membership, leaderLog, settings.identity());
-        this.spectators = new Spectators(clock);
+        this.observers = new Observers(clock);
         this.reads = new ShardReads(replica::log, replica::catalog, replica::isLeading);
         this.peerService = new PeerService(
                 replica::log,
                 this::status,
-                settings.shardFolder(),
+                settings.shardDirectory(),
                 transfer::begin,
-                new CatalogPages(replica::catalog, spectators),
+                new CatalogPages(replica::catalog, observers),
                 reads);
-        this.membershipWatch = new MembershipWatch(
-                settings, this::nodesIfFollowing, () -> marks.written().index(), host::replaced);
-        this.moves = new ReplicaMoves(settings, host::placement, this::layout, clock);
+        this.membershipMonitor = new MembershipMonitor(
+                settings, this::nodesIfFollowing, () -> appliedIndexTracker.written().index(), host::replaced);
+        this.moves = new ReplicaBalancer(settings, host::placement, this::layout, clock);
         this.copy = new ReplicaCopy(settings, new CopyActions());
 
-        this.otherLeader = new OtherLeader(ratis, clock, settings.identity());
-        this.leaderWatch = new LeaderWatch(this::watchLeader, host::servedBy, this::heard, clock, settings.identity());
-        this.clockWatch = new ClockWatch(this::nodesToAsk, clock, settings.identity());
-        this.filling = new Filling(host, settings.shardFolder(), marks, this::isStopped);
-        this.catchUp = new CatchUp(settings, ratis, membership, replica, marks, filling, this::beginAgain, clock);
+        this.leaderLocator = new LeaderLocator(ratis, clock, settings.identity());
+        this.leaderMonitor = new LeaderMonitor(this::findLeader, host::servedBy, this::onLeaderStatus, clock, settings.identity());
+        this.clockMonitor = new ClockMonitor(this::peersToPoll, clock, settings.identity());
+        this.logFetcher = new LogFetcher(host, settings.shardDirectory(), appliedIndexTracker, this::isStopped);
+        this.catchUp = new CatchUp(settings, ratis, membership, replica, appliedIndexTracker, logFetcher, this::restartRaft, clock);
     }
 
     /**
@@ -153,7 +153,7 @@ public final class ClusterNode implements AutoCloseable {
     public static ClusterNode start(
             ClusterSettings settings, ShardHost host, BooleanSupplier stopped, EpochClock clock, NanoClock nanoClock)
             throws IOException {
-        OwnerOnly.createDirectories(settings.folder());
+        OwnerOnly.createDirectories(settings.directory());
         var node = new ClusterNode(settings, host, stopped, clock, nanoClock);
         try {
             node.begin();
@@ -166,7 +166,7 @@ public final class ClusterNode implements AutoCloseable {
 
     /** Returns whether this node has bootstrap settings and no stored membership. */
     public static boolean isNew(ClusterSettings settings) {
-        return !settings.first().isEmpty() && LocalMembership.isAbsent(settings.folder());
+        return !settings.bootstrapNodes().isEmpty() && LocalMembership.isAbsent(settings.directory());
     }
 
     /** Deletes the leftovers of a replica that has moved to other nodes, or of a join that never got an id. */
@@ -174,8 +174,8 @@ public final class ClusterNode implements AutoCloseable {
         if (hasMoved) {
             ShardFiles.delete(settings);
         } else {
-            new OrderFiles(settings.folder()).setAside();
-            Files.deleteIfExists(settings.folder().resolve("applied"));
+            new RaftStorageFiles(settings.directory()).setAside();
+            Files.deleteIfExists(settings.directory().resolve("applied"));
         }
     }
 
@@ -184,50 +184,50 @@ public final class ClusterNode implements AutoCloseable {
     }
 
     private void begin() throws IOException {
-        Membership known = membership.find();
+        NodeMembership known = membership.find();
         if (known == null) {
-            enter();
+            bootstrapOrJoin();
         } else {
             layout = known.layout();
             if (known.hasReplica()) {
-                membership.checkRaftState(marks.noted().index());
-                openWhole(known);
+                membership.checkRaftState(appliedIndexTracker.flushed().index());
+                openOrRestore(known);
                 serve();
             } else {
-                watch(known);
+                observe(known);
             }
         }
-        leaderWatch.start();
+        leaderMonitor.start();
         if (remote == null) {
-            takePart();
+            startReplication();
         }
     }
 
     private void serve() throws IOException {
-        Membership known = membership.get();
-        new OrderFiles(settings.folder()).deleteOutdated(marks.noted().index());
+        NodeMembership known = membership.get();
+        new RaftStorageFiles(settings.directory()).deleteOutdated(appliedIndexTracker.flushed().index());
         ratis.serve(known.id(), known.group());
     }
 
     /** Starts replicating, and completes a join. A shard may have been copied to this node while it was still starting. */
-    private synchronized void takePart() throws IOException {
+    private synchronized void startReplication() throws IOException {
         if (thread.getState() != Thread.State.NEW) {
             return;
         }
         thread.start(); // before the join: the leader may request a catch-up, or Ratis may need a restart
         if (membership.isJoining()) {
-            RaftGroup members = new Admission(settings, () -> isStopped() || replica.isFailed())
+            RaftGroup members = new ClusterBootstrap(settings, () -> isStopped() || replica.isFailed())
                     .join(membership.get(), this::voteIn);
             if (isStopped()) {
                 throw new IOException("stopped while joining the cluster");
             }
             membership.store(membership.get().with(members));
         }
-        clockWatch.start();
+        clockMonitor.start();
         if (layout.isSpread()) {
-            membershipWatch.start();
+            membershipMonitor.start();
             if (settings.shard().number() == 0) {
-                moves.start(replica::isLeading, () -> spectators.andThose(settings.own(), followers()));
+                moves.start(replica::isLeading, () -> observers.reachableNodes(settings.own(), followers()));
             }
         }
     }
@@ -239,28 +239,28 @@ public final class ClusterNode implements AutoCloseable {
         }
     }
 
-    private void enter() throws IOException {
-        var admission = new Admission(settings, this::isStopped);
-        RaftPeerId firstId = RaftPeerId.valueOf(Membership.firstId(settings.own()));
-        if (!settings.first().isEmpty()) {
-            bootstrapData = settings.first().size() == 1 ? "" : summarizeLog(admission.founded());
+    private void bootstrapOrJoin() throws IOException {
+        var clusterBootstrap = new ClusterBootstrap(settings, this::isStopped);
+        RaftPeerId firstId = RaftPeerId.valueOf(NodeMembership.bootstrapId(settings.own()));
+        if (!settings.bootstrapNodes().isEmpty()) {
+            bootstrapData = settings.bootstrapNodes().size() == 1 ? "" : summarizeLog(clusterBootstrap.initialGroup());
             ratis.listen(firstId); // so that peers see that this node is new too
         }
-        RaftGroup running = admission.findRunning(bootstrapData);
+        RaftGroup running = clusterBootstrap.findRunning(bootstrapData);
         RaftGroup nodes;
         if (running == null) {
-            nodes = bootstrapData.isEmpty() ? admission.founded() : admission.foundedAlone();
+            nodes = bootstrapData.isEmpty() ? clusterBootstrap.initialGroup() : clusterBootstrap.singleNodeGroup();
         } else {
             nodes = running;
-            layout = admission.layout(running);
+            layout = clusterBootstrap.layout(running);
         }
         if (layout.isSpread() && Peers.find(nodes, settings.own()) == null) {
             requireNoMessages(nodes);
-            watch(new Membership(firstId, nodes, layout, false));
+            observe(new NodeMembership(firstId, nodes, layout, false));
         } else if (running == null) {
             open(nodes);
-            membership.store(new Membership(firstId, nodes, layout, true));
-            ratis.found(nodes);
+            membership.store(new NodeMembership(firstId, nodes, layout, true));
+            ratis.bootstrap(nodes);
         } else {
             ratis.close();
             beginJoin(running);
@@ -268,21 +268,21 @@ public final class ClusterNode implements AutoCloseable {
     }
 
     private String summarizeLog(RaftGroup cluster) throws IOException {
-        if (!Files.exists(settings.shardFolder().resolve("log"))) {
+        if (!Files.exists(settings.shardDirectory().resolve("log"))) {
             return "";
         }
         try (ShardLog log = host.open(logId(cluster))) {
-            return Admission.summary(log.log());
-        } catch (LogRefusedException e) {
-            return "a log that cannot be opened, in " + settings.shardFolder(); // such as an interrupted copy
+            return ClusterBootstrap.summary(log.log());
+        } catch (LogOpenException e) {
+            return "a log that cannot be opened, in " + settings.shardDirectory(); // such as an interrupted copy
         }
     }
 
     /** The data of a standalone server would be orphaned. */
     private void requireNoMessages(RaftGroup nodes) throws DifferentSettingsException {
-        if (Files.exists(settings.shardFolder().resolve("log"))) {
-            throw new DifferentSettingsException(settings.shardFolder() + ": has messages, and the shard is on "
-                    + Membership.addresses(nodes.getPeers())
+        if (Files.exists(settings.shardDirectory().resolve("log"))) {
+            throw new DifferentSettingsException(settings.shardDirectory() + ": has messages, and the shard is on "
+                    + NodeMembership.addresses(nodes.getPeers())
                     + " (expected: an empty directory; a server with messages must bootstrap a cluster alone)");
         }
     }
@@ -291,12 +291,12 @@ public final class ClusterNode implements AutoCloseable {
      * Starts as an observer without a replica. It listens on the same ports, so that callers can discover the
      * replicas.
      */
-    private void watch(Membership elsewhere) throws IOException {
+    private void observe(NodeMembership remoteState) throws IOException {
         if (!ratis.isStarted()) {
-            ratis.listen(elsewhere.id());
+            ratis.listen(remoteState.id());
         }
-        membership.store(elsewhere);
-        var shard = new RemoteShard(elsewhere, settings, clock, copy::copiedBytes, this::take);
+        membership.store(remoteState);
+        var shard = new RemoteShard(remoteState, settings, clock, copy::copiedBytes, this::addReplica);
         remote = shard;
         shard.start();
         if (settings.shard().number() == 0) {
@@ -305,7 +305,7 @@ public final class ClusterNode implements AutoCloseable {
     }
 
     /** Handles a request to add a replica on this node. Thread-safe. */
-    private String take() {
+    private String addReplica() {
         if (remote == null) {
             return "has it";
         }
@@ -317,13 +317,13 @@ public final class ClusterNode implements AutoCloseable {
     private final class CopyActions implements ReplicaCopy.Actions {
         @Override
         public void join() throws IOException {
-            RemoteShard elsewhere = remote;
-            if (elsewhere != null) {
-                beginJoin(elsewhere.membership().group());
-                elsewhere.stopStoringMembers();
-                takePart();
+            RemoteShard remoteState = remote;
+            if (remoteState != null) {
+                beginJoin(remoteState.membership().group());
+                remoteState.stopStoringMembers();
+                startReplication();
                 remote = null;
-                elsewhere.close();
+                remoteState.close();
             }
         }
 
@@ -336,10 +336,10 @@ public final class ClusterNode implements AutoCloseable {
         }
     }
 
-    /** Copies the log first, so that the cluster does not wait for this node; {@link #takePart} completes the join. */
+    /** Copies the log first, so that the cluster does not wait for this node; {@link #startReplication} completes the join. */
     private void beginJoin(RaftGroup running) throws IOException {
         try (var peers = new Peers(running, settings.identity())) {
-            Mark unused = filling.run(Peers.without(running, settings.own()), peers);
+            AppliedIndex unused = logFetcher.run(Peers.without(running, settings.own()), peers);
         }
         ratis.close();
         membership.beginJoin(running, layout);
@@ -348,14 +348,14 @@ public final class ClusterNode implements AutoCloseable {
     }
 
     /** Opens the log; if it is corrupt, restores it from another replica. */
-    private void openWhole(Membership known) throws IOException {
+    private void openOrRestore(NodeMembership known) throws IOException {
         List<RaftPeer> others = Peers.without(known.group(), settings.own());
         String problem;
         try {
             open(known.group());
             CommitLog log = replica.log();
             problem = log == null ? null : log.readOnlyReason();
-        } catch (LogRefusedException e) {
+        } catch (LogOpenException e) {
             if (others.isEmpty()) {
                 throw e;
             }
@@ -367,13 +367,13 @@ public final class ClusterNode implements AutoCloseable {
         LOG.error("The log is corrupt; copying it from another replica: {}", problem);
         replica.closeLog();
         try (var peers = new Peers(known.group(), settings.identity())) {
-            Mark unused = filling.run(others, peers);
+            AppliedIndex unused = logFetcher.run(others, peers);
         }
         open(known.group());
     }
 
     private void open(RaftGroup cluster) throws IOException {
-        replica.open(new RatisOrderer(), logId(cluster));
+        replica.open(new RatisConsensus(), logId(cluster));
     }
 
     private static long logId(RaftGroup cluster) {
@@ -381,44 +381,44 @@ public final class ClusterNode implements AutoCloseable {
     }
 
     private RaftServer.Builder builder(RaftPeerId id) {
-        Path storage = settings.folder().resolve(OrderFiles.FOLDER);
+        Path storage = settings.directory().resolve(RaftStorageFiles.DIRECTORY);
         RaftServer.Builder server = RaftServer.newBuilder();
         NodeIdentity identity = settings.identity();
         Parameters parameters = identity == null ? new Parameters() : identity.parameters();
-        Map<NodeQuestion, UnaryOperator<String>> answers = new EnumMap<>(NodeQuestion.class);
-        answers.put(NodeQuestion.MEMBERS, none -> membersElsewhere());
-        answers.put(NodeQuestion.TAKE, none -> take());
-        answers.put(NodeQuestion.KEY, host::respondToKeyRequest);
-        answers.put(NodeQuestion.DATA, none -> bootstrapData);
-        answers.put(NodeQuestion.TRANSFER, leader -> {
+        Map<PeerRpc, UnaryOperator<String>> responses = new EnumMap<>(PeerRpc.class);
+        responses.put(PeerRpc.MEMBERS, none -> remoteMembers());
+        responses.put(PeerRpc.TAKE, none -> addReplica());
+        responses.put(PeerRpc.KEY, host::respondToKeyRequest);
+        responses.put(PeerRpc.DATA, none -> bootstrapData);
+        responses.put(PeerRpc.TRANSFER, leader -> {
             leaderLog.transferAnnounced(RaftPeerId.valueOf(leader));
             return "";
         });
-        if (!settings.first().isEmpty()) {
-            answers.put(NodeQuestion.TERMS, none -> FoundingTerms.of(settings).text());
+        if (!settings.bootstrapNodes().isEmpty()) {
+            responses.put(PeerRpc.TERMS, none -> BootstrapConfig.of(settings).text());
         }
-        NodeQuestion.answer(answers, new VoteFsync(this::fsyncVote), parameters);
+        PeerRpc.register(responses, new VoteFsync(this::fsyncVote), parameters);
 
         server.setParameters(parameters);
         return server.setServerId(id)
                 .setProperties(RatisSettings.server(
                         storage,
-                        settings.own().betweenNodes(),
+                        settings.own().peerAddress(),
                         settings.electionTimeoutMs(),
                         Runtime.getRuntime().maxMemory() / layout.shards()))
                 .setStateMachineRegistry(
-                        group -> new LogStateMachine(replica, marks, peerService, ratis.clientId(), new RatisEvents()));
+                        group -> new LogStateMachine(replica, appliedIndexTracker, peerService, ratis.clientId(), new RatisEvents()));
     }
 
     private void fsyncVote() {
         try {
-            new OrderFiles(settings.folder()).fsyncMetadata();
+            new RaftStorageFiles(settings.directory()).fsyncMetadata();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
-    private String membersElsewhere() {
+    private String remoteMembers() {
         RemoteShard shard = remote;
         return shard == null ? "" : shard.membership().text();
     }
@@ -429,10 +429,10 @@ public final class ClusterNode implements AutoCloseable {
         try {
             while (!closing) {
                 replica.doWork(ROUND_MS);
-                leaveLeadWithWrongClock();
+                transferIfClockSkewed();
                 balanceLeaders();
-                diskWatch.look(replica.isLeading());
-                mendLog();
+                diskMonitor.check(replica.isLeading());
+                repairLog();
                 if (!replica.isFailed()) {
                     supervisor.check();
                     storeMembers();
@@ -445,7 +445,7 @@ public final class ClusterNode implements AutoCloseable {
                 LOG.error("The log could not be closed cleanly; the next start recovers it", e);
             } else {
                 host.failed("its replica thread ended", e);
-                orderFailed = true;
+                raftFailed = true;
                 ratis.leave(); // otherwise it could remain leader without a running shard
             }
         } finally {
@@ -461,16 +461,16 @@ public final class ClusterNode implements AutoCloseable {
         }
     }
 
-    private void mendLog() {
+    private void repairLog() {
         CommitLog log = replica.log();
-        if (log == null || !damagedPlaces.isDue()) {
+        if (log == null || !corruptRanges.isDue()) {
             return;
         }
         try {
             RaftServer.Division division = ratis.division();
             List<RaftPeer> others = Peers.others(division.getGroup(), division.getId());
             try (var peers = new Peers(division.getGroup(), settings.identity())) {
-                damagedPlaces.mend((position, bytes) -> Healing.run(log, position, bytes, others, peers));
+                corruptRanges.repair((position, bytes) -> LogRepair.run(log, position, bytes, others, peers));
             }
         } catch (IOException | IllegalStateException e) {
             LOG.debug("Log repair skipped: this node is currently not in the Raft group", e);
@@ -478,8 +478,8 @@ public final class ClusterNode implements AutoCloseable {
     }
 
     /** The clock may have been changed after this node became leader. */
-    private void leaveLeadWithWrongClock() throws IOException {
-        if (clockWatch.isOff() && replica.isLeading()) {
+    private void transferIfClockSkewed() throws IOException {
+        if (clockMonitor.isSkewed() && replica.isLeading()) {
             transfer.to(null);
         }
     }
@@ -488,8 +488,8 @@ public final class ClusterNode implements AutoCloseable {
         if (layout.shards() == 1 || !balance.isDue()) {
             return;
         }
-        Address successor = balance.successor(followers());
-        if (successor != null && hasRoom(successor)) {
+        NodeAddress successor = balance.successor(followers());
+        if (successor != null && hasFreeSpace(successor)) {
             LOG.info(
                     "Rebalancing leaders: {} is the preferred leader of shard {}",
                     successor,
@@ -500,16 +500,16 @@ public final class ClusterNode implements AutoCloseable {
     }
 
     /** A new leader without free space would transfer leadership straight back. */
-    private boolean hasRoom(Address node) throws IOException {
+    private boolean hasFreeSpace(NodeAddress node) throws IOException {
         RaftGroup group = ratis.nodes();
         try (var peers = new Peers(group, settings.identity())) {
             RaftPeerId id = Peers.find(group, node);
-            return id != null && peers.hasMore(id, DiskWatch.MORE_BYTES);
+            return id != null && peers.hasFreeSpace(id, DiskMonitor.MARGIN_BYTES);
         }
     }
 
     /** Proposes batches to Ratis. */
-    private final class RatisOrderer implements Orderer {
+    private final class RatisConsensus implements Consensus {
         @Override
         public void propose(byte[] frame) {
             ratis.propose(frame, replica::lost);
@@ -522,18 +522,18 @@ public final class ClusterNode implements AutoCloseable {
 
         @Override
         public void leave() {
-            orderFailed = true;
+            raftFailed = true;
             ratis.leave();
         }
 
         @Override
-        public boolean leavesLeadToOthers() {
+        public boolean declinesLeadership() {
             fsyncVote(); // persists the vote for itself before writing anything in this term
-            boolean isOff = clockWatch.isOff();
-            if (isOff) {
+            boolean isSkewed = clockMonitor.isSkewed();
+            if (isSkewed) {
                 transfer.beforeServing();
             }
-            return isOff;
+            return isSkewed;
         }
     }
 
@@ -551,8 +551,8 @@ public final class ClusterNode implements AutoCloseable {
 
         @Override
         public void failed(Throwable cause) {
-            if (!orderFailed) {
-                orderFailed = true;
+            if (!raftFailed) {
+                raftFailed = true;
                 LOG.error("Cannot write the Raft log; replication is paused until writes succeed", cause);
                 ratis.leave(); // after a failed write Ratis stops writing, but keeps buffering entries in memory
 
@@ -561,29 +561,29 @@ public final class ClusterNode implements AutoCloseable {
         }
 
         @Override
-        public CompletableFuture<Mark> fill() {
-            var filled = new CompletableFuture<Mark>();
+        public CompletableFuture<AppliedIndex> installSnapshot() {
+            var installed = new CompletableFuture<AppliedIndex>();
             replica.execute(() -> {
                 try {
-                    filled.complete(catchUp.copy(null));
+                    installed.complete(catchUp.copy(null));
                     replica.reopen();
                 } catch (IOException e) {
-                    filled.completeExceptionally(e);
+                    installed.completeExceptionally(e);
                     throw new UncheckedIOException(e);
                 }
             });
-            return filled;
+            return installed;
         }
     }
 
-    private void heard(NodeStatus leader) {
-        catchUp.look(leader, remote == null && !orderFailed && diskWatch.hasRoom());
+    private void onLeaderStatus(NodeStatus leader) {
+        catchUp.check(leader, remote == null && !raftFailed && diskMonitor.hasFreeSpace());
     }
 
-    private void beginAgain() throws IOException {
+    private void restartRaft() throws IOException {
         if (!replica.isFailed()) {
             ratis.close();
-            orderFailed = false; // reset before the restart, which may fail again immediately
+            raftFailed = false; // reset before the restart, which may fail again immediately
             serve();
         }
     }
@@ -592,13 +592,13 @@ public final class ClusterNode implements AutoCloseable {
     private final class SupervisedRatis implements RatisSupervisor.Actions {
         @Override
         public boolean isRunning() {
-            return !orderFailed && ratis.isRunning();
+            return !raftFailed && ratis.isRunning();
         }
 
-        /** Where replicas can move, removal is routine and is handled by {@link MembershipWatch}. */
+        /** Where replicas can move, removal is routine and is handled by {@link MembershipMonitor}. */
         @Override
         public boolean isWaiting() {
-            return !diskWatch.hasRoom() || (layout.isSpread() && lacksThisNode());
+            return !diskMonitor.hasFreeSpace() || (layout.isSpread() && lacksThisNode());
         }
 
         @Override
@@ -607,7 +607,7 @@ public final class ClusterNode implements AutoCloseable {
         }
 
         private boolean lacksThisNode() {
-            Membership known = membership.get();
+            NodeMembership known = membership.get();
             try {
                 return !membership.isJoining()
                         && new Reconfiguration(settings.identity())
@@ -623,7 +623,7 @@ public final class ClusterNode implements AutoCloseable {
         @Override
         public void restart() throws IOException {
             replica.lost();
-            beginAgain();
+            restartRaft();
         }
 
         @Override
@@ -632,8 +632,8 @@ public final class ClusterNode implements AutoCloseable {
         }
     }
 
-    private void transferToNodeWithSpace(long roomBytes) throws IOException {
-        transfer.toNodeWithSpace(roomBytes);
+    private void transferToNodeWithSpace(long freeBytes) throws IOException {
+        transfer.toNodeWithSpace(freeBytes);
     }
 
     /**
@@ -641,15 +641,15 @@ public final class ClusterNode implements AutoCloseable {
      * leadership moves to a node with free space. Thread-safe and non-blocking.
      */
     public void diskFull(boolean isFull) {
-        diskWatch.refuses(isFull);
+        diskMonitor.setFull(isFull);
     }
 
     /**
      * Schedules the repair of a corrupt log range from another replica; the outcome is logged. Thread-safe and
      * non-blocking.
      */
-    public void heal(long position, long bytes) {
-        damagedPlaces.add(position, bytes);
+    public void repair(long position, long bytes) {
+        corruptRanges.add(position, bytes);
     }
 
     // ---- status for operators and peers
@@ -664,13 +664,13 @@ public final class ClusterNode implements AutoCloseable {
                 log == null ? 0 : log.logId(),
                 log == null ? 0 : log.startPosition(),
                 end,
-                marks.noted(),
-                marks.written(),
+                appliedIndexTracker.flushed(),
+                appliedIndexTracker.written(),
                 layout.shards(),
-                diskWatch.roomBytes(),
+                diskMonitor.freeBytes(),
                 clock.time(),
                 layout.replicas(),
-                spectators.present());
+                observers.active());
     }
 
     /**
@@ -679,8 +679,8 @@ public final class ClusterNode implements AutoCloseable {
      *
      * @return null if that node runs an earlier version
      */
-    public @Nullable String requestKeyExchange(Address node, String request) throws IOException {
-        return NodeQuestion.KEY.ask(node, settings.identity(), request, KEY_MS_MAX);
+    public @Nullable String requestKeyExchange(NodeAddress node, String request) throws IOException {
+        return PeerRpc.KEY.call(node, settings.identity(), request, KEY_MS_MAX);
     }
 
     public ClusterLayout layout() {
@@ -688,16 +688,16 @@ public final class ClusterNode implements AutoCloseable {
     }
 
     /**
-     * Returns the shard's replicas as known locally, addressed as in {@link Placement}; empty while this node belongs
+     * Returns the shard's replicas as known locally, addressed as in {@link ReplicaPlacement}; empty while this node belongs
      * to no cluster.
      */
-    public List<Address> members() {
+    public List<NodeAddress> members() {
         RemoteShard shard = remote;
         try {
-            List<Address> members = shard == null
-                    ? Membership.addresses(ratis.nodes().getPeers())
+            List<NodeAddress> members = shard == null
+                    ? NodeMembership.addresses(ratis.nodes().getPeers())
                     : shard.membership().addresses();
-            return members.stream().map(settings.shard()::ofFirst).toList();
+            return members.stream().map(settings.shard()::baseAddress).toList();
         } catch (IOException | IllegalStateException e) {
             return List.of();
         }
@@ -738,16 +738,16 @@ public final class ClusterNode implements AutoCloseable {
      *
      * @param tail selects the messages; owned by one reader
      * @param from the position to resume from
-     * @param taker receives each message, in order within a queue; the record is valid only during the call
+     * @param consumer receives each message, in order within a queue; the record is valid only during the call
      * @param scratch the calling thread's buffers
      * @return the next position; {@code from} if nothing new is available on this node; less if the log was truncated;
      *     {@link #NOT_OPEN} if the read failed
      */
-    public long read(LogTail tail, long from, Consumer<MessageRecord> taker, ReadScratch scratch) {
+    public long read(LogTail tail, long from, Consumer<MessageRecord> consumer, ReadScratch scratch) {
         RemoteShard shard = remote;
         return shard == null
-                ? reads.read(tail, from, taker, scratch)
-                : shard.messages().read(tail, from, taker);
+                ? reads.read(tail, from, consumer, scratch)
+                : shard.messages().read(tail, from, consumer);
     }
 
     /**
@@ -764,7 +764,7 @@ public final class ClusterNode implements AutoCloseable {
     }
 
     /** Returns whether this node has no replica of the shard. Thread-safe. */
-    public boolean isElsewhere() {
+    public boolean isRemote() {
         return remote != null;
     }
 
@@ -779,35 +779,35 @@ public final class ClusterNode implements AutoCloseable {
 
     /** Returns the followers, most recent heartbeat first; empty unless this node is the leader. */
     public List<FollowerView> followers() {
-        return ratis.followers(replica::behindMs);
+        return ratis.followers(replica::lagMs);
     }
 
-    private ClockWatch.@Nullable Nodes nodesIfFollowing() {
-        return replica.isLeading() ? null : nodesToAsk();
+    private ClockMonitor.@Nullable Nodes nodesIfFollowing() {
+        return replica.isLeading() ? null : peersToPoll();
     }
 
-    private ClockWatch.@Nullable Nodes nodesToAsk() {
+    private ClockMonitor.@Nullable Nodes peersToPoll() {
         try {
-            return new ClockWatch.Nodes(ratis.nodes(), ratis.division().getId());
+            return new ClockMonitor.Nodes(ratis.nodes(), ratis.division().getId());
         } catch (IOException | IllegalStateException e) {
             return null; // not a member of a cluster yet
         }
     }
 
     /** Runs on a thread that never blocks on the disk. */
-    private LeaderWatch.@Nullable Leader watchLeader() {
+    private LeaderMonitor.@Nullable Leader findLeader() {
         RemoteShard shard = remote;
         if (shard != null) {
             return shard.leader();
         }
-        Mark ordered = marks.written();
-        boolean isIdle = !replica.isLeading() || (!replica.isCommitting() && position() >= ordered.position());
-        if (diskStall.isStalled(isIdle, ordered.index() + position()) && diskWatch.hasRoom()) {
+        AppliedIndex applied = appliedIndexTracker.written();
+        boolean isIdle = !replica.isLeading() || (!replica.isCommitting() && position() >= applied.position());
+        if (diskStall.isStalled(isIdle, applied.index() + position()) && diskMonitor.hasFreeSpace()) {
             LOG.error("Writes are stalled, possibly on a hung disk; stepping down as leader");
             ratis.stepDown();
             replica.lost();
         }
-        return membership.isJoining() ? otherLeader.search(membership.get()) : otherLeader.find(!orderFailed);
+        return membership.isJoining() ? leaderLocator.search(membership.get()) : leaderLocator.find(!raftFailed);
     }
 
     /**
@@ -816,7 +816,7 @@ public final class ClusterNode implements AutoCloseable {
      *
      * @return whether leadership was transferred
      */
-    public boolean handOver() {
+    public boolean transferLeadership() {
         closing = true;
         try {
             if (thread.isAlive()) {
@@ -834,19 +834,19 @@ public final class ClusterNode implements AutoCloseable {
         closing = true;
         try {
             copy.close();
-            membershipWatch.close();
+            membershipMonitor.close();
             moves.close();
             if (thread.isAlive()) {
                 ended.await();
             } else {
                 replica.close();
             }
-            leaderWatch.close();
+            leaderMonitor.close();
             RemoteShard shard = remote;
             if (shard != null) {
                 shard.close();
             }
-            clockWatch.close();
+            clockMonitor.close();
             ratis.close();
             peerService.close();
         } catch (InterruptedException e) {

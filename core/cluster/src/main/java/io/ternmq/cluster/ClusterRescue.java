@@ -2,7 +2,7 @@ package io.ternmq.cluster;
 
 import io.ternmq.cluster.EventQueue.Applied;
 import io.ternmq.log.CommitLog;
-import io.ternmq.log.ForeignEntryException;
+import io.ternmq.log.DivergentEntryException;
 import io.ternmq.log.storage.DiskDirectory;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -20,36 +20,36 @@ public final class ClusterRescue {
     /**
      * Returns whether the node has a replica of the shard.
      *
-     * @param folder the cluster directory, next to the shard's log
+     * @param directory the cluster directory, next to the shard's log
      */
-    public static boolean hasShard(Path folder) throws IOException {
-        Membership membership = Membership.read(folder);
-        return membership == null || membership.hasReplica();
+    public static boolean hasShard(Path directory) throws IOException {
+        NodeMembership nodeMembership = NodeMembership.read(directory);
+        return nodeMembership == null || nodeMembership.hasReplica();
     }
 
     /** Returns the stored replication factor, as in {@link ClusterLayout}. */
-    public static int replicas(Path folder) throws IOException {
-        Membership membership = Membership.read(folder);
-        return membership == null
+    public static int replicas(Path directory) throws IOException {
+        NodeMembership nodeMembership = NodeMembership.read(directory);
+        return nodeMembership == null
                 ? ClusterLayout.EVERY_NODE
-                : membership.layout().replicas();
+                : nodeMembership.layout().replicas();
     }
 
     /**
      * Appends the batches that exist only in the Raft log to the shard's log. Some may never have been acknowledged.
      *
-     * @param folder the cluster directory, next to the shard's log
+     * @param directory the cluster directory, next to the shard's log
      * @return the number of batches appended
      * @throws IOException if the directory does not belong to a cluster node, or the disk is full
      */
-    public static int complete(Path folder, CommitLog log) throws IOException {
-        if (Membership.read(folder) == null) {
-            throw new IOException(folder + ": not a cluster node (expected: a directory written by a cluster node)");
+    public static int complete(Path directory, CommitLog log) throws IOException {
+        if (NodeMembership.read(directory) == null) {
+            throw new IOException(directory + ": not a cluster node (expected: a directory written by a cluster node)");
         }
-        long knownIndex = new MarkFile(DiskDirectory.open(folder)).read().index();
+        long knownIndex = new AppliedIndexFile(DiskDirectory.open(directory)).read().index();
         int count = 0;
         var parts = new BatchParts();
-        for (LogEntryProto entry : new OrderFiles(folder).entriesBehind(knownIndex)) {
+        for (LogEntryProto entry : new RaftStorageFiles(directory).entriesAfter(knownIndex)) {
             byte[] part = entry.getStateMachineLogEntry().getLogData().toByteArray();
             Applied batch = parts.join(entry.getTerm(), entry.getIndex(), part);
             long endBefore = log.end().position();
@@ -61,16 +61,16 @@ public final class ClusterRescue {
             }
             count += log.end().position() > endBefore ? 1 : 0;
         }
-        log.force();
+        log.fsync();
         return count;
     }
 
     private static void append(ByteBuffer entries, CommitLog log) throws IOException {
         try {
-            if (!log.follow(entries)) {
-                throw new IOException(log.space() + ": full (expected: free space for the unapplied Raft entries)");
+            if (!log.appendReplicated(entries)) {
+                throw new IOException(log.storageName() + ": full (expected: free space for the unapplied Raft entries)");
             }
-        } catch (ForeignEntryException e) {
+        } catch (DivergentEntryException e) {
             throw new IOException("the unapplied Raft entries do not continue the log: " + e.getMessage(), e);
         }
     }
@@ -80,11 +80,11 @@ public final class ClusterRescue {
      *
      * @return the directory's new path
      */
-    public static Path leave(Path folder) throws IOException {
-        Path aside = folder.resolveSibling(folder.getFileName() + ".lost");
+    public static Path leave(Path directory) throws IOException {
+        Path aside = directory.resolveSibling(directory.getFileName() + ".lost");
         for (int i = 2; Files.exists(aside); i++) {
-            aside = folder.resolveSibling(folder.getFileName() + ".lost-" + i);
+            aside = directory.resolveSibling(directory.getFileName() + ".lost-" + i);
         }
-        return Files.move(folder, aside);
+        return Files.move(directory, aside);
     }
 }

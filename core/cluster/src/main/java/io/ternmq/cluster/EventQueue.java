@@ -41,7 +41,7 @@ final class EventQueue {
     }
 
     /** Adds an event without blocking. */
-    synchronized void tell(Event event) {
+    synchronized void add(Event event) {
         events.add(event);
         notifyAll();
     }

@@ -8,4 +8,4 @@ package io.ternmq.cluster;
  * @param behindMs age of the oldest batch that it lacks, in milliseconds
  * @param silentMs time since its last response, in milliseconds
  */
-public record FollowerView(Address address, long behind, long behindMs, long silentMs) {}
+public record FollowerView(NodeAddress address, long behind, long behindMs, long silentMs) {}

@@ -12,24 +12,24 @@ import org.jspecify.annotations.Nullable;
  */
 final class LeaderBalance {
     private static final long INTERVAL_MS = 500;
-    private static final long BEHIND_MAX = 100;
+    private static final long LAG_BATCHES_MAX = 100;
 
-    private final ShardPlace shard;
-    private final Supplier<Placement> placement;
-    private final Address own;
-    private final long silentMsMax;
+    private final ShardSpec shard;
+    private final Supplier<ReplicaPlacement> placement;
+    private final NodeAddress own;
+    private final long heartbeatTimeoutMs;
     private final EpochClock clock;
-    private @Nullable Address candidate;
+    private @Nullable NodeAddress candidate;
     private long sinceMs;
     private long nextMs;
 
     /**
      * @param placement the placement of all shards; used only if a replication factor is set
-     * @param silentMsMax a follower without a heartbeat for longer is not in sync
+     * @param heartbeatTimeoutMs a follower without a heartbeat for longer is not in sync
      */
-    LeaderBalance(ShardPlace shard, Supplier<Placement> placement, Address own, long silentMsMax, EpochClock clock) {
+    LeaderBalance(ShardSpec shard, Supplier<ReplicaPlacement> placement, NodeAddress own, long heartbeatTimeoutMs, EpochClock clock) {
         this.placement = placement;
-        this.silentMsMax = silentMsMax;
+        this.heartbeatTimeoutMs = heartbeatTimeoutMs;
         this.shard = shard;
         this.own = own;
         this.clock = clock;
@@ -50,29 +50,29 @@ final class LeaderBalance {
      * @param followers this leader's followers; empty if this node is not the leader
      */
     @Nullable
-    Address successor(List<FollowerView> followers) {
-        Address best = best(followers);
+    NodeAddress successor(List<FollowerView> followers) {
+        NodeAddress best = best(followers);
         if (best == null || !best.equals(candidate)) {
             candidate = best;
             sinceMs = clock.time();
             return null;
         }
-        if (clock.time() - sinceMs < shard.keptUpMs()) {
+        if (clock.time() - sinceMs < shard.inSyncMs()) {
             return null;
         }
         candidate = null; // if the transfer fails, it is retried after the same delay
         return best;
     }
 
-    private @Nullable Address best(List<FollowerView> followers) {
-        List<Address> nodes =
+    private @Nullable NodeAddress best(List<FollowerView> followers) {
+        List<NodeAddress> nodes =
                 new ArrayList<>(followers.stream().map(FollowerView::address).toList());
         nodes.add(own);
-        for (Address node : order(nodes)) {
+        for (NodeAddress node : preferredLeaders(nodes)) {
             if (node.equals(own)) {
                 return null;
             }
-            if (followers.stream().anyMatch(follower -> follower.address().equals(node) && keepsUp(follower))) {
+            if (followers.stream().anyMatch(follower -> follower.address().equals(node) && isInSync(follower))) {
                 return node;
             }
         }
@@ -80,19 +80,19 @@ final class LeaderBalance {
     }
 
     /** Returns the leader candidates in order of preference; empty while the placement is unknown. */
-    private List<Address> order(List<Address> nodes) {
+    private List<NodeAddress> preferredLeaders(List<NodeAddress> nodes) {
         if (!shard.layout().isSpread()) {
-            return shard.order(nodes);
+            return shard.preferredLeaders(nodes);
         }
-        Placement all = placement.get();
-        return all.equals(Placement.UNKNOWN)
+        ReplicaPlacement all = placement.get();
+        return all.equals(ReplicaPlacement.UNKNOWN)
                 ? List.of()
-                : all.order(shard.number()).stream()
-                        .map(node -> ShardPlace.address(node, shard.number()))
+                : all.preferredLeaders(shard.number()).stream()
+                        .map(node -> ShardSpec.address(node, shard.number()))
                         .toList();
     }
 
-    private boolean keepsUp(FollowerView follower) {
-        return follower.silentMs() <= silentMsMax && follower.behind() <= BEHIND_MAX;
+    private boolean isInSync(FollowerView follower) {
+        return follower.silentMs() <= heartbeatTimeoutMs && follower.behind() <= LAG_BATCHES_MAX;
     }
 }

@@ -31,9 +31,9 @@ final class LeaderLease {
         return clock.nanoTime();
     }
 
-    /** @param askedNanos when the request that a quorum has now acknowledged was sent */
-    void begin(long askedNanos) {
-        endNanos = askedNanos + lengthNanos;
+    /** @param sentNanos when the request that a quorum has now acknowledged was sent */
+    void begin(long sentNanos) {
+        endNanos = sentNanos + lengthNanos;
     }
 
     boolean isHeld() {

@@ -14,13 +14,13 @@ final class LeaderLog {
     static final long ANNOUNCEMENT_MS = 15_000;
 
     private final EpochClock clock;
-    private final String what;
+    private final String shardSuffix;
     private @Nullable RaftPeerId leader;
     private @Nullable RaftPeerId transferring;
     private long announcedMs;
 
-    LeaderLog(EpochClock clock, ShardPlace shard) {
-        this.what = shard.count() == 1 ? "" : " of shard " + shard.number();
+    LeaderLog(EpochClock clock, ShardSpec shard) {
+        this.shardSuffix = shard.count() == 1 ? "" : " of shard " + shard.number();
         this.clock = clock;
     }
 
@@ -35,7 +35,7 @@ final class LeaderLog {
             LOG.info(
                     "{} is the leader{}, in term {}{}",
                     newLeader.equals(own) ? "This node" : newLeader,
-                    what,
+                    shardSuffix,
                     term,
                     reason(own));
         }

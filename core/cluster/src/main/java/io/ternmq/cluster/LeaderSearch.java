@@ -1,6 +1,6 @@
 package io.ternmq.cluster;
 
-import io.ternmq.cluster.LeaderWatch.Leader;
+import io.ternmq.cluster.LeaderMonitor.Leader;
 import java.io.IOException;
 import org.agrona.concurrent.EpochClock;
 import org.apache.ratis.protocol.RaftGroup;
@@ -31,13 +31,13 @@ final class LeaderSearch {
     Leader find(RaftGroup group, RaftPeerId own) throws IOException {
         long nowMs = clock.time();
         if (nowMs >= nextMs || nowMs < nextMs - INTERVAL_MS) {
-            found = ask(group, own);
+            found = poll(group, own);
             nextMs = clock.time() + INTERVAL_MS;
         }
         return found;
     }
 
-    private @Nullable Leader ask(RaftGroup group, RaftPeerId own) throws IOException {
+    private @Nullable Leader poll(RaftGroup group, RaftPeerId own) throws IOException {
         try (var peers = new Peers(group, identity)) {
             for (RaftPeer other : Peers.others(group, own)) {
                 if (peers.serves(other.getId())) {

@@ -48,8 +48,8 @@ final class LeadershipTransfer {
      * @param target null for the most up-to-date follower
      */
     void to(@Nullable RaftPeerId target) throws IOException {
-        Set<Address> down = replica.isLeading() ? announce() : Set.of(); // while clients are still served
-        replica.handOver(() -> succeeded = ratis.transfer(target, down));
+        Set<NodeAddress> down = replica.isLeading() ? announce() : Set.of(); // while clients are still served
+        replica.transferLeadership(() -> succeeded = ratis.transfer(target, down));
     }
 
     /** Transfers leadership from a node that was elected but must not serve. */
@@ -81,7 +81,7 @@ final class LeadershipTransfer {
         RaftServer.Division division = ratis.division();
         try (var peers = new Peers(division.getGroup(), identity)) {
             for (RaftPeer other : Peers.others(division.getGroup(), division.getId())) {
-                if (peers.hasMore(other.getId(), freeBytes)) {
+                if (peers.hasFreeSpace(other.getId(), freeBytes)) {
                     LOG.warn("The disk is full; transferring leadership to {}, which has free space", other.getId());
                     boolean unused = begin(other.getId().toString());
                     return;
@@ -95,14 +95,14 @@ final class LeadershipTransfer {
      *
      * @return the followers that reject the connection
      */
-    private Set<Address> announce() {
+    private Set<NodeAddress> announce() {
         RaftPeerId own = membership.get().id();
         leaderLog.transferAnnounced(own);
-        Set<Address> down = new HashSet<>();
-        for (FollowerView follower : ratis.followers(replica::behindMs)) {
+        Set<NodeAddress> down = new HashSet<>();
+        for (FollowerView follower : ratis.followers(replica::lagMs)) {
             try {
                 String unused =
-                        NodeQuestion.TRANSFER.ask(follower.address(), identity, own.toString(), ANNOUNCE_MS_MAX);
+                        PeerRpc.TRANSFER.call(follower.address(), identity, own.toString(), ANNOUNCE_MS_MAX);
             } catch (IOException e) {
                 LOG.debug("Failed to announce the leadership transfer to {}", follower.address(), e);
                 if (Status.fromThrowable(e).getCode() == Status.Code.UNAVAILABLE) {

@@ -21,16 +21,16 @@ final class LocalMembership {
     private static final Logger LOG = LoggerFactory.getLogger(LocalMembership.class);
     private static final String JOINING = "joining";
 
-    private final Path folder;
-    private final Address own;
-    private @Nullable Membership current;
+    private final Path directory;
+    private final NodeAddress own;
+    private @Nullable NodeMembership current;
     private boolean isJoining;
 
-    LocalMembership(Path folder, Address own) throws IOException {
-        this.folder = folder;
+    LocalMembership(Path directory, NodeAddress own) throws IOException {
+        this.directory = directory;
         this.own = own;
-        Membership member = Membership.read(folder);
-        Membership joining = Membership.read(folder, JOINING);
+        NodeMembership member = NodeMembership.read(directory);
+        NodeMembership joining = NodeMembership.read(directory, JOINING);
         this.isJoining = joining != null && (member == null || !member.id().equals(joining.id()));
         this.current = isJoining ? joining : member;
         if (!isJoining) {
@@ -39,16 +39,16 @@ final class LocalMembership {
     }
 
     /** @return whether the directory has neither a membership nor an unfinished join */
-    static boolean isAbsent(Path folder) {
-        return !Files.exists(folder.resolve(Membership.FILE)) && !Files.exists(folder.resolve(JOINING));
+    static boolean isAbsent(Path directory) {
+        return !Files.exists(directory.resolve(NodeMembership.FILE)) && !Files.exists(directory.resolve(JOINING));
     }
 
     /** @return null until the node bootstraps or begins to join */
-    synchronized @Nullable Membership find() {
+    synchronized @Nullable NodeMembership find() {
         return current;
     }
 
-    synchronized Membership get() {
+    synchronized NodeMembership get() {
         return Objects.requireNonNull(current, "membership");
     }
 
@@ -57,16 +57,16 @@ final class LocalMembership {
     }
 
     /** Stores a final membership, which ends a join. */
-    synchronized void store(Membership membership) throws IOException {
-        membership.write(folder);
-        current = membership;
+    synchronized void store(NodeMembership nodeMembership) throws IOException {
+        nodeMembership.write(directory);
+        current = nodeMembership;
         isJoining = false;
         deleteJoining();
     }
 
     private void deleteJoining() throws IOException {
-        if (Files.deleteIfExists(folder.resolve(JOINING))) {
-            DiskDirectory.open(folder).force();
+        if (Files.deleteIfExists(directory.resolve(JOINING))) {
+            DiskDirectory.open(directory).fsync();
         }
     }
 
@@ -75,18 +75,18 @@ final class LocalMembership {
      * running.
      */
     synchronized void beginJoin(RaftGroup group, ClusterLayout layout) throws IOException {
-        String id = Membership.firstId(own) + "_"
+        String id = NodeMembership.bootstrapId(own) + "_"
                 + Long.toHexString(ThreadLocalRandom.current().nextLong() >>> 32);
-        var joining = new Membership(RaftPeerId.valueOf(id), group, layout, true);
-        joining.write(folder, JOINING);
+        var joining = new NodeMembership(RaftPeerId.valueOf(id), group, layout, true);
+        joining.write(directory, JOINING);
         current = joining;
         isJoining = true;
-        new OrderFiles(folder).setAside();
+        new RaftStorageFiles(directory).setAside();
     }
 
     /** Adopts a group that already includes the joining node. Returns true if Ratis must be restarted with it. */
     synchronized boolean adopt(RaftGroup group) {
-        Membership before = get();
+        NodeMembership before = get();
         boolean isNew = isJoining && before.group().getPeer(before.id()) == null;
         if (isNew) {
             current = before.with(group);
@@ -96,11 +96,11 @@ final class LocalMembership {
 
     /** Follows configuration changes, so that a restart knows the current members. */
     synchronized void update(RaftGroup group) throws IOException {
-        Membership before = current;
+        NodeMembership before = current;
         if (before != null
                 && before.hasReplica()
                 && !isJoining
-                && !before.isOf(group)
+                && !before.hasSameMembers(group)
                 && group.getPeer(before.id()) != null) {
             store(before.with(group));
         }
@@ -113,10 +113,10 @@ final class LocalMembership {
      * @throws IOException when the state is lost and no other member is known
      */
     synchronized void checkRaftState(long appliedIndex) throws IOException {
-        Membership member = get();
-        var files = new OrderFiles(folder);
+        NodeMembership member = get();
+        var files = new RaftStorageFiles(directory);
         String problem = !isJoining && appliedIndex >= 0 && !files.hasMetadata()
-                ? folder.resolve(OrderFiles.FOLDER) + " has no Raft metadata"
+                ? directory.resolve(RaftStorageFiles.DIRECTORY) + " has no Raft metadata"
                 : files.findCorruption();
         if (problem == null) {
             return;

@@ -41,23 +41,23 @@ final class LogStateMachine extends BaseStateMachine {
          * The leader has purged the entries that this node needs. Copies the log and completes with the index from
          * which replication can resume.
          */
-        CompletableFuture<Mark> fill();
+        CompletableFuture<AppliedIndex> installSnapshot();
     }
 
     private final Replica replica;
-    private final Marks marks;
+    private final AppliedIndexTracker appliedIndexTracker;
     private final PeerService peers;
     private final ClientId own;
     private final Events events;
-    private final KeptBatches kept = new KeptBatches();
+    private final RaftLogRetention retention = new RaftLogRetention();
     private volatile long configuredTerm;
     /** The last snapshot index reported to Ratis; never decreases. */
-    private volatile long forgottenIndex;
+    private volatile long purgedIndex;
 
     /** @param own the only client id that may write */
-    LogStateMachine(Replica replica, Marks marks, PeerService peers, ClientId own, Events events) {
+    LogStateMachine(Replica replica, AppliedIndexTracker appliedIndexTracker, PeerService peers, ClientId own, Events events) {
         this.replica = replica;
-        this.marks = marks;
+        this.appliedIndexTracker = appliedIndexTracker;
         this.peers = peers;
         this.own = own;
         this.events = events;
@@ -66,14 +66,14 @@ final class LogStateMachine extends BaseStateMachine {
     @Override
     public void initialize(RaftServer server, RaftGroupId groupId, RaftStorage storage) throws IOException {
         super.initialize(server, groupId, storage);
-        getLifeCycle().startAndTransition(this::beginBehindSnapshot);
+        getLifeCycle().startAndTransition(this::startAfterSnapshot);
     }
 
-    private void beginBehindSnapshot() {
+    private void startAfterSnapshot() {
         SnapshotInfo snapshot = getLatestSnapshot();
         if (snapshot != null) {
             setLastAppliedTermIndex(snapshot.getTermIndex());
-            forgottenIndex = snapshot.getIndex();
+            purgedIndex = snapshot.getIndex();
         }
     }
 
@@ -85,23 +85,23 @@ final class LogStateMachine extends BaseStateMachine {
 
     @Override
     public void reinitialize() {
-        getLifeCycle().startAndTransition(this::beginBehindSnapshot);
+        getLifeCycle().startAndTransition(this::startAfterSnapshot);
     }
 
     @Override
     public @Nullable SnapshotInfo getLatestSnapshot() {
-        Mark noted = marks.noted();
-        return noted.index() < 0 ? null : new FileListSnapshotInfo(List.of(), noted.term(), noted.index());
+        AppliedIndex flushed = appliedIndexTracker.flushed();
+        return flushed.index() < 0 ? null : new FileListSnapshotInfo(List.of(), flushed.term(), flushed.index());
     }
 
     /** Ratis purges its log up to the returned index. */
     @Override
     public long takeSnapshot() {
-        long index = Math.min(marks.noted().index(), kept.forgettableIndex());
-        if (index <= forgottenIndex) {
+        long index = Math.min(appliedIndexTracker.flushed().index(), retention.purgeableIndex());
+        if (index <= purgedIndex) {
             return RaftLog.INVALID_LOG_INDEX; // Ratis retries after the next batch
         }
-        forgottenIndex = index;
+        purgedIndex = index;
         return index;
     }
 
@@ -123,7 +123,7 @@ final class LogStateMachine extends BaseStateMachine {
             Thread.currentThread().interrupt();
             return CompletableFuture.failedFuture(e);
         }
-        kept.add(entry.getIndex(), frame.length);
+        retention.add(entry.getIndex(), frame.length);
         boolean unused = updateLastAppliedTermIndex(entry.getTerm(), entry.getIndex());
         return CompletableFuture.completedFuture(Message.EMPTY);
     }
@@ -157,16 +157,16 @@ final class LogStateMachine extends BaseStateMachine {
 
     @Override
     public CompletableFuture<TermIndex> notifyInstallSnapshotFromLeader(RoleInfoProto role, TermIndex firstInLog) {
-        return events.fill().thenApply(mark -> TermIndex.valueOf(mark.term(), mark.index()));
+        return events.installSnapshot().thenApply(appliedIndex -> TermIndex.valueOf(appliedIndex.term(), appliedIndex.index()));
     }
 
     @Override
     public CompletableFuture<Message> queryStale(Message request, long minIndex) {
-        return peers.answer(request);
+        return peers.respond(request);
     }
 
     @Override
     public CompletableFuture<Message> query(Message request) {
-        return peers.answer(request);
+        return peers.respond(request);
     }
 }

@@ -3,7 +3,7 @@ package io.ternmq.cluster;
 import io.ternmq.broker.catalog.Names;
 import io.ternmq.broker.tail.FoundRecord;
 import io.ternmq.broker.tail.LogTail;
-import io.ternmq.broker.tail.WantedTopics;
+import io.ternmq.broker.tail.TopicSelection;
 import io.ternmq.log.ReadScratch;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.MessageRecordLayout;
@@ -47,14 +47,14 @@ final class MessagePages {
     }
 
     /** The topics that another node has requested. */
-    private record Named(Set<String> names) implements WantedTopics {
+    private record RequestedTopics(Set<String> names) implements TopicSelection {
         @Override
         public boolean include(String topic) {
             return names.isEmpty() ? isForApplications(topic) : names.contains(topic);
         }
 
         private static boolean isForApplications(String topic) {
-            return !Names.isOwnTopic(topic) && !Names.isRetryTopic(topic) && !Names.isDeadLetterTopic(topic);
+            return !Names.isInternalTopic(topic) && !Names.isRetryTopic(topic) && !Names.isDeadLetterTopic(topic);
         }
 
         @Override
@@ -69,41 +69,41 @@ final class MessagePages {
         long from = request.getLong();
         String topics = StandardCharsets.UTF_8.decode(request).toString();
         LogTail tail = tails.computeIfAbsent(
-                topics, text -> new LogTail(new Named(text.isEmpty() ? Set.of() : Set.copyOf(lines(text)))));
-        var answer = new ByteArrayOutputStream();
-        answer.writeBytes(new byte[Long.BYTES]);
-        long end = reads.read(tail, from, record -> write(record, answer), scratch);
+                topics, text -> new LogTail(new RequestedTopics(text.isEmpty() ? Set.of() : Set.copyOf(lines(text)))));
+        var response = new ByteArrayOutputStream();
+        response.writeBytes(new byte[Long.BYTES]);
+        long end = reads.read(tail, from, record -> write(record, response), scratch);
         if (end == ClusterNode.NOT_OPEN) {
             throw new IOException("the log is being opened");
         }
-        return ByteBuffer.wrap(answer.toByteArray()).putLong(0, end);
+        return ByteBuffer.wrap(response.toByteArray()).putLong(0, end);
     }
 
     private static List<String> lines(String text) {
         return Arrays.asList(text.split("\n", -1));
     }
 
-    private static void write(MessageRecord record, ByteArrayOutputStream answer) {
+    private static void write(MessageRecord record, ByteArrayOutputStream response) {
         byte[] bytes = new byte[record.totalSize()];
         record.buffer().getBytes(record.recordIndex(), bytes);
-        answer.writeBytes(bytes);
+        response.writeBytes(bytes);
     }
 
     ByteBuffer at(ByteBuffer request) throws IOException {
-        var answer = new ByteArrayOutputStream();
-        boolean hasRoom = true;
-        while (request.remaining() >= Long.BYTES && hasRoom) {
-            int before = answer.size();
-            boolean isKnown = reads.find(new long[] {request.getLong()}, (i, record) -> write(record, answer), scratch);
+        var response = new ByteArrayOutputStream();
+        boolean fits = true;
+        while (request.remaining() >= Long.BYTES && fits) {
+            int before = response.size();
+            boolean isKnown = reads.find(new long[] {request.getLong()}, (i, record) -> write(record, response), scratch);
             if (!isKnown) {
                 throw new IOException("this node does not have the message yet");
             }
-            if (answer.size() == before) {
-                answer.writeBytes(new byte[Integer.BYTES]);
+            if (response.size() == before) {
+                response.writeBytes(new byte[Integer.BYTES]);
             }
-            hasRoom = answer.size() < PeerRequest.BYTES_MAX;
+            fits = response.size() < PeerRequest.BYTES_MAX;
         }
-        return ByteBuffer.wrap(answer.toByteArray());
+        return ByteBuffer.wrap(response.toByteArray());
     }
 
     // ---- requesting side
@@ -121,26 +121,26 @@ final class MessagePages {
     }
 
     /** Passes each message of a response to the consumer. */
-    static void read(ByteBuffer answer, Consumer<MessageRecord> taker) {
-        int unused = read(answer, 0, (i, record) -> taker.accept(record));
+    static void read(ByteBuffer response, Consumer<MessageRecord> consumer) {
+        int unused = read(response, 0, (i, record) -> consumer.accept(record));
     }
 
     /** Returns the index after the last position that the response covers. */
-    static int read(ByteBuffer answer, int begin, FoundRecord found) {
-        byte[] bytes = new byte[answer.remaining()];
-        answer.get(bytes);
+    static int read(ByteBuffer response, int begin, FoundRecord found) {
+        byte[] bytes = new byte[response.remaining()];
+        response.get(bytes);
         UnsafeBuffer records = new UnsafeBuffer(bytes);
         MessageRecord record = new MessageRecord();
-        int which = begin;
+        int index = begin;
         int at = 0;
         while (at < bytes.length) {
             int size = records.getInt(at + MessageRecordLayout.TOTAL_SIZE, ByteOrder.BIG_ENDIAN);
             if (size > 0) {
-                found.found(which, record.wrap(records, at, size));
+                found.found(index, record.wrap(records, at, size));
             }
             at += Math.max(size, Integer.BYTES);
-            which++;
+            index++;
         }
-        return which;
+        return index;
     }
 }

@@ -17,13 +17,13 @@ final class MissingLeader {
     /** Longer than any election takes. */
     private static final long MISSING_MS = 10_000;
 
-    private static final long ANSWER_MS_MAX = 1_000;
+    private static final long RESPONSE_TIMEOUT_MS = 1_000;
     private static final long KNOWN = -1;
 
     private final EpochClock clock;
     private final @Nullable NodeIdentity identity;
     private long sinceMs = KNOWN;
-    private boolean told;
+    private boolean logged;
 
     /** @param identity the local TLS identity; null without inter-node TLS */
     MissingLeader(EpochClock clock, @Nullable NodeIdentity identity) {
@@ -34,33 +34,33 @@ final class MissingLeader {
     /** Called when a leader is known. */
     void found() {
         sinceMs = KNOWN;
-        told = false;
+        logged = false;
     }
 
     /** Called while no leader is known. */
-    void look(RaftGroup group, RaftPeerId own) throws IOException {
+    void check(RaftGroup group, RaftPeerId own) throws IOException {
         long nowMs = clock.time();
         if (sinceMs == KNOWN) {
             sinceMs = nowMs;
-        } else if (!told && nowMs - sinceMs >= MISSING_MS) {
-            told = true;
+        } else if (!logged && nowMs - sinceMs >= MISSING_MS) {
+            logged = true;
             LOG.warn(
-                    "This node has found no leader for {} s. Other nodes: {}", MISSING_MS / 1_000, answers(group, own));
+                    "This node has found no leader for {} s. Other nodes: {}", MISSING_MS / 1_000, peerStates(group, own));
         }
     }
 
     /** Returns each peer's state, or why it is unreachable. */
-    List<String> answers(RaftGroup group, RaftPeerId own) throws IOException {
-        List<String> answers = new ArrayList<>();
-        try (var peers = new Peers(group, identity, ANSWER_MS_MAX)) {
+    List<String> peerStates(RaftGroup group, RaftPeerId own) throws IOException {
+        List<String> responses = new ArrayList<>();
+        try (var peers = new Peers(group, identity, RESPONSE_TIMEOUT_MS)) {
             for (RaftPeer other : Peers.others(group, own)) {
-                answers.add(other.getAddress() + " " + answer(peers, other));
+                responses.add(other.getAddress() + " " + peerState(peers, other));
             }
         }
-        return answers;
+        return responses;
     }
 
-    private static String answer(Peers peers, RaftPeer node) {
+    private static String peerState(Peers peers, RaftPeer node) {
         try {
             return peers.status(node.getId()).serves() ? "is the leader, but its heartbeats do not arrive" : "responds, but is not the leader";
         } catch (IOException e) {

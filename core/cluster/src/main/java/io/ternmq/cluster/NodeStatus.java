@@ -1,6 +1,6 @@
 package io.ternmq.cluster;
 
-import io.ternmq.cluster.Spectators.Spectator;
+import io.ternmq.cluster.Observers.Observer;
 import io.ternmq.log.LogEnd;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -19,13 +19,13 @@ import java.util.List;
  * @param logId the id of its log
  * @param startPosition the start of its log
  * @param end the committed end of its log
- * @param noted the last flushed Raft index
+ * @param flushed the last flushed Raft index
  * @param applied the last Raft index in its log
  * @param shards the number of shards; 1 from older versions
- * @param roomBytes free disk space; 0 from older versions
+ * @param freeBytes free disk space; 0 from older versions
  * @param timeMs its clock in epoch milliseconds; 0 from older versions
  * @param replicas the replication factor, as in {@link ClusterLayout}
- * @param spectators observers that have polled it recently
+ * @param observers observers that have polled it recently
  */
 record NodeStatus(
         String address,
@@ -34,13 +34,13 @@ record NodeStatus(
         long logId,
         long startPosition,
         LogEnd end,
-        Mark noted,
-        Mark applied,
+        AppliedIndex flushed,
+        AppliedIndex applied,
         int shards,
-        long roomBytes,
+        long freeBytes,
         long timeMs,
         int replicas,
-        List<Spectator> spectators) {
+        List<Observer> observers) {
     private static final int FORMAT = 1;
 
     byte[] encode() {
@@ -58,16 +58,16 @@ record NodeStatus(
             out.writeLong(end.position());
             out.writeLong(end.entryIndex());
             out.writeInt(end.checksum());
-            noted.write(out);
+            flushed.write(out);
             applied.write(out);
             out.writeInt(shards);
-            out.writeLong(roomBytes);
+            out.writeLong(freeBytes);
             out.writeLong(timeMs);
             out.writeInt(replicas);
-            out.writeInt(spectators.size());
-            for (Spectator spectator : spectators) {
-                out.writeUTF(spectator.node().toString());
-                out.writeLong(spectator.copiedBytes());
+            out.writeInt(observers.size());
+            for (Observer observer : observers) {
+                out.writeUTF(observer.node().toString());
+                out.writeLong(observer.copiedBytes());
             }
         } catch (IOException e) {
             throw new IllegalStateException("bytes in memory", e);
@@ -91,15 +91,15 @@ record NodeStatus(
         long logId = in.readLong();
         long startPosition = in.readLong();
         var end = new LogEnd(in.readLong(), in.readLong(), in.readInt());
-        Mark noted = Mark.read(in);
-        Mark applied = Mark.read(in);
+        AppliedIndex flushed = AppliedIndex.read(in);
+        AppliedIndex applied = AppliedIndex.read(in);
         int shards = in.available() >= Integer.BYTES ? in.readInt() : 1;
-        long roomBytes = in.available() >= Long.BYTES ? in.readLong() : 0;
+        long freeBytes = in.available() >= Long.BYTES ? in.readLong() : 0;
         long timeMs = in.available() >= Long.BYTES ? in.readLong() : 0;
         int replicas = in.available() >= Integer.BYTES ? in.readInt() : ClusterLayout.EVERY_NODE;
-        List<Spectator> spectators = new ArrayList<>();
+        List<Observer> observers = new ArrayList<>();
         for (int left = in.available() >= Integer.BYTES ? in.readInt() : 0; left > 0; left--) {
-            spectators.add(new Spectator(Address.parse(in.readUTF()), in.readLong()));
+            observers.add(new Observer(NodeAddress.parse(in.readUTF()), in.readLong()));
         }
         return new NodeStatus(
                 address,
@@ -108,12 +108,12 @@ record NodeStatus(
                 logId,
                 startPosition,
                 end,
-                noted,
+                flushed,
                 applied,
                 shards,
-                roomBytes,
+                freeBytes,
                 timeMs,
                 replicas,
-                List.copyOf(spectators));
+                List.copyOf(observers));
     }
 }

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param problem why it is unreachable, or null
  */
 public record NodeView(
-        Address address,
+        NodeAddress address,
         String role,
         long term,
         long batch,

@@ -1,6 +1,6 @@
 package io.ternmq.cluster;
 
-import io.ternmq.cluster.Spectators.Spectator;
+import io.ternmq.cluster.Observers.Observer;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
@@ -45,15 +45,15 @@ enum PeerRequest {
 
     /**
      * @param version the catalog version that the position refers to
-     * @param asking the requesting node
+     * @param requester the requesting node
      */
-    byte[] from(long position, long version, Spectator asking) {
-        byte[] address = asking.node().toString().getBytes(StandardCharsets.UTF_8);
+    byte[] from(long position, long version, Observer requester) {
+        byte[] address = requester.node().toString().getBytes(StandardCharsets.UTF_8);
         return ByteBuffer.allocate(BYTES + 2 * Long.BYTES + address.length)
                 .put(code)
                 .putLong(position)
                 .putLong(version)
-                .putLong(asking.copiedBytes())
+                .putLong(requester.copiedBytes())
                 .put(address)
                 .array();
     }

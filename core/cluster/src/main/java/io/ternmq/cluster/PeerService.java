@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 final class PeerService implements AutoCloseable {
     private final Supplier<@Nullable CommitLog> log;
     private final Supplier<NodeStatus> status;
-    private final Path folder;
-    private final Predicate<String> handOver;
+    private final Path directory;
+    private final Predicate<String> startTransfer;
     private final CatalogPages catalog;
     private final ShardReads reads;
     /** Created on the first request for messages. */
@@ -35,38 +35,38 @@ final class PeerService implements AutoCloseable {
     });
 
     /**
-     * @param folder the shard directory, which holds the checkpoints
-     * @param handOver starts a leadership transfer to the given node id; false if this node is not the leader
+     * @param directory the shard directory, which holds the checkpoints
+     * @param startTransfer starts a leadership transfer to the given node id; false if this node is not the leader
      */
     PeerService(
             Supplier<@Nullable CommitLog> log,
             Supplier<NodeStatus> status,
-            Path folder,
-            Predicate<String> handOver,
+            Path directory,
+            Predicate<String> startTransfer,
             CatalogPages catalog,
             ShardReads reads) {
         this.log = log;
         this.status = status;
-        this.folder = folder;
-        this.handOver = handOver;
+        this.directory = directory;
+        this.startTransfer = startTransfer;
         this.catalog = catalog;
         this.reads = reads;
     }
 
-    CompletableFuture<Message> answer(Message request) {
+    CompletableFuture<Message> respond(Message request) {
         ByteBuffer bytes = request.getContent().asReadOnlyByteBuffer();
         return CompletableFuture.supplyAsync(
-                () -> Message.valueOf(UnsafeByteOperations.unsafeWrap(answer(bytes))), reader);
+                () -> Message.valueOf(UnsafeByteOperations.unsafeWrap(respond(bytes))), reader);
     }
 
-    private ByteBuffer answer(ByteBuffer request) {
+    private ByteBuffer respond(ByteBuffer request) {
         try {
             return switch (PeerRequest.of(request)) {
                 case STATUS -> ByteBuffer.wrap(status.get().encode());
                 case LOG -> log(request.getLong());
                 case CHECKPOINT -> checkpoint(request.getLong());
-                case HAND_OVER -> handOver(request);
-                case CATALOG -> catalog.answer(request, status.get());
+                case HAND_OVER -> transferLeadership(request);
+                case CATALOG -> catalog.respond(request, status.get());
                 case MESSAGES -> messages().next(request);
                 case MESSAGES_AT -> messages().at(request);
             };
@@ -84,17 +84,17 @@ final class PeerService implements AutoCloseable {
         return known;
     }
 
-    private ByteBuffer handOver(ByteBuffer request) {
+    private ByteBuffer transferLeadership(ByteBuffer request) {
         long unused = request.getLong();
         String to = StandardCharsets.UTF_8.decode(request).toString();
-        return ByteBuffer.wrap(new byte[] {(byte) (handOver.test(to) ? 1 : 0)});
+        return ByteBuffer.wrap(new byte[] {(byte) (startTransfer.test(to) ? 1 : 0)});
     }
 
     private ByteBuffer log(long position) throws IOException {
-        ByteBuffer answer =
+        ByteBuffer response =
                 ByteBuffer.allocate(Long.BYTES + PeerRequest.BYTES_MAX).position(Long.BYTES);
-        long begin = openLog().copyBytes(position, answer);
-        return begin < 0 ? ByteBuffer.allocate(0) : answer.flip().putLong(0, begin);
+        long begin = openLog().copyBytes(position, response);
+        return begin < 0 ? ByteBuffer.allocate(0) : response.flip().putLong(0, begin);
     }
 
     private ByteBuffer checkpoint(long offset) throws IOException {
@@ -104,12 +104,12 @@ final class PeerService implements AutoCloseable {
         }
         byte[] nameBytes = name.getBytes(StandardCharsets.UTF_8);
         int header = Long.BYTES + Integer.BYTES + nameBytes.length;
-        ByteBuffer answer = ByteBuffer.allocate(header + PeerRequest.BYTES_MAX);
-        try (FileChannel file = FileChannel.open(folder.resolve(name), StandardOpenOption.READ)) {
-            answer.putLong(file.size()).putInt(nameBytes.length).put(nameBytes);
-            int unused = file.read(answer, offset);
+        ByteBuffer response = ByteBuffer.allocate(header + PeerRequest.BYTES_MAX);
+        try (FileChannel file = FileChannel.open(directory.resolve(name), StandardOpenOption.READ)) {
+            response.putLong(file.size()).putInt(nameBytes.length).put(nameBytes);
+            int unused = file.read(response, offset);
         }
-        return answer.flip();
+        return response.flip();
     }
 
     private CommitLog openLog() throws IOException {

@@ -1,6 +1,6 @@
 package io.ternmq.cluster;
 
-import io.ternmq.cluster.Spectators.Spectator;
+import io.ternmq.cluster.Observers.Observer;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Collection;
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A blocking client for peer requests, without retries. Thread-safe. */
 final class Peers implements AutoCloseable {
-    static final long ANSWER_MS_MAX = 3_000;
+    static final long RESPONSE_TIMEOUT_MS = 3_000;
 
     private final RaftClient client;
 
@@ -31,18 +31,18 @@ final class Peers implements AutoCloseable {
      * @param identity the local TLS identity; null without inter-node TLS
      */
     Peers(RaftGroup group, @Nullable NodeIdentity identity) {
-        this(group, identity, ANSWER_MS_MAX);
+        this(group, identity, RESPONSE_TIMEOUT_MS);
     }
 
-    Peers(RaftGroup group, @Nullable NodeIdentity identity, long answerMsMax) {
-        this.client = client(group, identity, answerMsMax);
+    Peers(RaftGroup group, @Nullable NodeIdentity identity, long timeoutMs) {
+        this.client = client(group, identity, timeoutMs);
     }
 
     /** Returns a Ratis client that never retries. */
-    static RaftClient client(RaftGroup group, @Nullable NodeIdentity identity, long answerMsMax) {
+    static RaftClient client(RaftGroup group, @Nullable NodeIdentity identity, long timeoutMs) {
         RaftProperties properties = RatisSettings.client();
         RaftClientConfigKeys.Rpc.setRequestTimeout(
-                properties, TimeDuration.valueOf(answerMsMax, TimeUnit.MILLISECONDS));
+                properties, TimeDuration.valueOf(timeoutMs, TimeUnit.MILLISECONDS));
         return newClient(group, identity)
                 .setProperties(properties)
                 .setRetryPolicy(RetryPolicies.noRetry())
@@ -55,16 +55,16 @@ final class Peers implements AutoCloseable {
     }
 
     NodeStatus status(RaftPeerId node) throws IOException {
-        ByteBuffer answer = ask(node, PeerRequest.STATUS, 0);
-        byte[] bytes = new byte[answer.remaining()];
-        answer.get(bytes);
+        ByteBuffer response = request(node, PeerRequest.STATUS, 0);
+        byte[] bytes = new byte[response.remaining()];
+        response.get(bytes);
         return NodeStatus.decode(bytes);
     }
 
     /** Returns whether the node has more than the given free disk space; false if it is unreachable. */
-    boolean hasMore(RaftPeerId node, long roomBytes) {
+    boolean hasFreeSpace(RaftPeerId node, long freeBytes) {
         try {
-            return status(node).roomBytes() > roomBytes;
+            return status(node).freeBytes() > freeBytes;
         } catch (IOException e) {
             return false;
         }
@@ -88,12 +88,12 @@ final class Peers implements AutoCloseable {
         }
     }
 
-    ByteBuffer ask(RaftPeerId node, PeerRequest request, long position) throws IOException {
+    ByteBuffer request(RaftPeerId node, PeerRequest request, long position) throws IOException {
         return send(node, request.from(position));
     }
 
     /** Returns whether the leader has started the transfer. */
-    boolean handOver(RaftPeerId leader, RaftPeerId to) throws IOException {
+    boolean transferLeadership(RaftPeerId leader, RaftPeerId to) throws IOException {
         return send(leader, PeerRequest.HAND_OVER.of(to.toString())).get() == 1;
     }
 
@@ -107,8 +107,8 @@ final class Peers implements AutoCloseable {
     }
 
     /** Fetches the page of the catalog image that starts at the offset. */
-    CatalogPage catalog(RaftPeerId node, int offset, long version, Spectator asking) throws IOException {
-        return CatalogPage.decode(send(node, PeerRequest.CATALOG.from(offset, version, asking)));
+    CatalogPage catalog(RaftPeerId node, int offset, long version, Observer requester) throws IOException {
+        return CatalogPage.decode(send(node, PeerRequest.CATALOG.from(offset, version, requester)));
     }
 
     /** Returns the shard's Raft group as known to the given node. */
@@ -122,31 +122,31 @@ final class Peers implements AutoCloseable {
 
     /** Returns the cluster layout from the first node that responds. */
     ClusterLayout layout(Collection<RaftPeer> nodes) throws IOException {
-        IOException silent = new IOException("no node of the cluster responds");
+        IOException lastFailure = new IOException("no node of the cluster responds");
         for (RaftPeer node : nodes) {
             try {
                 NodeStatus status = status(node.getId());
                 return new ClusterLayout(status.shards(), status.replicas());
             } catch (IOException e) {
-                silent = e;
+                lastFailure = e;
             }
         }
-        throw silent;
+        throw lastFailure;
     }
 
     /** Returns the id of the member with the given address, or null. */
-    static @Nullable RaftPeerId find(RaftGroup group, Address address) {
+    static @Nullable RaftPeerId find(RaftGroup group, NodeAddress nodeAddress) {
         return group.getPeers().stream()
-                .filter(peer -> Membership.address(peer).equals(address))
+                .filter(peer -> NodeMembership.address(peer).equals(nodeAddress))
                 .map(RaftPeer::getId)
                 .findFirst()
                 .orElse(null);
     }
 
     /** Returns all members except those at the given address, which a node shares with the member that it replaces. */
-    static List<RaftPeer> without(RaftGroup group, Address address) {
+    static List<RaftPeer> without(RaftGroup group, NodeAddress nodeAddress) {
         return group.getPeers().stream()
-                .filter(peer -> !Membership.address(peer).equals(address))
+                .filter(peer -> !NodeMembership.address(peer).equals(nodeAddress))
                 .toList();
     }
 

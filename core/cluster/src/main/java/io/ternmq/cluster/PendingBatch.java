@@ -38,8 +38,8 @@ final class PendingBatch {
         boolean unused = decide(Outcome.LOST);
     }
 
-    private boolean decide(Outcome how) {
-        boolean first = outcome.compareAndSet(Outcome.OPEN, how);
+    private boolean decide(Outcome result) {
+        boolean first = outcome.compareAndSet(Outcome.OPEN, result);
         decided.countDown();
         return first;
     }

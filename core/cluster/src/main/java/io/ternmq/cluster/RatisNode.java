@@ -79,7 +79,7 @@ final class RatisNode {
     }
 
     /** Bootstraps the Raft group on a server that is already listening. */
-    void found(RaftGroup group) throws IOException {
+    void bootstrap(RaftGroup group) throws IOException {
         groupId = group.getGroupId();
         RaftServer current = required();
         RaftClientReply reply = current.groupManagement(
@@ -154,7 +154,7 @@ final class RatisNode {
     }
 
     /** Returns the followers, most recent heartbeat first; empty unless this node is the leader. */
-    List<FollowerView> followers(LongUnaryOperator behindMs) {
+    List<FollowerView> followers(LongUnaryOperator lagMs) {
         try {
             RaftServer.Division division = division();
             long last = division.getRaftLog().getNextIndex() - 1;
@@ -165,9 +165,9 @@ final class RatisNode {
             for (int i = 0; i < infos.size(); i++) {
                 long index = matched != null && i < matched.length ? matched[i] : last;
                 followers.add(new FollowerView(
-                        Address.parse(infos.get(i).getId().getAddress()).forClients(),
+                        NodeAddress.parse(infos.get(i).getId().getAddress()).clientAddress(),
                         Math.max(0, last - index),
-                        behindMs.applyAsLong(index),
+                        lagMs.applyAsLong(index),
                         infos.get(i).getLastRpcElapsedTimeMs()));
             }
             followers.sort(Comparator.comparingLong(FollowerView::silentMs));
@@ -180,13 +180,13 @@ final class RatisNode {
     /**
      * Proposes a batch, which is applied once a quorum has it.
      *
-     * @param refused called if the batch is rejected or its outcome is unknown
+     * @param onFailure called if the batch is rejected or its outcome is unknown
      */
-    void propose(byte[] frame, Runnable refused) {
+    void propose(byte[] frame, Runnable onFailure) {
         RaftServer current = server;
         RaftGroupId group = groupId;
         if (current == null || group == null) {
-            refused.run();
+            onFailure.run();
             return;
         }
         try {
@@ -201,11 +201,11 @@ final class RatisNode {
                     .whenComplete((reply, failure) -> {
                         if (failure != null || !reply.isSuccess()) {
                             stepDown(); // otherwise this node would remain leader without a running shard
-                            refused.run();
+                            onFailure.run();
                         }
                     });
         } catch (IOException e) {
-            refused.run();
+            onFailure.run();
         }
     }
 
@@ -216,7 +216,7 @@ final class RatisNode {
      * @param down followers that must not be chosen
      * @return whether the target became leader
      */
-    boolean transfer(@Nullable RaftPeerId to, Set<Address> down) {
+    boolean transfer(@Nullable RaftPeerId to, Set<NodeAddress> down) {
         try {
             RaftServer.Division division = division();
             RaftPeerId target = to != null ? to : mostRecent(division, down);
@@ -257,7 +257,7 @@ final class RatisNode {
                 TRANSFER_MS_MAX);
     }
 
-    private static @Nullable RaftPeerId mostRecent(RaftServer.Division division, Set<Address> down) {
+    private static @Nullable RaftPeerId mostRecent(RaftServer.Division division, Set<NodeAddress> down) {
         long[] matched = division.getInfo().getFollowerMatchIndices();
         return matched == null
                 ? null
@@ -265,7 +265,7 @@ final class RatisNode {
                         division.getInfo().getRoleInfoProto().getLeaderInfo().getFollowerInfoList(),
                         matched,
                         division.getRaftConf().getCurrentPeers().stream()
-                                .filter(peer -> !down.contains(Membership.address(peer)))
+                                .filter(peer -> !down.contains(NodeMembership.address(peer)))
                                 .toList(),
                         division.properties().maxRpcTimeoutMs());
     }
@@ -276,14 +276,14 @@ final class RatisNode {
      * @param followers in the order of the leader's appenders, like {@code matched} and unlike {@code voters}
      */
     static @Nullable RaftPeerId successor(
-            List<ServerRpcProto> followers, long[] matched, Collection<RaftPeer> voters, long silentMsMax) {
+            List<ServerRpcProto> followers, long[] matched, Collection<RaftPeer> voters, long heartbeatTimeoutMs) {
         IntFunction<RaftPeerId> id =
                 i -> RaftPeerId.valueOf(followers.get(i).getId().getId());
         return IntStream.range(0, Math.min(followers.size(), matched.length))
                 .boxed()
                 .filter(i -> voters.stream().anyMatch(voter -> voter.getId().equals(id.apply(i))))
                 .max(Comparator.<Integer, Boolean>comparing(
-                                i -> followers.get(i).getLastRpcElapsedTimeMs() <= silentMsMax)
+                                i -> followers.get(i).getLastRpcElapsedTimeMs() <= heartbeatTimeoutMs)
                         .thenComparingLong(i -> matched[i])
                         .thenComparingLong(i -> -followers.get(i).getLastRpcElapsedTimeMs()))
                 .map(id::apply)

@@ -28,7 +28,7 @@ final class RatisSettings {
     private static final SizeInBytes MESSAGE_MAX = SizeInBytes.valueOf("15MB");
 
     private static final TimeUnit MS = TimeUnit.MILLISECONDS;
-    /** Each snapshot purges the Raft entries that {@link KeptBatches} does not retain. */
+    /** Each snapshot purges the Raft entries that {@link RaftLogRetention} does not retain. */
     private static final long SNAPSHOT_EVERY_BATCHES = 32;
 
     /**
@@ -50,9 +50,9 @@ final class RatisSettings {
     private RatisSettings() {}
 
     /** @param shardHeapBytes the maximum heap, divided by the number of shards */
-    static RaftProperties server(Path folder, Address listen, long electionTimeoutMs, long shardHeapBytes) {
+    static RaftProperties server(Path directory, NodeAddress listen, long electionTimeoutMs, long shardHeapBytes) {
         RaftProperties properties = client();
-        RaftServerConfigKeys.setStorageDir(properties, List.of(folder.toFile()));
+        RaftServerConfigKeys.setStorageDir(properties, List.of(directory.toFile()));
         GrpcConfigKeys.Server.setHost(properties, listen.host());
         GrpcConfigKeys.Server.setPort(properties, listen.port());
         elections(properties, electionTimeoutMs);

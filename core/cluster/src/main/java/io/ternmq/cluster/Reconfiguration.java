@@ -48,24 +48,24 @@ final class Reconfiguration {
      * @throws NoLeaderException when there is none now
      */
     Leader leader(RaftGroup known) throws NoLeaderException {
-        Set<Address> members = new LinkedHashSet<>(Membership.addresses(known.getPeers()));
-        Queue<Address> remaining = new ArrayDeque<>(members);
-        List<Address> unreachable = new ArrayList<>();
+        Set<NodeAddress> members = new LinkedHashSet<>(NodeMembership.addresses(known.getPeers()));
+        Queue<NodeAddress> remaining = new ArrayDeque<>(members);
+        List<NodeAddress> unreachable = new ArrayList<>();
         Leader newest = null;
-        for (Address node = remaining.poll(); node != null; node = remaining.poll()) {
+        for (NodeAddress node = remaining.poll(); node != null; node = remaining.poll()) {
             GroupInfoReply info = info(node, known);
             if (info == null) {
                 unreachable.add(node);
                 continue;
             }
-            Membership.addresses(info.getGroup().getPeers()).stream()
+            NodeMembership.addresses(info.getGroup().getPeers()).stream()
                     .filter(members::add)
                     .forEach(remaining::add);
             RoleInfoProto role = info.getRoleInfoProto();
             long term = role.getLeaderInfo().getTerm();
             if (role.getRole() == RaftPeerRole.LEADER && (newest == null || term > newest.term())) {
                 newest =
-                        new Leader(Membership.peer(role.getSelf().getId().toStringUtf8(), node), term, info.getGroup());
+                        new Leader(NodeMembership.peer(role.getSelf().getId().toStringUtf8(), node), term, info.getGroup());
             }
         }
         if (newest == null) {
@@ -82,7 +82,7 @@ final class Reconfiguration {
      */
     @Nullable
     RaftGroup groupWith(RaftGroup known, RaftPeerId node) {
-        for (Address member : Membership.addresses(known.getPeers())) {
+        for (NodeAddress member : NodeMembership.addresses(known.getPeers())) {
             GroupInfoReply info = info(member, known);
             if (info != null && info.getGroup().getPeer(node) != null) {
                 return info.getGroup();
@@ -91,9 +91,9 @@ final class Reconfiguration {
         return null;
     }
 
-    private @Nullable GroupInfoReply info(Address node, RaftGroup known) {
+    private @Nullable GroupInfoReply info(NodeAddress node, RaftGroup known) {
         try {
-            GroupInfoReply info = ShardNodes.askItself(node, identity, Peers.ANSWER_MS_MAX);
+            GroupInfoReply info = ShardNodes.localGroupInfo(node, identity, Peers.RESPONSE_TIMEOUT_MS);
             return info != null && info.getGroup().getGroupId().equals(known.getGroupId()) ? info : null;
         } catch (IOException unreachable) {
             return null;
@@ -107,17 +107,17 @@ final class Reconfiguration {
      */
     RaftGroup add(RaftGroup known, RaftPeer node) throws IOException {
         Leader leader = leader(known);
-        List<RaftPeer> members = new ArrayList<>(Peers.without(leader.group(), Membership.address(node)));
+        List<RaftPeer> members = new ArrayList<>(Peers.without(leader.group(), NodeMembership.address(node)));
         members.add(node);
         change(leader, members);
         return RaftGroup.valueOf(known.getGroupId(), members);
     }
 
     /** Removes the member with this address, unless the remaining ones would have no quorum. */
-    void remove(RaftGroup known, Address node) throws IOException {
+    void remove(RaftGroup known, NodeAddress node) throws IOException {
         Leader leader = leader(known);
         List<RaftPeer> members = Peers.without(leader.group(), node);
-        List<Address> unreachable = Membership.addresses(members).stream()
+        List<NodeAddress> unreachable = NodeMembership.addresses(members).stream()
                 .filter(member -> info(member, known) == null)
                 .toList();
         if (2 * unreachable.size() >= members.size()) {
@@ -144,7 +144,7 @@ final class Reconfiguration {
         } catch (IOException | StatusRuntimeException e) {
             Throwable cause = e.getCause() == null ? e : e.getCause();
             throw new IOException(
-                    Membership.address(leader.peer())
+                    NodeMembership.address(leader.peer())
                             + " did not confirm the membership change (it is safe to repeat): " + cause.getMessage(),
                     e);
         }

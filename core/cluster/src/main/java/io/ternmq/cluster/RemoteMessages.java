@@ -2,7 +2,7 @@ package io.ternmq.cluster;
 
 import io.ternmq.broker.tail.FoundRecord;
 import io.ternmq.broker.tail.LogTail;
-import io.ternmq.broker.tail.WantedTopics;
+import io.ternmq.broker.tail.TopicSelection;
 import io.ternmq.protocol.message.MessageRecord;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -18,11 +18,11 @@ import org.slf4j.LoggerFactory;
 /** Reads messages from the leader of a shard that has no local replica. Thread-safe; blocks on the network. */
 final class RemoteMessages implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RemoteMessages.class);
-    private static final long ANSWER_MS_MAX = 3_000;
+    private static final long RESPONSE_TIMEOUT_MS = 3_000;
 
-    private final Supplier<LeaderWatch.@Nullable Leader> leader;
+    private final Supplier<LeaderMonitor.@Nullable Leader> leader;
     private final LongSupplier position;
-    private final KeptPeers kept;
+    private final PeerCache cache;
     private boolean isClosed;
 
     /**
@@ -31,25 +31,25 @@ final class RemoteMessages implements AutoCloseable {
      * @param identity the local TLS identity; null without inter-node TLS
      */
     RemoteMessages(
-            Supplier<LeaderWatch.@Nullable Leader> leader, LongSupplier position, @Nullable NodeIdentity identity) {
+            Supplier<LeaderMonitor.@Nullable Leader> leader, LongSupplier position, @Nullable NodeIdentity identity) {
         this.leader = leader;
         this.position = position;
-        this.kept = new KeptPeers(identity, ANSWER_MS_MAX);
+        this.cache = new PeerCache(identity, RESPONSE_TIMEOUT_MS);
     }
 
     /** Returns the next position, as {@link ClusterNode#read} does. */
-    long read(LogTail tail, long from, Consumer<MessageRecord> taker) {
-        WantedTopics wanted = tail.wanted();
+    long read(LogTail tail, long from, Consumer<MessageRecord> consumer) {
+        TopicSelection wanted = tail.selection();
         long version = wanted.version();
         long before = Math.max(from, position.getAsLong());
         try {
-            ByteBuffer answer = ask(MessagePages.request(from, wanted.names()));
-            long answeredTo = answer.getLong();
+            ByteBuffer response = send(MessagePages.request(from, wanted.names()));
+            long responseEnd = response.getLong();
             // later messages may belong to a topic that was subscribed after the request was sent
-            long end = version == wanted.version() ? answeredTo : Math.min(answeredTo, before);
-            MessagePages.read(answer, record -> {
+            long end = version == wanted.version() ? responseEnd : Math.min(responseEnd, before);
+            MessagePages.read(response, record -> {
                 if (record.position() < end && wanted.include(record.topic())) {
-                    taker.accept(record);
+                    consumer.accept(record);
                 }
             });
             return end;
@@ -64,11 +64,11 @@ final class RemoteMessages implements AutoCloseable {
         int next = 0;
         try {
             while (next < positions.length) {
-                int answered = MessagePages.read(ask(MessagePages.request(positions, next)), next, found);
-                if (answered == next) {
+                int covered = MessagePages.read(send(MessagePages.request(positions, next)), next, found);
+                if (covered == next) {
                     throw new IOException("the response has no messages");
                 }
-                next = answered;
+                next = covered;
             }
             return true;
         } catch (IOException e) {
@@ -77,8 +77,8 @@ final class RemoteMessages implements AutoCloseable {
         }
     }
 
-    private ByteBuffer ask(byte[] request) throws IOException {
-        LeaderWatch.Leader current = leader.get();
+    private ByteBuffer send(byte[] request) throws IOException {
+        LeaderMonitor.Leader current = leader.get();
         if (current == null) {
             throw new IOException("the shard has no leader");
         }
@@ -93,12 +93,12 @@ final class RemoteMessages implements AutoCloseable {
         if (isClosed) {
             throw new IOException("this node is shutting down");
         }
-        return kept.of(nodes);
+        return cache.of(nodes);
     }
 
     @Override
     public synchronized void close() {
         isClosed = true;
-        kept.disconnect();
+        cache.disconnect();
     }
 }

@@ -1,7 +1,7 @@
 package io.ternmq.cluster;
 
 import io.ternmq.broker.catalog.Catalog;
-import io.ternmq.cluster.Spectators.Spectator;
+import io.ternmq.cluster.Observers.Observer;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -25,17 +25,17 @@ final class RemoteShard implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RemoteShard.class);
     private static final long ROUND_MS = 200;
     private static final long MEMBERS_MS = 2_000;
-    private static final long ANSWER_MS_MAX = 1_000;
+    private static final long RESPONSE_TIMEOUT_MS = 1_000;
 
     private final ClusterSettings settings;
     private final EpochClock clock;
     private final LongSupplier copiedBytes;
-    private final Runnable wanted;
-    private final PeerRounds rounds;
+    private final Runnable onListedAsMember;
+    private final PeerPoller rounds;
     private final Catalog catalog = new Catalog();
     private final CountDownLatch copied = new CountDownLatch(1);
     private final RemoteMessages messages;
-    private volatile Membership membership;
+    private volatile NodeMembership nodeMembership;
     private volatile @Nullable RaftPeer leader;
     private volatile long position;
     private long version;
@@ -46,27 +46,27 @@ final class RemoteShard implements AutoCloseable {
     private record Source(RaftPeer node, CatalogPage page) {}
 
     /**
-     * @param membership the last known membership
+     * @param nodeMembership the last known membership
      * @param copiedBytes bytes of the shard copied to this node so far; negative if no copy is in progress
-     * @param wanted called repeatedly while the Raft group lists this node as a member
+     * @param onListedAsMember called repeatedly while the Raft group lists this node as a member
      */
     RemoteShard(
-            Membership membership,
+            NodeMembership nodeMembership,
             ClusterSettings settings,
             EpochClock clock,
             LongSupplier copiedBytes,
-            Runnable wanted) {
+            Runnable onListedAsMember) {
         this.copiedBytes = copiedBytes;
-        this.wanted = wanted;
-        this.membership = membership;
+        this.onListedAsMember = onListedAsMember;
+        this.nodeMembership = nodeMembership;
         this.settings = settings;
         this.clock = clock;
-        this.rounds = new PeerRounds("tern-remote-shard", settings.identity(), ANSWER_MS_MAX);
+        this.rounds = new PeerPoller("tern-remote-shard", settings.identity(), RESPONSE_TIMEOUT_MS);
         this.messages = new RemoteMessages(this::leader, this::position, settings.identity());
     }
 
     void start() {
-        rounds.start(this::look, ROUND_MS);
+        rounds.start(this::poll, ROUND_MS);
     }
 
     /**
@@ -89,9 +89,9 @@ final class RemoteShard implements AutoCloseable {
     }
 
     /** Returns the shard's leader, or null if it is unknown. */
-    LeaderWatch.@Nullable Leader leader() {
+    LeaderMonitor.@Nullable Leader leader() {
         RaftPeer current = leader;
-        return current == null ? null : new LeaderWatch.Leader(current, membership.group());
+        return current == null ? null : new LeaderMonitor.Leader(current, nodeMembership.group());
     }
 
     /** Returns a recent copy of the shard's committed catalog. */
@@ -112,12 +112,12 @@ final class RemoteShard implements AutoCloseable {
         return messages;
     }
 
-    Membership membership() {
-        return membership;
+    NodeMembership membership() {
+        return nodeMembership;
     }
 
-    private void look() {
-        Peers peers = rounds.peers(membership.group());
+    private void poll() {
+        Peers peers = rounds.peers(nodeMembership.group());
         Source source = source(peers);
         leader = source != null && source.page().serves() ? source.node() : null;
         try {
@@ -125,7 +125,7 @@ final class RemoteShard implements AutoCloseable {
                 copy(peers, source);
             }
             if (isDue()) {
-                note(source == null ? search() : peers.group(source.node().getId()));
+                updateMembers(source == null ? search() : peers.group(source.node().getId()));
             }
         } catch (IOException e) {
             LOG.debug(
@@ -135,7 +135,7 @@ final class RemoteShard implements AutoCloseable {
 
     /** Returns the leader or, if there is none, the most up-to-date replica. */
     private @Nullable Source source(Peers peers) {
-        List<RaftPeer> nodes = new ArrayList<>(membership.group().getPeers());
+        List<RaftPeer> nodes = new ArrayList<>(nodeMembership.group().getPeers());
         RaftPeer before = leader;
         if (before != null) {
             nodes.remove(before);
@@ -170,15 +170,15 @@ final class RemoteShard implements AutoCloseable {
                 }
                 image.put(next.bytes());
             }
-            CatalogImage.show(image.array(), catalog);
+            CatalogImage.apply(image.array(), catalog);
             version = page.version();
         }
         position = page.position();
         copied.countDown();
     }
 
-    private Spectator self() {
-        return new Spectator(settings.own(), copiedBytes.getAsLong());
+    private Observer self() {
+        return new Observer(settings.own(), copiedBytes.getAsLong());
     }
 
     private boolean isDue() {
@@ -192,14 +192,14 @@ final class RemoteShard implements AutoCloseable {
 
     /** No known replica responds, so other nodes are queried for the current replicas. */
     private @Nullable RaftGroup search() {
-        List<Address> nodes = new ArrayList<>(
-                membership.group().getPeers().stream().map(Membership::address).toList());
-        nodes.addAll(settings.first());
+        List<NodeAddress> nodes = new ArrayList<>(
+                nodeMembership.group().getPeers().stream().map(NodeMembership::address).toList());
+        nodes.addAll(settings.bootstrapNodes());
         nodes.addAll(settings.join());
         nodes.remove(settings.own());
-        for (Address node : nodes) {
+        for (NodeAddress node : nodes) {
             try {
-                RaftGroup found = Admission.running(node, settings.identity());
+                RaftGroup found = ClusterBootstrap.running(node, settings.identity());
                 if (found != null) {
                     return found;
                 }
@@ -215,22 +215,22 @@ final class RemoteShard implements AutoCloseable {
         storesMembers = false;
     }
 
-    private synchronized void store(Membership changed) throws IOException {
+    private synchronized void store(NodeMembership changed) throws IOException {
         if (storesMembers) {
-            changed.write(settings.folder());
+            changed.write(settings.directory());
         }
     }
 
-    private void note(@Nullable RaftGroup now) throws IOException {
-        Membership before = membership;
-        if (now != null && !now.getPeers().isEmpty() && !before.isOf(now)) {
-            Membership changed = before.with(now);
+    private void updateMembers(@Nullable RaftGroup now) throws IOException {
+        NodeMembership before = nodeMembership;
+        if (now != null && !now.getPeers().isEmpty() && !before.hasSameMembers(now)) {
+            NodeMembership changed = before.with(now);
             store(changed);
-            membership = changed;
+            nodeMembership = changed;
             LOG.info("Shard {} is on {} now", settings.shard().number(), changed.addresses());
         }
-        if (membership.addresses().contains(settings.own())) {
-            wanted.run(); // the removal of this node's replica was never committed
+        if (nodeMembership.addresses().contains(settings.own())) {
+            onListedAsMember.run(); // the removal of this node's replica was never committed
         }
     }
 

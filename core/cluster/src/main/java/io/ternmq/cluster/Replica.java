@@ -30,19 +30,19 @@ final class Replica implements EntryCommitter {
 
     static final int FRAME_HEADER_BYTES = Long.BYTES;
     private static final long NOT_LEADING = -1;
-    private static final long ROOM_CHECK_MS = 100;
+    private static final long SPACE_CHECK_MS = 100;
     /** Pause between checkpoint steps; each slice waits until the previous ones are written. */
     private static final long CHECKPOINT_PAUSE_MS = 2;
 
     private final ShardHost host;
     private final EpochClock clock;
-    private final Marks marks;
+    private final AppliedIndexTracker appliedIndexTracker;
     private final LeaderLease lease;
     private final int partBytesMax;
     private final BatchTimes batchTimes = new BatchTimes();
     private final BatchParts parts = new BatchParts();
     private final EventQueue events = new EventQueue();
-    private volatile @Nullable Orderer orderer;
+    private volatile @Nullable Consensus consensus;
     /** The term in which the local shard acts as the leader. */
     private volatile long leadingTerm = NOT_LEADING;
 
@@ -55,35 +55,35 @@ final class Replica implements EntryCommitter {
 
     private volatile Catalog catalog = new Catalog();
 
-    private final BooleanSupplier hasRoom;
+    private final BooleanSupplier hasFreeSpace;
     private final StateCheck stateCheck = new StateCheck();
-    private volatile boolean differedBefore;
+    private volatile boolean hasDiverged;
     private long newLogId;
     private boolean isHosted;
-    private boolean isNoted = true;
+    private boolean isIndexPersisted = true;
     /** The disk is too full to open the log. */
-    private boolean waitsForRoom;
+    private boolean waitsForSpace;
 
     private volatile boolean failed;
     private @Nullable Applied unwritten;
 
     /**
-     * @param marks tracks the applied Raft index
+     * @param appliedIndexTracker tracks the applied Raft index
      * @param lease this node's leader lease
-     * @param hasRoom whether the disk has free space
+     * @param hasFreeSpace whether the disk has free space
      * @param partBytesMax larger batches are split into several Raft entries
      */
     Replica(
             ShardHost host,
             EpochClock clock,
-            Marks marks,
+            AppliedIndexTracker appliedIndexTracker,
             LeaderLease lease,
-            BooleanSupplier hasRoom,
+            BooleanSupplier hasFreeSpace,
             int partBytesMax) {
-        this.hasRoom = hasRoom;
+        this.hasFreeSpace = hasFreeSpace;
         this.host = host;
         this.clock = clock;
-        this.marks = marks;
+        this.appliedIndexTracker = appliedIndexTracker;
         this.lease = lease;
         this.partBytesMax = partBytesMax;
     }
@@ -93,8 +93,8 @@ final class Replica implements EntryCommitter {
      *
      * @param id the id for a newly created log, the same on all nodes
      */
-    void open(Orderer newOrderer, long id) throws IOException {
-        orderer = newOrderer;
+    void open(Consensus newConsensus, long id) throws IOException {
+        consensus = newConsensus;
         newLogId = id;
         openLog();
     }
@@ -126,13 +126,13 @@ final class Replica implements EntryCommitter {
 
     /** Called when this node is the leader and all earlier entries have been delivered. */
     void ready(long term) {
-        events.tell(new Ready(term));
+        events.add(new Ready(term));
     }
 
     /** Called when this node has lost leadership. */
     void lost() {
         leadingTerm = NOT_LEADING;
-        events.tell(new Lost()); // queued before the batch is abandoned, because it may be reported as committed from then on
+        events.add(new Lost()); // queued before the batch is abandoned, because it may be reported as committed from then on
         PendingBatch own = pending;
         if (own != null) {
             own.lose();
@@ -144,24 +144,24 @@ final class Replica implements EntryCommitter {
     @Override
     public void commit(ByteBuffer entries) {
         long term = leadingTerm;
-        Orderer target = orderer;
+        Consensus target = consensus;
         if (term == NOT_LEADING || target == null) {
             throw new LeadershipLostException("this node is no longer the leader");
         }
         byte[] frame = frame(term, entries);
         long beginNanos = lease.nowNanos();
         long index = -1;
-        for (byte[] part : BatchParts.cut(frame, partBytesMax)) {
-            index = order(target, term, part);
+        for (byte[] part : BatchParts.split(frame, partBytesMax)) {
+            index = replicate(target, term, part);
         }
         lease.begin(beginNanos);
         batchTimes.committed(index, clock.time());
         lastOwn = new Applied(term, index, frame);
-        marks.committed(term, index, entries.remaining());
+        appliedIndexTracker.committed(term, index, entries.remaining());
     }
 
     /** Replicates one entry and returns its Raft index. */
-    private long order(Orderer target, long term, byte[] part) {
+    private long replicate(Consensus target, long term, byte[] part) {
         var own = new PendingBatch(term);
         pending = own;
         if (leadingTerm != term) {
@@ -179,7 +179,7 @@ final class Replica implements EntryCommitter {
 
     /** Every committed batch renews the lease; if it has expired, an empty batch is committed. */
     @Override
-    public void confirm() {
+    public void confirmLeadership() {
         if (!isLeading() || !lease.isHeld()) {
             commit(ByteBuffer.allocate(0));
         }
@@ -201,7 +201,7 @@ final class Replica implements EntryCommitter {
 
     /** Runs a task on the replica thread. Thread-safe. */
     void execute(Runnable work) {
-        events.tell(new Task(work));
+        events.add(new Task(work));
     }
 
     /**
@@ -229,13 +229,13 @@ final class Replica implements EntryCommitter {
     }
 
     /** Returns whether this replica's state has ever diverged from the leader's. */
-    boolean hasDiffered() {
-        return differedBefore;
+    boolean hasDiverged() {
+        return hasDiverged;
     }
 
     /** Returns the lag in milliseconds of a follower at the given Raft index, or 0 if it is caught up. Thread-safe. */
-    long behindMs(long index) {
-        return batchTimes.behindMs(index, clock.time());
+    long lagMs(long index) {
+        return batchTimes.lagMs(index, clock.time());
     }
 
     boolean isFailed() {
@@ -244,8 +244,8 @@ final class Replica implements EntryCommitter {
 
     /** Waits for one event and processes it. */
     void doWork(long waitMs) {
-        if (waitsForRoom && !failed) {
-            openAgain();
+        if (waitsForSpace && !failed) {
+            retryOpen();
             return;
         }
         ShardLog current = shardLog;
@@ -264,8 +264,8 @@ final class Replica implements EntryCommitter {
         } else if (event instanceof Task task) {
             task.work().run();
         }
-        if (!failed && !waitsForRoom) {
-            keepHouse();
+        if (!failed && !waitsForSpace) {
+            runHousekeeping();
         }
     }
 
@@ -290,12 +290,12 @@ final class Replica implements EntryCommitter {
         CommitLog log = requiredLog().log();
         long endBefore = log.end().position();
         unwritten = null;
-        if (decidedTerm == batch.term() && !log.follow(entries)) {
+        if (decidedTerm == batch.term() && !log.appendReplicated(entries)) {
             unwritten = batch; // the log has accepted the batch and is waiting for free disk space
             pause();
             return;
         }
-        marks.followed(batch.term(), batch.index(), log.end().position());
+        appliedIndexTracker.followed(batch.term(), batch.index(), log.end().position());
         requiredLog().publish();
         if (decidedTerm == batch.term() && log.end().position() > endBefore) {
             compare(entries);
@@ -313,11 +313,11 @@ final class Replica implements EntryCommitter {
         if (!StateCheck.differs(rest, requiredLog())) {
             return;
         }
-        if (differedBefore) {
+        if (hasDiverged) {
             throw new IllegalStateException(
                     "the state diverges from the leader's even after it was rebuilt from the log. Stop this " + "node, move its data directory away and restart it, so that it copies the log");
         }
-        differedBefore = true;
+        hasDiverged = true;
         LOG.error("The state diverges from the leader's; rebuilding it from the log");
         closeLog();
         reopen();
@@ -327,13 +327,13 @@ final class Replica implements EntryCommitter {
         if (isHosted) {
             resign();
         }
-        if (requiredOrderer().leavesLeadToOthers()) {
+        if (requiredConsensus().declinesLeadership()) {
             return;
         }
         ShardLog log = requiredLog();
         leadingTerm = term;
         log.commitBy(this);
-        marks.lead(log.log().end().position());
+        appliedIndexTracker.onLeadership(log.log().end().position());
         try {
             commit(ByteBuffer.allocate(0)); // confirms the quorum and records the log position
         } catch (LeadershipLostException e) {
@@ -349,14 +349,14 @@ final class Replica implements EntryCommitter {
         } catch (RuntimeException e) {
             if (leadingTerm == term) {
                 LOG.error("Failed to start the shard as leader; stepping down", e);
-                requiredOrderer().stepDown();
+                requiredConsensus().stepDown();
             }
             resign();
         }
     }
 
-    private Orderer requiredOrderer() {
-        Orderer current = orderer;
+    private Consensus requiredConsensus() {
+        Consensus current = consensus;
         if (current == null) {
             throw new IllegalStateException("no consensus module (expected: an open replica)");
         }
@@ -383,7 +383,7 @@ final class Replica implements EntryCommitter {
      *
      * @param transfer returns once the transfer has succeeded or failed
      */
-    void handOver(Runnable transfer) throws IOException {
+    void transferLeadership(Runnable transfer) throws IOException {
         if (isHosted) {
             endShard();
             transfer.run();
@@ -392,12 +392,12 @@ final class Replica implements EntryCommitter {
     }
 
     /** Committed batches stay queued until the log is open. */
-    private void openAgain() {
-        if (!hasRoom.getAsBoolean()) {
+    private void retryOpen() {
+        if (!hasFreeSpace.getAsBoolean()) {
             pause();
             return;
         }
-        waitsForRoom = false;
+        waitsForSpace = false;
         try {
             reopen();
         } catch (IOException | RuntimeException e) {
@@ -411,13 +411,13 @@ final class Replica implements EntryCommitter {
         try {
             openLog();
         } catch (IOException | RuntimeException e) {
-            if (hasRoom.getAsBoolean()) {
+            if (hasFreeSpace.getAsBoolean()) {
                 throw e;
             }
             LOG.warn(
                     "Cannot open the log because the disk is full; retrying once there is free space: {}",
                     e.toString());
-            waitsForRoom = true;
+            waitsForSpace = true;
             return;
         }
         Applied last = lastOwn;
@@ -444,7 +444,7 @@ final class Replica implements EntryCommitter {
         return current;
     }
 
-    private void keepHouse() {
+    private void runHousekeeping() {
         ShardLog current = shardLog;
         if (current == null) {
             return;
@@ -453,11 +453,11 @@ final class Replica implements EntryCommitter {
             CommitLog log = current.log();
             if (!isHosted) {
                 if (!log.movesSettled()) {
-                    log.force(); // checkpoint slices wait until copied-forward messages are flushed
+                    log.fsync(); // checkpoint slices wait until copied-forward messages are flushed
                 }
                 int unused = log.workOnCheckpoint(clock.time());
             }
-            note(log);
+            persistAppliedIndex(log);
         } catch (RuntimeException e) {
             stopWriting("it cannot write", e);
         }
@@ -467,15 +467,15 @@ final class Replica implements EntryCommitter {
      * On a full disk the applied index is not persisted: the Raft log grows meanwhile, and the next start replays
      * more.
      */
-    private void note(CommitLog log) {
+    private void persistAppliedIndex(CommitLog log) {
         try {
-            marks.work(clock.time(), log);
-            isNoted = true;
+            appliedIndexTracker.persistIfDue(clock.time(), log);
+            isIndexPersisted = true;
         } catch (IOException e) {
-            if (isNoted) {
+            if (isIndexPersisted) {
                 LOG.warn("Failed to persist the applied index, retrying", e);
             }
-            isNoted = false;
+            isIndexPersisted = false;
         }
     }
 
@@ -484,16 +484,16 @@ final class Replica implements EntryCommitter {
      * otherwise the node fails.
      */
     private void stopWriting(String reason, Exception cause) {
-        if (hasRoom.getAsBoolean()) {
+        if (hasFreeSpace.getAsBoolean()) {
             fail(reason, cause);
             return;
         }
         LOG.warn("The disk is full; replication resumes once there is free space. {}: {}", reason, cause.toString());
-        waitsForRoom = true;
+        waitsForSpace = true;
         try {
             if (isHosted) {
                 endShard();
-                requiredOrderer().stepDown();
+                requiredConsensus().stepDown();
             } else {
                 closeLog();
             }
@@ -508,7 +508,7 @@ final class Replica implements EntryCommitter {
         failed = true;
         leadingTerm = NOT_LEADING;
         host.failed(reason, cause);
-        Orderer current = orderer;
+        Consensus current = consensus;
         if (current != null) {
             current.leave(); // otherwise it could be elected again without a running shard
         }
@@ -522,7 +522,7 @@ final class Replica implements EntryCommitter {
     private static void pause() {
         try {
             // Polling: there is no notification when disk space becomes free.
-            Thread.sleep(ROOM_CHECK_MS);
+            Thread.sleep(SPACE_CHECK_MS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -14,17 +14,17 @@ final class ShardFiles {
 
     /** Deletes a replica that has moved to other nodes. The membership file is kept. */
     static void delete(ClusterSettings settings) throws IOException {
-        delete(settings.shardFolder());
-        delete(settings.folder().resolve(OrderFiles.FOLDER));
-        Files.deleteIfExists(settings.folder().resolve("applied"));
+        delete(settings.shardDirectory());
+        delete(settings.directory().resolve(RaftStorageFiles.DIRECTORY));
+        Files.deleteIfExists(settings.directory().resolve("applied"));
     }
 
     /** Deletes a directory tree, if it exists. */
-    static void delete(Path folder) throws IOException {
-        if (!Files.exists(folder)) {
+    static void delete(Path directory) throws IOException {
+        if (!Files.exists(directory)) {
             return;
         }
-        try (Stream<Path> all = Files.walk(folder)) {
+        try (Stream<Path> all = Files.walk(directory)) {
             for (Path path : all.sorted(Comparator.reverseOrder()).toList()) {
                 Files.delete(path);
             }
@@ -33,7 +33,7 @@ final class ShardFiles {
 
     /** Returns the current size of the log. */
     static long bytes(ClusterSettings settings) {
-        File[] files = settings.shardFolder().resolve("log").toFile().listFiles();
+        File[] files = settings.shardDirectory().resolve("log").toFile().listFiles();
         return files == null
                 ? 0
                 : List.of(files).stream().mapToLong(File::length).sum();

@@ -34,10 +34,10 @@ public interface ShardHost {
      *
      * @param node null while the leader is unknown or is this node
      */
-    void servedBy(Relay.@Nullable ServingNode node);
+    void servedBy(LeaderProxy.@Nullable ServingNode node);
 
-    /** Returns the locally known placement, or {@link Placement#UNKNOWN} if it is incomplete. Thread-safe. */
-    Placement placement();
+    /** Returns the locally known placement, or {@link ReplicaPlacement#UNKNOWN} if it is incomplete. Thread-safe. */
+    ReplicaPlacement placement();
 
     /**
      * The local replica has moved to other nodes. The host must restart this shard's node, which deletes the log. Must

@@ -22,43 +22,43 @@ final class ShardNodes {
      * @return a replica's view of the group; null if the node knows no replica
      * @throws IOException if the node, or all replicas, are unreachable
      */
-    static @Nullable GroupInfoReply ask(Address node, @Nullable NodeIdentity identity, long answerMsMax)
+    static @Nullable GroupInfoReply groupInfo(NodeAddress node, @Nullable NodeIdentity identity, long timeoutMs)
             throws IOException {
-        GroupInfoReply own = askItself(node, identity, answerMsMax);
-        String text = own == null ? NodeQuestion.MEMBERS.ask(node, identity) : null;
+        GroupInfoReply own = localGroupInfo(node, identity, timeoutMs);
+        String text = own == null ? PeerRpc.MEMBERS.call(node, identity) : null;
         if (text == null) {
             return own;
         }
-        IOException silent = null;
-        for (Address member :
-                Membership.read(new StringReader(text), node.toString()).addresses()) {
+        IOException lastFailure = null;
+        for (NodeAddress member :
+                NodeMembership.read(new StringReader(text), node.toString()).addresses()) {
             try {
-                GroupInfoReply info = askItself(member, identity, answerMsMax);
+                GroupInfoReply info = localGroupInfo(member, identity, timeoutMs);
                 if (info != null) {
                     return info;
                 }
             } catch (IOException e) {
-                silent = e;
+                lastFailure = e;
             }
         }
-        if (silent != null) {
-            throw silent;
+        if (lastFailure != null) {
+            throw lastFailure;
         }
         return null;
     }
 
     /** @return null when the node belongs to no Raft group */
-    static @Nullable GroupInfoReply askItself(Address node, @Nullable NodeIdentity identity, long answerMsMax)
+    static @Nullable GroupInfoReply localGroupInfo(NodeAddress node, @Nullable NodeIdentity identity, long timeoutMs)
             throws IOException {
-        RaftPeer peer = Membership.peer(Membership.firstId(node), node);
-        try (RaftClient client = Peers.client(RaftGroup.valueOf(RaftGroupId.randomId(), peer), identity, answerMsMax)) {
+        RaftPeer peer = NodeMembership.peer(NodeMembership.bootstrapId(node), node);
+        try (RaftClient client = Peers.client(RaftGroup.valueOf(RaftGroupId.randomId(), peer), identity, timeoutMs)) {
             var management = client.getGroupManagementApi(peer.getId());
             List<RaftGroupId> ids = management.list().getGroupIds();
             return ids.isEmpty() ? null : management.info(ids.get(0));
         } catch (StatusRuntimeException e) {
             throw new IOException(
                     "no cluster node responds at " + node + " (inter-node port "
-                            + node.betweenNodes().port() + "): " + e.getStatus().getCode(),
+                            + node.peerAddress().port() + "): " + e.getStatus().getCode(),
                     e);
         }
     }

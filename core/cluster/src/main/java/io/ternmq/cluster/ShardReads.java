@@ -26,13 +26,13 @@ final class ShardReads {
     }
 
     /** Returns the next position, as {@link ClusterNode#read} does. */
-    long read(LogTail tail, long from, Consumer<MessageRecord> taker, ReadScratch scratch) {
+    long read(LogTail tail, long from, Consumer<MessageRecord> consumer, ReadScratch scratch) {
         CommitLog current = log.get();
         long[] end = {ClusterNode.NOT_OPEN};
         boolean unused = current != null
-                && current.visit(open -> end[0] = isLacking(open, from)
+                && current.readIfOpen(open -> end[0] = isLacking(open, from)
                         ? from
-                        : tail.read(open, catalog.get(), Math.min(from, open.committedPosition()), taker, scratch));
+                        : tail.read(open, catalog.get(), Math.min(from, open.committedPosition()), consumer, scratch));
         return end[0];
     }
 
@@ -41,16 +41,16 @@ final class ShardReads {
      * recovery.
      */
     private boolean isLacking(CommitLog open, long position) {
-        boolean isWhole = isLeading.getAsBoolean();
-        return position > open.committedPosition() && !(isWhole && isLeading.getAsBoolean());
+        boolean wasLeader = isLeading.getAsBoolean();
+        return position > open.committedPosition() && !(wasLeader && isLeading.getAsBoolean());
     }
 
     /** Returns false if the caller must retry, as {@link ClusterNode#find} does. */
     boolean find(long[] positions, FoundRecord found, ReadScratch scratch) {
         CommitLog current = log.get();
-        boolean[] isThere = new boolean[1];
-        boolean isOpen = current != null && current.visit(open -> isThere[0] = find(open, positions, found, scratch));
-        return isOpen && isThere[0];
+        boolean[] isComplete = new boolean[1];
+        boolean isOpen = current != null && current.readIfOpen(open -> isComplete[0] = find(open, positions, found, scratch));
+        return isOpen && isComplete[0];
     }
 
     private boolean find(CommitLog open, long[] positions, FoundRecord found, ReadScratch scratch) {

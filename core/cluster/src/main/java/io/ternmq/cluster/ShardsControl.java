@@ -19,7 +19,7 @@ public final class ShardsControl implements AutoCloseable {
      * @param identity a TLS identity that the nodes trust; null without inter-node TLS
      * @throws IOException if the node is unreachable or belongs to no cluster
      */
-    public static ShardsControl connect(Address node, @Nullable NodeIdentity identity) throws IOException {
+    public static ShardsControl connect(NodeAddress node, @Nullable NodeIdentity identity) throws IOException {
         var control = new ShardsControl();
         boolean isConnected = false;
         try {
@@ -27,7 +27,7 @@ public final class ShardsControl implements AutoCloseable {
             control.shards.add(first);
             int count = first.layout().shards();
             for (int number = 1; number < count; number++) {
-                control.shards.add(ClusterControl.connect(ShardPlace.address(node, number), identity));
+                control.shards.add(ClusterControl.connect(ShardSpec.address(node, number), identity));
             }
             isConnected = true;
             return control;
@@ -52,10 +52,10 @@ public final class ShardsControl implements AutoCloseable {
      *
      * @param node its address for the metadata shard
      */
-    public boolean hasJoined(Address node) throws IOException {
+    public boolean hasJoined(NodeAddress node) throws IOException {
         return shards.get(0).layout().isSpread()
                 || IntStream.range(0, shards.size())
-                        .allMatch(number -> shards.get(number).isNode(ShardPlace.address(node, number)));
+                        .allMatch(number -> shards.get(number).isNode(ShardSpec.address(node, number)));
     }
 
     /**
@@ -64,7 +64,7 @@ public final class ShardsControl implements AutoCloseable {
      * @param to the target's address for that shard
      * @throws IOException see {@link ClusterControl#transfer}
      */
-    public void transfer(Address to) throws IOException {
+    public void transfer(NodeAddress to) throws IOException {
         for (ClusterControl shard : shards) {
             if (shard.isNode(to)) {
                 shard.transfer(to);
@@ -81,13 +81,13 @@ public final class ShardsControl implements AutoCloseable {
      * @throws IOException see {@link ClusterControl#remove}; the node may already have left some shards. Also thrown
      *     if the node is running and replicas are balanced automatically, because it would be assigned replicas again
      */
-    public void remove(Address node) throws IOException {
-        if (shards.get(0).layout().isSpread() && isAnswering(node)) {
+    public void remove(NodeAddress node) throws IOException {
+        if (shards.get(0).layout().isSpread() && isReachable(node)) {
             throw new IOException(node + " is still running (expected: a stopped node; its replicas then move to other nodes)");
         }
         boolean isKnown = false;
         for (int number = 0; number < shards.size(); number++) {
-            Address there = ShardPlace.address(node, number);
+            NodeAddress there = ShardSpec.address(node, number);
             if (shards.get(number).isNode(there)) {
                 shards.get(number).remove(there);
                 isKnown = true;
@@ -98,12 +98,12 @@ public final class ShardsControl implements AutoCloseable {
         }
     }
 
-    private boolean isAnswering(Address node) {
+    private boolean isReachable(NodeAddress node) {
         for (int number = 0; number < shards.size(); number++) {
-            Address there = ShardPlace.address(node, number);
+            NodeAddress there = ShardSpec.address(node, number);
             if (shards.get(number).nodes().stream()
                     .anyMatch(
-                            view -> view.address().equals(there) && !view.role().equals(ClusterControl.SILENT))) {
+                            view -> view.address().equals(there) && !view.role().equals(ClusterControl.ROLE_UNREACHABLE))) {
                 return true;
             }
         }

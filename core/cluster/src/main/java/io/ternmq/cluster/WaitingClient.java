@@ -45,15 +45,15 @@ final class WaitingClient extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelInactive(ChannelHandlerContext context) {
-        forget();
+        discard();
     }
 
     @Override
     public void handlerRemoved(ChannelHandlerContext context) {
-        forget();
+        discard();
     }
 
-    private void forget() {
+    private void discard() {
         for (ByteBuf part = parts.poll(); part != null; part = parts.poll()) {
             part.release();
         }

@@ -16,7 +16,7 @@ class BatchPartsTest {
     @Test
     void aBatchIsWholeAgainWithItsLastPart() {
         byte[] batch = batch(3, 25);
-        List<byte[]> cut = BatchParts.cut(batch, PART_BYTES);
+        List<byte[]> cut = BatchParts.split(batch, PART_BYTES);
         assertThat(cut).hasSize(3);
         assertThat(parts.join(3, 7, cut.get(0))).isNull();
         assertThat(parts.join(3, 8, cut.get(1))).isNull();
@@ -26,15 +26,15 @@ class BatchPartsTest {
     @Test
     void aSmallBatchIsOnePart() {
         byte[] batch = batch(3, PART_BYTES);
-        assertThat(BatchParts.cut(batch, PART_BYTES)).containsExactly(batch);
+        assertThat(BatchParts.split(batch, PART_BYTES)).containsExactly(batch);
         assertWhole(parts.join(3, 7, batch), 3, 7, batch);
     }
 
     @Test
     void partsWhoseLeaderLostTheLeadAreForgotten() {
-        List<byte[]> lost = BatchParts.cut(batch(3, 25), PART_BYTES);
+        List<byte[]> lost = BatchParts.split(batch(3, 25), PART_BYTES);
         byte[] next = batch(4, 15);
-        List<byte[]> cut = BatchParts.cut(next, PART_BYTES);
+        List<byte[]> cut = BatchParts.split(next, PART_BYTES);
         assertThat(parts.join(3, 7, lost.get(0))).isNull();
         assertThat(parts.join(4, 8, cut.get(0))).isNull();
         assertThat(parts.join(4, 9, lost.get(1))).isNull(); // ordered too late
@@ -43,7 +43,7 @@ class BatchPartsTest {
 
     @Test
     void aPartWithoutThoseBeforeItIsReported() {
-        List<byte[]> cut = BatchParts.cut(batch(3, 25), PART_BYTES);
+        List<byte[]> cut = BatchParts.split(batch(3, 25), PART_BYTES);
         assertThatThrownBy(() -> parts.join(3, 7, cut.get(1))).hasMessageContaining("batch 7");
     }
 

@@ -9,7 +9,7 @@ import io.ternmq.broker.SteppedShard.Fate;
 import io.ternmq.broker.SteppedShard.Send;
 import io.ternmq.broker.catalog.TopicConfig;
 import io.ternmq.broker.command.Outcome;
-import io.ternmq.broker.command.Refusal;
+import io.ternmq.broker.command.ErrorCode;
 import io.ternmq.broker.command.StateCommands;
 import io.ternmq.broker.record.CommittedOffset;
 import io.ternmq.log.LogEnd;
@@ -186,9 +186,9 @@ final class ClusterLife {
 
     private static final class Nobody<T> implements Outcome<T> {
         @Override
-        public void committed(T result) {}
+        public void onCommitted(T result) {}
 
         @Override
-        public void refused(Refusal refusal, String detail) {}
+        public void onRejected(ErrorCode errorCode, String detail) {}
     }
 }

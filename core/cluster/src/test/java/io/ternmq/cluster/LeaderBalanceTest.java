@@ -12,9 +12,9 @@ import org.junit.jupiter.api.Test;
 
 class LeaderBalanceTest {
     private static final long KEPT_UP_MS = 30_000;
-    private static final Address A = new Address("10.0.0.1", 10_911);
-    private static final Address B = new Address("10.0.0.2", 10_911);
-    private static final Address C = new Address("10.0.0.3", 10_911);
+    private static final NodeAddress A = new NodeAddress("10.0.0.1", 10_911);
+    private static final NodeAddress B = new NodeAddress("10.0.0.2", 10_911);
+    private static final NodeAddress C = new NodeAddress("10.0.0.3", 10_911);
 
     private final TurnedClock clock = new TurnedClock(1_000_000);
 
@@ -26,10 +26,10 @@ class LeaderBalanceTest {
 
     @Test
     void theShardsOfANodeThatIsAwayAreSpreadOverTheOthers() {
-        Map<Address, Integer> counts = new HashMap<>();
+        Map<NodeAddress, Integer> counts = new HashMap<>();
         for (int number = 0; number < 6; number++) {
-            List<Address> order = new ShardPlace(number, layout(6), KEPT_UP_MS).order(List.of(C, A, B));
-            Address first = order.get(0).equals(A) ? order.get(1) : order.get(0);
+            List<NodeAddress> order = new ShardSpec(number, layout(6), KEPT_UP_MS).preferredLeaders(List.of(C, A, B));
+            NodeAddress first = order.get(0).equals(A) ? order.get(1) : order.get(0);
             counts.merge(first, 1, Integer::sum);
         }
         assertThat(counts).isEqualTo(Map.of(B, 3, C, 3));
@@ -38,7 +38,7 @@ class LeaderBalanceTest {
     @Test
     void theNodeThatShouldLeadIsGivenTheLeadOnceItHasKeptUpForAWhile() {
         LeaderBalance balance =
-                new LeaderBalance(new ShardPlace(1, layout(3), KEPT_UP_MS), () -> Placement.UNKNOWN, A, 1_000, clock);
+                new LeaderBalance(new ShardSpec(1, layout(3), KEPT_UP_MS), () -> ReplicaPlacement.UNKNOWN, A, 1_000, clock);
         assertThat(balance.successor(followers(0, 0))).isNull();
         clock.advance(KEPT_UP_MS - 1);
         assertThat(balance.successor(followers(0, 0))).isNull();
@@ -49,7 +49,7 @@ class LeaderBalanceTest {
     @Test
     void aNodeThatFallsBehindBeginsAnew() {
         LeaderBalance balance =
-                new LeaderBalance(new ShardPlace(1, layout(3), KEPT_UP_MS), () -> Placement.UNKNOWN, A, 1_000, clock);
+                new LeaderBalance(new ShardSpec(1, layout(3), KEPT_UP_MS), () -> ReplicaPlacement.UNKNOWN, A, 1_000, clock);
         assertThat(balance.successor(followers(0, 0))).isNull();
         clock.advance(KEPT_UP_MS);
         assertThat(balance.successor(followers(10_000, 0))).isNull();
@@ -61,7 +61,7 @@ class LeaderBalanceTest {
     @Test
     void whoShouldLeadGoesOnLeading() {
         LeaderBalance balance =
-                new LeaderBalance(new ShardPlace(0, layout(3), KEPT_UP_MS), () -> Placement.UNKNOWN, A, 1_000, clock);
+                new LeaderBalance(new ShardSpec(0, layout(3), KEPT_UP_MS), () -> ReplicaPlacement.UNKNOWN, A, 1_000, clock);
         assertThat(balance.successor(followers(0, 0))).isNull();
         clock.advance(2 * KEPT_UP_MS);
         assertThat(balance.successor(followers(0, 0))).isNull();
@@ -75,11 +75,11 @@ class LeaderBalanceTest {
         return List.of(new FollowerView(C, 0, 0, 0), new FollowerView(B, behindOfB, 0, silentMsOfB));
     }
 
-    private static Map<Address, Integer> leadCounts(int shards, Address... nodes) {
-        Map<Address, Integer> counts = new HashMap<>();
+    private static Map<NodeAddress, Integer> leadCounts(int shards, NodeAddress... nodes) {
+        Map<NodeAddress, Integer> counts = new HashMap<>();
         IntStream.range(0, shards)
-                .mapToObj(number -> new ShardPlace(number, layout(shards), KEPT_UP_MS)
-                        .order(Arrays.asList(nodes))
+                .mapToObj(number -> new ShardSpec(number, layout(shards), KEPT_UP_MS)
+                        .preferredLeaders(Arrays.asList(nodes))
                         .get(0))
                 .forEach(leader -> counts.merge(leader, 1, Integer::sum));
         return counts;

@@ -6,7 +6,7 @@ import io.ternmq.broker.Shard;
 import io.ternmq.broker.SteppedShard;
 import io.ternmq.broker.catalog.TopicConfig;
 import io.ternmq.broker.command.Outcome;
-import io.ternmq.broker.command.Refusal;
+import io.ternmq.broker.command.ErrorCode;
 import io.ternmq.broker.command.StateCommands;
 import io.ternmq.broker.record.CommittedOffset;
 import io.ternmq.log.TurnedClock;
@@ -54,13 +54,13 @@ class LeaderLeaseTest {
         assertThat(shard.submit(StateCommands.commitOffset(
                         new CommittedOffset("billing", "orders", 0, offset), new Outcome<CommittedOffset>() {
                             @Override
-                            public void committed(CommittedOffset result) {
+                            public void onCommitted(CommittedOffset result) {
                                 told.add(Long.toString(result.offset()));
                             }
 
                             @Override
-                            public void refused(Refusal refusal, String detail) {
-                                told.add(refusal.name());
+                            public void onRejected(ErrorCode errorCode, String detail) {
+                                told.add(errorCode.name());
                             }
                         })))
                 .isTrue();
@@ -69,9 +69,9 @@ class LeaderLeaseTest {
 
     private static final class Ignored<T> implements Outcome<T> {
         @Override
-        public void committed(T result) {}
+        public void onCommitted(T result) {}
 
         @Override
-        public void refused(Refusal refusal, String detail) {}
+        public void onRejected(ErrorCode errorCode, String detail) {}
     }
 }

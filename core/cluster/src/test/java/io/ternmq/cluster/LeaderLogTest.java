@@ -12,7 +12,7 @@ class LeaderLogTest {
 
     private long nowMs;
     private final LeaderLog log =
-            new LeaderLog(() -> nowMs, new ShardPlace(0, new ClusterLayout(1, ClusterLayout.EVERY_NODE), 0));
+            new LeaderLog(() -> nowMs, new ShardSpec(0, new ClusterLayout(1, ClusterLayout.EVERY_NODE), 0));
 
     @Test
     void onlyAnAnnouncedTransferIsAHandOver() {

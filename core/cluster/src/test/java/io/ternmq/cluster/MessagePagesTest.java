@@ -11,7 +11,7 @@ import io.ternmq.broker.SteppedShard;
 import io.ternmq.broker.catalog.Topic;
 import io.ternmq.broker.catalog.TopicConfig;
 import io.ternmq.broker.command.Outcome;
-import io.ternmq.broker.command.Refusal;
+import io.ternmq.broker.command.ErrorCode;
 import io.ternmq.broker.command.StateCommands;
 import io.ternmq.log.LogSettings;
 import io.ternmq.log.TurnedClock;
@@ -53,10 +53,10 @@ class MessagePagesTest {
     private void make(String topic) {
         boolean unused = shard.submit(StateCommands.putTopic(TopicConfig.of(topic, 2), new Outcome<Topic>() {
             @Override
-            public void committed(Topic made) {}
+            public void onCommitted(Topic made) {}
 
             @Override
-            public void refused(Refusal refusal, String detail) {}
+            public void onRejected(ErrorCode errorCode, String detail) {}
         }));
         work();
     }

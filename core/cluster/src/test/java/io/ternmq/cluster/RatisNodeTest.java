@@ -32,7 +32,7 @@ class RatisNodeTest {
     private Path directory;
 
     private static RaftPeer peer(String id) {
-        return Membership.peer(id, new Address("127.0.0.1", 1));
+        return NodeMembership.peer(id, new NodeAddress("127.0.0.1", 1));
     }
 
     private static ServerRpcProto follower(String id, long silentMs) {
@@ -57,7 +57,7 @@ class RatisNodeTest {
     @Test
     void aLongPauseDoesNotCloseRatis() {
         RaftProperties properties =
-                RatisSettings.server(directory, new Address("127.0.0.1", 1), SILENT_MS, Long.MAX_VALUE);
+                RatisSettings.server(directory, new NodeAddress("127.0.0.1", 1), SILENT_MS, Long.MAX_VALUE);
         assertThat(RaftServerConfigKeys.closeThreshold(properties).toLong(TimeUnit.DAYS))
                 .isGreaterThan(100);
     }
@@ -65,29 +65,29 @@ class RatisNodeTest {
     /** Of two real Ratis servers, the leader needs the other one's vote. */
     @Test
     void theMetadataDirectoryIsFsyncedBetweenAVoteAndItsResponse() throws Exception {
-        List<Address> addresses = new ArrayList<>();
+        List<NodeAddress> addresses = new ArrayList<>();
         try (var one = new ServerSocket(0);
                 var other = new ServerSocket(0)) {
-            addresses.add(new Address("127.0.0.1", one.getLocalPort()).forClients());
-            addresses.add(new Address("127.0.0.1", other.getLocalPort()).forClients());
+            addresses.add(new NodeAddress("127.0.0.1", one.getLocalPort()).clientAddress());
+            addresses.add(new NodeAddress("127.0.0.1", other.getLocalPort()).clientAddress());
         }
         RaftGroup group = RaftGroup.valueOf(
                 RaftGroupId.randomId(),
-                Membership.peer("n0", addresses.get(0)),
-                Membership.peer("n1", addresses.get(1)));
+                NodeMembership.peer("n0", addresses.get(0)),
+                NodeMembership.peer("n1", addresses.get(1)));
         var storedAtFsync = new LinkedBlockingQueue<String>();
         List<RatisNode> nodes = new ArrayList<>();
         try {
             for (int i = 0; i < 2; i++) {
                 Path folder = directory.resolve("n" + i);
-                Address address = addresses.get(i);
+                NodeAddress nodeAddress = addresses.get(i);
                 Parameters parameters = new Parameters();
-                NodeQuestion.answer(Map.of(), new VoteFsync(() -> storedAtFsync.add(fsync(folder, group))), parameters);
+                PeerRpc.register(Map.of(), new VoteFsync(() -> storedAtFsync.add(fsync(folder, group))), parameters);
                 nodes.add(new RatisNode(id -> RaftServer.newBuilder()
                         .setServerId(id)
                         .setParameters(parameters)
                         .setProperties(RatisSettings.server(
-                                folder.resolve(OrderFiles.FOLDER), address.betweenNodes(), SILENT_MS, Long.MAX_VALUE))
+                                folder.resolve(RaftStorageFiles.DIRECTORY), nodeAddress.peerAddress(), SILENT_MS, Long.MAX_VALUE))
                         .setStateMachine(new BaseStateMachine())));
                 nodes.get(i).serve(RaftPeerId.valueOf("n" + i), group);
             }
@@ -105,7 +105,7 @@ class RatisNodeTest {
 
     private static String fsync(Path folder, RaftGroup group) {
         try {
-            var files = new OrderFiles(folder);
+            var files = new RaftStorageFiles(folder);
             files.fsyncMetadata();
             return files.hasMetadata()
                     ? Files.readString(

@@ -22,8 +22,8 @@ class ReplicaMoveTest {
     void aNewClusterIsLeftAlone() {
         for (int count = REPLICAS; count < 12; count++) {
             for (int shards = 1; shards <= 32; shards++) {
-                List<Address> nodes = nodes(count);
-                assertThat(ReplicaMove.next(Placement.spread(nodes, shards, REPLICAS), nodes, REPLICAS))
+                List<NodeAddress> nodes = nodes(count);
+                assertThat(ReplicaMove.next(ReplicaPlacement.spread(nodes, shards, REPLICAS), nodes, REPLICAS))
                         .as(count + " nodes, " + shards + " shards")
                         .isNull();
             }
@@ -32,54 +32,54 @@ class ReplicaMoveTest {
 
     @Test
     void aNodeThatJoinsGetsItsShareAndNothingElseMoves() {
-        List<Address> six = nodes(6);
-        var cluster = new Moves(Placement.spread(nodes(5), 10, REPLICAS), six);
+        List<NodeAddress> six = nodes(6);
+        var cluster = new Moves(ReplicaPlacement.spread(nodes(5), 10, REPLICAS), six);
         assertThat(cluster.run()).isEqualTo(5); // of 30 replicas
         assertThat(cluster.loads()).containsOnly(5);
     }
 
     @Test
     void theShardsOfARemovedNodeAreOnOthersSoon() {
-        List<Address> nodes = nodes(5);
-        Address gone = nodes.get(2);
-        List<List<Address>> left = Placement.spread(nodes, 10, REPLICAS).members().stream()
+        List<NodeAddress> nodes = nodes(5);
+        NodeAddress gone = nodes.get(2);
+        List<List<NodeAddress>> left = ReplicaPlacement.spread(nodes, 10, REPLICAS).members().stream()
                 .map(members ->
                         members.stream().filter(node -> !node.equals(gone)).toList())
                 .toList();
-        List<Address> alive = nodes.stream().filter(node -> !node.equals(gone)).toList();
-        var cluster = new Moves(new Placement(left), alive);
+        List<NodeAddress> alive = nodes.stream().filter(node -> !node.equals(gone)).toList();
+        var cluster = new Moves(new ReplicaPlacement(left), alive);
         assertThat(cluster.run()).isEqualTo(6);
-        assertThat(cluster.placement.members())
+        assertThat(cluster.replicaPlacement.members())
                 .allSatisfy(members -> assertThat(members).hasSize(REPLICAS).doesNotContain(gone));
     }
 
     @Test
     void aNodeThatBeganAloneSharesWithThoseThatJoin() {
-        var cluster = new Moves(Placement.spread(nodes(1), 5, REPLICAS), nodes(5));
+        var cluster = new Moves(ReplicaPlacement.spread(nodes(1), 5, REPLICAS), nodes(5));
         cluster.run();
-        assertThat(cluster.placement.members())
+        assertThat(cluster.replicaPlacement.members())
                 .allSatisfy(members -> assertThat(members).hasSize(REPLICAS));
         assertThat(cluster.loads()).containsOnly(3);
     }
 
     @Test
     void whileANodeIsAwayNothingIsMovedForTheSakeOfBalance() {
-        List<Address> six = nodes(6);
-        Placement placement = Placement.spread(nodes(5), 10, REPLICAS);
-        assertThat(ReplicaMove.next(placement, six.subList(1, 6), REPLICAS)).isNull();
+        List<NodeAddress> six = nodes(6);
+        ReplicaPlacement replicaPlacement = ReplicaPlacement.spread(nodes(5), 10, REPLICAS);
+        assertThat(ReplicaMove.next(replicaPlacement, six.subList(1, 6), REPLICAS)).isNull();
     }
 
     @Test
     void fromAnywhereItComesToAnEvenSpreadAndNoShardHasTooFewNodesMeanwhile() {
         for (int seed = 0; seed < SEEDS; seed++) {
             var random = new Random(seed);
-            List<Address> nodes = nodes(REPLICAS + random.nextInt(8));
-            var members = new ArrayList<List<Address>>();
+            List<NodeAddress> nodes = nodes(REPLICAS + random.nextInt(8));
+            var members = new ArrayList<List<NodeAddress>>();
             for (int shard = 1 + random.nextInt(20); shard > 0; shard--) {
                 Collections.shuffle(nodes, random);
                 members.add(List.copyOf(nodes.subList(0, REPLICAS)));
             }
-            var cluster = new Moves(new Placement(members), nodes);
+            var cluster = new Moves(new ReplicaPlacement(members), nodes);
             assertThat(cluster.run()).as("seed " + seed).isLessThan(members.size() * REPLICAS);
             Collection<Integer> loads = cluster.loads();
             int least = loads.size() < nodes.size() ? 0 : Collections.min(loads);
@@ -89,11 +89,11 @@ class ReplicaMoveTest {
 
     /** A cluster that does what is said. */
     private static final class Moves {
-        private final List<Address> alive;
-        private Placement placement;
+        private final List<NodeAddress> alive;
+        private ReplicaPlacement replicaPlacement;
 
-        Moves(Placement placement, List<Address> alive) {
-            this.placement = placement;
+        Moves(ReplicaPlacement replicaPlacement, List<NodeAddress> alive) {
+            this.replicaPlacement = replicaPlacement;
             this.alive = alive;
         }
 
@@ -101,12 +101,12 @@ class ReplicaMoveTest {
         int run() {
             int copied = 0;
             for (int moves = 0; moves < MOVES_MAX; moves++) {
-                ReplicaMove move = ReplicaMove.next(placement, alive, REPLICAS);
+                ReplicaMove move = ReplicaMove.next(replicaPlacement, alive, REPLICAS);
                 if (move == null) {
                     return copied;
                 }
-                List<List<Address>> members = new ArrayList<>(placement.members());
-                List<Address> nodes = new ArrayList<>(members.get(move.shard()));
+                List<List<NodeAddress>> members = new ArrayList<>(replicaPlacement.members());
+                List<NodeAddress> nodes = new ArrayList<>(members.get(move.shard()));
                 int before = nodes.size();
                 if (move.isAdded()) {
                     copied++;
@@ -117,22 +117,22 @@ class ReplicaMoveTest {
                 }
                 assertThat(nodes).doesNotHaveDuplicates().hasSize(before + (move.isAdded() ? 1 : -1));
                 members.set(move.shard(), nodes);
-                placement = new Placement(members);
+                replicaPlacement = new ReplicaPlacement(members);
             }
             throw new AssertionError("still moves after " + MOVES_MAX + " steps");
         }
 
         Collection<Integer> loads() {
-            Map<Address, Integer> loads = placement.members().stream()
+            Map<NodeAddress, Integer> loads = replicaPlacement.members().stream()
                     .flatMap(List::stream)
                     .collect(Collectors.toMap(Function.identity(), node -> 1, Integer::sum));
             return loads.values();
         }
     }
 
-    private static List<Address> nodes(int count) {
+    private static List<NodeAddress> nodes(int count) {
         return new ArrayList<>(IntStream.rangeClosed(1, count)
-                .mapToObj(number -> new Address("10.0.0." + number, 10_911))
+                .mapToObj(number -> new NodeAddress("10.0.0." + number, 10_911))
                 .toList());
     }
 }

@@ -18,7 +18,7 @@ class ReplicaTest {
         byte[] batch = ByteBuffer.allocate(Replica.FRAME_HEADER_BYTES + 2)
                 .putLong(TERM)
                 .array();
-        byte[] endWithoutBegin = BatchParts.cut(batch, 1).get(1);
+        byte[] endWithoutBegin = BatchParts.split(batch, 1).get(1);
 
         node.replica().applied(TERM, 5, endWithoutBegin);
         node.replica().doWork(0);

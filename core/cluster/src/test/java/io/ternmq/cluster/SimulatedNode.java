@@ -6,7 +6,7 @@ import io.ternmq.broker.ShardLog;
 import io.ternmq.broker.ShardSettings;
 import io.ternmq.broker.ShardSettings.Flush;
 import io.ternmq.broker.SteppedShard;
-import io.ternmq.cluster.Relay.ServingNode;
+import io.ternmq.cluster.LeaderProxy.ServingNode;
 import io.ternmq.log.CommitLog;
 import io.ternmq.log.LogSettings;
 import io.ternmq.log.TurnedClock;
@@ -32,7 +32,7 @@ final class SimulatedNode implements ShardHost {
     private final TurnedClock clock;
     private final ShardSettings settings;
     private Replica replica;
-    private Marks marks;
+    private AppliedIndexTracker appliedIndexTracker;
     private long toldIndex;
     private boolean isUp;
     private boolean hasLeft;
@@ -46,8 +46,8 @@ final class SimulatedNode implements ShardHost {
         this.clock = clock;
         LogSettings log = LogSettings.defaults()
                 .withSizes(64 * KIB, 0, 4 * KIB)
-                .withCheckpoint(new LogSettings.CheckpointEvery(32 * KIB, 5_000))
-                .withSpace(new LogSettings.Retain(Long.MAX_VALUE, Long.MAX_VALUE), 0)
+                .withCheckpoint(new LogSettings.CheckpointInterval(32 * KIB, 5_000))
+                .withSpace(new LogSettings.RetentionPolicy(Long.MAX_VALUE, Long.MAX_VALUE), 0)
                 .withoutBackgroundThread(7);
         this.settings = ShardSettings.of(log, Flush.SYNC).withOpenMessagesMax(1_024);
         start();
@@ -55,14 +55,14 @@ final class SimulatedNode implements ShardHost {
 
     void start() {
         try {
-            marks = new Marks(new MarkFile(disk.root().child("cluster")));
+            appliedIndexTracker = new AppliedIndexTracker(new AppliedIndexFile(disk.root().child("cluster")));
             replica = new Replica(
-                    this, clock, marks, LeaderLease.below(ELECTION_MS_MIN, clock), () -> true, PART_BYTES_MAX);
-            toldIndex = marks.noted().index();
+                    this, clock, appliedIndexTracker, LeaderLease.below(ELECTION_MS_MIN, clock), () -> true, PART_BYTES_MAX);
+            toldIndex = appliedIndexTracker.flushed().index();
             shard = null;
             isUp = true;
             replica.open(
-                    new Orderer() {
+                    new Consensus() {
                         @Override
                         public void propose(byte[] frame) {
                             decide(frame);
@@ -80,7 +80,7 @@ final class SimulatedNode implements ShardHost {
                         }
 
                         @Override
-                        public boolean leavesLeadToOthers() {
+                        public boolean declinesLeadership() {
                             return false;
                         }
                     },
@@ -144,7 +144,7 @@ final class SimulatedNode implements ShardHost {
             }
         }
         maintain();
-        if (replica.hasDiffered()) {
+        if (replica.hasDiverged()) {
             throw new AssertionError("node " + number + " has another state than the one that leads");
         }
         if (failure != null) {
@@ -204,8 +204,8 @@ final class SimulatedNode implements ShardHost {
     public void servedBy(@Nullable ServingNode node) {}
 
     @Override
-    public Placement placement() {
-        return Placement.UNKNOWN;
+    public ReplicaPlacement placement() {
+        return ReplicaPlacement.UNKNOWN;
     }
 
     @Override

@@ -44,7 +44,7 @@ final class CheckpointInput implements AutoCloseable {
         }
         int format = in.getInt(CheckpointLayout.FORMAT, BIG_ENDIAN);
         if (format > CheckpointLayout.FORMAT_VALUE) {
-            throw new LogRefusedException(name + ": format " + format + " (expected: at most "
+            throw new LogOpenException(name + ": format " + format + " (expected: at most "
                     + CheckpointLayout.FORMAT_VALUE + "; it was written by a newer TernMQ)");
         }
         long logId = in.getLong(CheckpointLayout.LOG_ID, BIG_ENDIAN);
@@ -92,13 +92,13 @@ final class CheckpointInput implements AutoCloseable {
     /** Returns the checkpoint's position, or -1 if the trailer is invalid. */
     private long readEnd() throws IOException {
         UnsafeBuffer in = buffer.buffer();
-        boolean good = load(CheckpointLayout.END_BYTES)
+        boolean valid = load(CheckpointLayout.END_BYTES)
                 && in.getInt(CheckpointLayout.OWNER, BIG_ENDIAN) == CheckpointLayout.OWNER_END
                 && matches(0, CheckpointLayout.END_CHECKSUM, CheckpointLayout.END_CHECKSUM)
                 && in.getInt(CheckpointLayout.END_SLICE_COUNT, BIG_ENDIAN) == sliceCount
                 && in.getLong(CheckpointLayout.END_FILE_BYTES, BIG_ENDIAN) == at
                 && in.getInt(CheckpointLayout.END_SLICES_CHECKSUM, BIG_ENDIAN) == (int) slicesChecksum.getValue();
-        return good ? in.getLong(CheckpointLayout.END_POSITION, BIG_ENDIAN) : -1;
+        return valid ? in.getLong(CheckpointLayout.END_POSITION, BIG_ENDIAN) : -1;
     }
 
     private boolean matches(int begin, int length, int checksumAt) {

@@ -76,7 +76,7 @@ final class CheckpointOutput implements AutoCloseable {
                 checksum.of(buffer.bytes(), 0, CheckpointLayout.END_CHECKSUM),
                 BIG_ENDIAN);
         write(CheckpointLayout.END_BYTES);
-        file.force();
+        file.fsync();
     }
 
     private void write(int bytes) throws IOException {

@@ -1,6 +1,6 @@
 package io.ternmq.log;
 
-import io.ternmq.log.index.IndexDamagedException;
+import io.ternmq.log.index.CorruptIndexException;
 import io.ternmq.log.storage.SliceInput;
 import java.io.IOException;
 
@@ -9,7 +9,7 @@ final class CheckpointRestore {
     private final Checkpoints checkpoints;
     private final Indexes indexes;
     private final LogState state;
-    private boolean indexesFit = true;
+    private boolean indexesMatch = true;
     private long replayPosition;
 
     CheckpointRestore(Checkpoints checkpoints, Indexes indexes, LogState state) {
@@ -22,7 +22,7 @@ final class CheckpointRestore {
     boolean restore(CheckpointSummary checkpoint) throws IOException {
         replayPosition = checkpoint.replay().position();
         checkpoints.read(checkpoint.name(), this::restoreSlice);
-        return indexesFit;
+        return indexesMatch;
     }
 
     private void restoreSlice(int owner, int number, long stamp, SliceInput in) throws IOException {
@@ -30,13 +30,13 @@ final class CheckpointRestore {
             case CheckpointLayout.OWNER_STATE -> state.restoreSlice(number, in, stamp);
             case CheckpointLayout.OWNER_QUEUES, CheckpointLayout.OWNER_KEYS -> restoreIndex(owner, stamp, in);
             default ->
-                throw new LogRefusedException("checkpoint: a slice of owner " + owner
+                throw new LogOpenException("checkpoint: a slice of owner " + owner
                         + " (expected: a known owner; it was written by a newer TernMQ)");
         }
     }
 
     private void restoreIndex(int owner, long stamp, SliceInput in) throws IOException {
-        if (!indexesFit) {
+        if (!indexesMatch) {
             return;
         }
         try {
@@ -45,8 +45,8 @@ final class CheckpointRestore {
             } else {
                 indexes.keys().restoreSlice(in, replayPosition);
             }
-        } catch (IndexDamagedException e) {
-            indexesFit = false;
+        } catch (CorruptIndexException e) {
+            indexesMatch = false;
         }
     }
 

@@ -34,7 +34,7 @@ final class CheckpointTask {
         return startPosition;
     }
 
-    boolean hasRoom() {
+    boolean hasCapacity() {
         return slices.remainingCapacity() > 0;
     }
 
@@ -57,20 +57,20 @@ final class CheckpointTask {
         return endPosition;
     }
 
-    boolean allTaken() {
+    boolean isDrained() {
         return endPosition >= 0 && slices.isEmpty();
     }
 
-    void end(boolean kept) {
-        outcome = kept ? Outcome.KEPT : Outcome.FAILED;
+    void end(boolean success) {
+        outcome = success ? Outcome.KEPT : Outcome.FAILED;
         slices.clear();
     }
 
-    boolean open() {
+    boolean isOpen() {
         return outcome == Outcome.OPEN;
     }
 
-    boolean kept() {
+    boolean succeeded() {
         return outcome == Outcome.KEPT;
     }
 }

@@ -8,16 +8,16 @@ import org.jspecify.annotations.Nullable;
  * older ones are kept.
  */
 final class CheckpointWriter implements Maintenance.Task {
-    private final CheckpointRun run;
+    private final CheckpointProducer run;
     private final Checkpoints checkpoints;
     private final Indexes indexes;
-    private final LogForce force;
+    private final LogFlusher force;
     private final LogListener listener;
     private @Nullable CheckpointTask task;
     private @Nullable CheckpointOutput output;
 
     CheckpointWriter(
-            CheckpointRun run, Checkpoints checkpoints, Indexes indexes, LogForce force, LogListener listener) {
+            CheckpointProducer run, Checkpoints checkpoints, Indexes indexes, LogFlusher force, LogListener listener) {
         this.run = run;
         this.checkpoints = checkpoints;
         this.indexes = indexes;
@@ -28,7 +28,7 @@ final class CheckpointWriter implements Maintenance.Task {
     @Override
     public boolean work(long nowMs) {
         CheckpointTask current = run.task();
-        if (current == null || !current.open()) {
+        if (current == null || !current.isOpen()) {
             return false;
         }
         try {
@@ -46,7 +46,7 @@ final class CheckpointWriter implements Maintenance.Task {
             out.writeSlice(slice);
             worked = true;
         }
-        if (current.allTaken()) {
+        if (current.isDrained()) {
             finish(current, out);
             return true;
         }
@@ -54,15 +54,15 @@ final class CheckpointWriter implements Maintenance.Task {
     }
 
     private CheckpointOutput outputOf(CheckpointTask current) throws IOException {
-        CheckpointOutput known = output;
-        if (task == current && known != null) {
-            return known;
+        CheckpointOutput existing = output;
+        if (task == current && existing != null) {
+            return existing;
         }
-        CheckpointOutput made = checkpoints.create();
+        CheckpointOutput created = checkpoints.create();
         task = current;
-        output = made;
-        made.writeHeader(force.logId(), current.replay(), current.startPosition());
-        return made;
+        output = created;
+        created.writeHeader(force.logId(), current.replay(), current.startPosition());
+        return created;
     }
 
     /**
@@ -70,38 +70,38 @@ final class CheckpointWriter implements Maintenance.Task {
      * before it.
      */
     private void finish(CheckpointTask current, CheckpointOutput out) throws IOException {
-        force.force();
-        force.forceMark();
-        indexes.forceFiles();
+        force.fsync();
+        force.fsyncPositionFile();
+        indexes.fsyncFiles();
         out.writeEnd(current.endPosition());
         output = null;
         out.close();
-        CheckpointSummary kept = checkpoints.keep(current.endPosition());
+        CheckpointSummary summary = checkpoints.commit(current.endPosition());
         current.end(true);
-        listener.checkpointKept(kept.position(), kept.bytes());
+        listener.onCheckpointCompleted(summary.position(), summary.bytes());
     }
 
     private void abandon(CheckpointTask current, IOException cause) {
-        CheckpointOutput left = output;
+        CheckpointOutput unfinished = output;
         output = null;
         current.end(false);
         try {
-            if (left != null) {
-                left.close();
+            if (unfinished != null) {
+                unfinished.close();
             }
             checkpoints.discard();
         } catch (IOException e) {
             cause.addSuppressed(e);
         }
-        listener.checkpointFailed(cause);
+        listener.onCheckpointFailed(cause);
     }
 
     /** Closes and deletes an unfinished checkpoint file. */
     void close() throws IOException {
-        CheckpointOutput left = output;
+        CheckpointOutput unfinished = output;
         output = null;
-        if (left != null) {
-            left.close();
+        if (unfinished != null) {
+            unfinished.close();
             checkpoints.discard();
         }
     }

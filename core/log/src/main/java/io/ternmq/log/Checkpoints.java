@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The checkpoint files in the shard's directory. The newest two are retained. Thread-safe. */
 final class Checkpoints {
-    static final int KEPT = 2;
+    static final int RETAINED_COUNT = 2;
 
     private static final String PREFIX = "checkpoint-";
     private static final String TEMPORARY = "checkpoint.tmp";
@@ -19,24 +19,24 @@ final class Checkpoints {
 
     private final LogDirectory directory;
     /** Verified checkpoints, newest first. */
-    private List<CheckpointSummary> kept = List.of();
+    private List<CheckpointSummary> retained = List.of();
 
     Checkpoints(LogDirectory directory) {
         this.directory = directory;
     }
 
-    synchronized List<CheckpointSummary> kept() {
-        return kept;
+    synchronized List<CheckpointSummary> retained() {
+        return retained;
     }
 
     /** Returns the log position covered by the newest checkpoint, or 0 if there is none. */
     synchronized long newestPosition() {
-        return kept.isEmpty() ? 0 : kept.get(0).position();
+        return retained.isEmpty() ? 0 : retained.get(0).position();
     }
 
     /** Returns the replay start position of the newest checkpoint, or 0 if there is none. */
     synchronized long newestReplayPosition() {
-        return kept.isEmpty() ? 0 : kept.get(0).replay().position();
+        return retained.isEmpty() ? 0 : retained.get(0).replay().position();
     }
 
     /**
@@ -46,23 +46,23 @@ final class Checkpoints {
      */
     int verifyAll() throws IOException {
         directory.delete(TEMPORARY);
-        List<CheckpointSummary> good = new ArrayList<>();
-        int refused = 0;
+        List<CheckpointSummary> valid = new ArrayList<>();
+        int invalidCount = 0;
         for (String name : directory.list()) {
             if (name.startsWith(PREFIX)) {
                 CheckpointSummary summary = verify(name);
                 if (summary == null) {
-                    refused++;
+                    invalidCount++;
                 } else {
-                    good.add(summary);
+                    valid.add(summary);
                 }
             }
         }
-        good.sort(Comparator.comparingLong(CheckpointSummary::position).reversed());
+        valid.sort(Comparator.comparingLong(CheckpointSummary::position).reversed());
         synchronized (this) {
-            kept = List.copyOf(good.subList(0, Math.min(KEPT, good.size())));
+            retained = List.copyOf(valid.subList(0, Math.min(RETAINED_COUNT, valid.size())));
         }
-        return refused;
+        return invalidCount;
     }
 
     /** Returns null if the checkpoint is corrupt or unreadable. */
@@ -93,32 +93,32 @@ final class Checkpoints {
      * Renames the fsynced temporary file to its final name, verifies it by reading it back, and deletes obsolete
      * checkpoints.
      */
-    CheckpointSummary keep(long position) throws IOException {
+    CheckpointSummary commit(long position) throws IOException {
         String name = PREFIX + FileNames.padded(position, NAME_DIGITS);
         directory.rename(TEMPORARY, name);
-        directory.force();
+        directory.fsync();
         CheckpointSummary summary = read(name, (owner, number, stamp, in) -> {});
         if (summary == null) {
             throw new IOException(name + " failed verification after it was written");
         }
-        List<CheckpointSummary> now = new ArrayList<>();
-        now.add(summary);
-        for (CheckpointSummary older : kept()) {
-            if (!older.name().equals(name) && now.size() < KEPT) {
-                now.add(older);
+        List<CheckpointSummary> updated = new ArrayList<>();
+        updated.add(summary);
+        for (CheckpointSummary older : retained()) {
+            if (!older.name().equals(name) && updated.size() < RETAINED_COUNT) {
+                updated.add(older);
             }
         }
         synchronized (this) {
-            kept = List.copyOf(now);
+            retained = List.copyOf(updated);
         }
-        deleteOthers(now);
+        deleteOthers(updated);
         return summary;
     }
 
-    private void deleteOthers(List<CheckpointSummary> now) throws IOException {
+    private void deleteOthers(List<CheckpointSummary> updated) throws IOException {
         for (String name : directory.list()) {
             if (name.startsWith(PREFIX)
-                    && now.stream().noneMatch(known -> known.name().equals(name))) {
+                    && updated.stream().noneMatch(known -> known.name().equals(name))) {
                 directory.delete(name);
             }
         }

@@ -56,22 +56,22 @@ public final class CommitLog implements AutoCloseable {
     private final LogSettings settings;
     private final CommandLimits limits;
     private final Closeable lock;
-    private final DurableMark durable;
+    private final FlushedPositionFile flushedPosition;
     private final SegmentFiles files;
     private final Indexes indexes;
     private final EntryBuilder entries;
-    private final Failure failure;
-    private final LogForce force;
-    private final Room room;
-    private final String space;
+    private final LogFailureLatch logFailureLatch;
+    private final LogFlusher fsync;
+    private final DiskSpaceGuard diskSpaceGuard;
+    private final String storageName;
     private final LogDirectory directory;
-    private final Damage damage;
+    private final CorruptionTracker corruptionTracker;
     private final LogReader reader;
-    private final Mender mender;
+    private final SegmentRepairer segmentRepairer;
     private final Checkpoints checkpoints;
-    private final CheckpointRun checkpointRun;
+    private final CheckpointProducer checkpointProducer;
     private final Retention retention;
-    private final LateForce lateForce;
+    private final BackgroundFsync backgroundFsync;
     private final Scrubber scrubber;
     private final CheckpointWriter checkpointWriter;
     private final Maintenance maintenance;
@@ -83,12 +83,12 @@ public final class CommitLog implements AutoCloseable {
     private final PublishedBounds bounds = new PublishedBounds();
     private final LogState state;
     private final SealedEntries sealed = new SealedEntries();
-    private @Nullable EntryFollower follower;
+    private @Nullable ReplicatedEntryApplier applier;
     private RecoveryReport report = RecoveryReport.OF_NEW_LOG;
     private @Nullable String readOnlyReason;
-    private List<UnreadPages.Part> unread = List.of();
+    private List<UnreadablePages.Range> unread = List.of();
     /** Read-locked by external readers, so that closing the log does not free memory they are using. */
-    private final ReadWriteLock visits = new ReentrantReadWriteLock();
+    private final ReadWriteLock closeLock = new ReentrantReadWriteLock();
 
     private boolean isClosed;
 
@@ -98,30 +98,30 @@ public final class CommitLog implements AutoCloseable {
         this.settings = settings;
         this.state = state;
         limits = settings.limits();
-        space = directory.space();
+        storageName = directory.storageName();
         this.directory = directory;
         lock = directory.lock(LOCK);
         try {
-            durable = DurableMark.open(directory);
+            flushedPosition = FlushedPositionFile.open(directory);
             files = new SegmentFiles(directory.child(SEGMENTS), settings.segmentBytes());
             indexes = new Indexes(directory.child(INDEX), bounds, settings.keyRunEntries());
             entries = new EntryBuilder(settings.commandBytesMax() + settings.entryBytes() + 2 * SPILL_BYTES);
-            failure = new Failure(listener);
-            force = new LogForce(files, durable, failure);
-            room = new Room(files, failure, () -> indexes.queues().makeRoom(), settings, clock, listener);
-            damage = new Damage(listener);
-            EntryAround entryAround = new EntryAround(force::logId);
-            reader = new LogReader(files, indexes, damage, bounds, settings, entryAround);
-            mender = new Mender(files, entryAround, force, damage);
+            logFailureLatch = new LogFailureLatch(listener);
+            fsync = new LogFlusher(files, flushedPosition, logFailureLatch);
+            diskSpaceGuard = new DiskSpaceGuard(files, logFailureLatch, () -> indexes.queues().reserveBlocks(), settings, clock, listener);
+            corruptionTracker = new CorruptionTracker(listener);
+            EntryLocator entryLocator = new EntryLocator(fsync::logId);
+            reader = new LogReader(files, indexes, corruptionTracker, bounds, settings, entryLocator);
+            segmentRepairer = new SegmentRepairer(files, entryLocator, fsync, corruptionTracker);
             checkpoints = new Checkpoints(directory);
-            checkpointRun = new CheckpointRun(indexes, state);
-            retention = new Retention(files, checkpoints, settings.retention(), entryAround);
-            lateForce = new LateForce(force);
-            scrubber = new Scrubber(files, force, damage, settings.scrubBytesPerSecond());
-            checkpointWriter = new CheckpointWriter(checkpointRun, checkpoints, indexes, force, listener);
-            maintenance = new Maintenance(clock, failure, () -> files.writtenPosition() + scrubber.position());
-            maintenance.add(new ZeroFill(files, room, failure, settings));
-            maintenance.add(lateForce);
+            checkpointProducer = new CheckpointProducer(indexes, state);
+            retention = new Retention(files, checkpoints, settings.retention(), entryLocator);
+            backgroundFsync = new BackgroundFsync(fsync);
+            scrubber = new Scrubber(files, fsync, corruptionTracker, settings.scrubBytesPerSecond());
+            checkpointWriter = new CheckpointWriter(checkpointProducer, checkpoints, indexes, fsync, listener);
+            maintenance = new Maintenance(clock, logFailureLatch, () -> files.writtenPosition() + scrubber.position());
+            maintenance.add(new SegmentPreallocator(files, diskSpaceGuard, logFailureLatch, settings));
+            maintenance.add(backgroundFsync);
             maintenance.add(checkpointWriter);
             maintenance.add(new SegmentDeletion(files, listener));
             maintenance.add(new IndexUpkeep(indexes, checkpoints));
@@ -140,7 +140,7 @@ public final class CommitLog implements AutoCloseable {
      * @param directory the shard's directory
      * @throws io.ternmq.log.storage.DirectoryLockedException if another process has the log open; the message gives
      *     its process id
-     * @throws LogRefusedException if opening would lose data; the message tells the operator what to do
+     * @throws LogOpenException if opening would lose data; the message tells the operator what to do
      * @throws IOException if a file cannot be read or written
      */
     public static CommitLog open(
@@ -165,20 +165,20 @@ public final class CommitLog implements AutoCloseable {
 
     private void recover(LogState state, EpochClock clock, LogListener listener) throws IOException {
         Recovery recovery = new Recovery(
-                indexes, state, files, durable, checkpoints, damage, bounds, new OpeningProgress(clock, listener));
+                indexes, state, files, flushedPosition, checkpoints, corruptionTracker, bounds, new RecoveryProgress(clock, listener));
         Recovery.Outcome outcome = recovery.run(settings.newLogId());
         long end = outcome.next().position();
         entries.resume(outcome.logId(), outcome.next());
-        force.resume(outcome.logId(), end);
+        fsync.resume(outcome.logId(), end);
         scrubber.resume(outcome.logId(), files.startPosition());
-        checkpointRun.resume(outcome.report().checkpointPosition());
+        checkpointProducer.resume(outcome.report().checkpointPosition());
         report = outcome.report();
         readOnlyReason = report.readOnlyReason();
         unread = outcome.unread();
         trim(Math.max(bounds.startPosition(), files.startPosition()));
         bounds.commit(end);
         if (report.tornBytes() > 0) {
-            listener.tornTailCut(end, report.tornBytes());
+            listener.onTornTailTruncated(end, report.tornBytes());
         }
     }
 
@@ -186,7 +186,7 @@ public final class CommitLog implements AutoCloseable {
         return report;
     }
 
-    /** Returns why the log is read-only until {@link #acceptDamage} is called, or null if it is writable. */
+    /** Returns why the log is read-only until {@link #acceptCorruption} is called, or null if it is writable. */
     public @Nullable String readOnlyReason() {
         return readOnlyReason;
     }
@@ -196,22 +196,22 @@ public final class CommitLog implements AutoCloseable {
      * corruption; later replays see that record too. Unreadable ranges are overwritten first, because if they became
      * readable again they would contradict later decisions. Does nothing if the log is writable.
      */
-    public void acceptDamage() {
+    public void acceptCorruption() {
         if (readOnlyReason == null) {
             return;
         }
         beginBatch(entries.timeMs());
         try {
-            files.bury(unread);
+            files.overwrite(unread);
         } catch (IOException e) {
-            throw failure.fail("overwrite of unreadable ranges", e);
+            throw logFailureLatch.fail("overwrite of unreadable ranges", e);
         }
         beginCommand();
         UnsafeBuffer payload = new UnsafeBuffer(new byte[Long.BYTES]);
-        entries.appendControl(RecordKind.DAMAGE_ACCEPTED, payload, 0, payload.capacity());
+        entries.appendControl(RecordKind.CORRUPTION_ACCEPTED, payload, 0, payload.capacity());
         endCommand();
         long end = write();
-        force();
+        fsync();
         publish(end);
         readOnlyReason = null;
     }
@@ -224,8 +224,8 @@ public final class CommitLog implements AutoCloseable {
      * @param timeMs timestamp for its records; raised to the previous batch's timestamp if it is earlier
      */
     public void beginBatch(long timeMs) {
-        failure.check();
-        entries.time(timeMs);
+        logFailureLatch.check();
+        entries.advanceTime(timeMs);
     }
 
     /** Returns the current disk usage. Thread-safe. */
@@ -240,7 +240,7 @@ public final class CommitLog implements AutoCloseable {
 
     /** Begins a command. Its records go into one entry, so they survive a crash either all or not at all. */
     public void beginCommand() {
-        failure.check();
+        logFailureLatch.check();
         offsets.clear();
         entries.beginCommand();
     }
@@ -261,7 +261,7 @@ public final class CommitLog implements AutoCloseable {
      */
     public long appendMessage(
             DirectBuffer src, int index, int length, int queueNo, int tagHash, long[] keyHashes, int keyHashCount) {
-        requireFitting(limits.messageProblem(length, keyHashCount), CommandLimits.messageBytes(length, keyHashCount));
+        checkLimits(limits.messageProblem(length, keyHashCount), CommandLimits.messageBytes(length, keyHashCount));
         long offset = nextOffset(queueNo);
         long position = entries.appendMessage(src, index, length, offset);
         entries.addDestination(queueNo, offset, tagHash);
@@ -274,19 +274,19 @@ public final class CommitLog implements AutoCloseable {
      * Returns whether a message may be moved now. Moves pause while too many are waiting for fsync, and while it is a
      * checkpoint's turn, because checkpoint slices must wait for pending moves.
      */
-    public boolean takesMoves() {
-        return indexes.queues().movesWaiting() < MOVES_MAX && !(checkpointsTurn && checkpointRun.hasSlicesLeft());
+    public boolean acceptsMoves() {
+        return indexes.queues().pendingMoveCount() < MOVES_MAX && !(checkpointsTurn && checkpointProducer.hasSlicesLeft());
     }
 
     /** Returns whether the index points to the new position of every moved message. */
     public boolean movesSettled() {
-        return indexes.queues().movesWaiting() == 0;
+        return indexes.queues().pendingMoveCount() == 0;
     }
 
     /**
      * Appends a copy of an existing message: same queue and offset, new position. The index switches to the copy in a
      * call of {@link #workOnCheckpoint} after the record has been fsynced; only then may the log be trimmed. Call only
-     * while {@link #takesMoves} is true.
+     * while {@link #acceptsMoves} is true.
      *
      * @param src holds the whole record in {@code length} bytes from {@code index}; every field but the position is
      *     preserved
@@ -295,7 +295,7 @@ public final class CommitLog implements AutoCloseable {
      * @return the record's new position
      */
     public long appendMoved(DirectBuffer src, int index, int length, int queueNo, int tagHash, long... keyHashes) {
-        requireFitting(
+        checkLimits(
                 limits.messageProblem(length, keyHashes.length), CommandLimits.messageBytes(length, keyHashes.length));
         long offset = src.getLong(index + MessageRecordLayout.QUEUE_OFFSET, ByteOrder.BIG_ENDIAN);
         checkpointsTurn = true;
@@ -306,7 +306,7 @@ public final class CommitLog implements AutoCloseable {
     }
 
     private boolean settleMoves() {
-        return indexes.queues().settleMoves(Math.min(force.forcedPosition(), bounds.committedPosition())) == 0;
+        return indexes.queues().applyMoves(Math.min(fsync.flushedPosition(), bounds.committedPosition())) == 0;
     }
 
     /**
@@ -320,12 +320,12 @@ public final class CommitLog implements AutoCloseable {
             throw new IllegalArgumentException(
                     "kind: " + kind + " (expected: " + RecordKind.OWNER_MIN + ".." + RecordKind.OWNER_MAX + ")");
         }
-        requireFitting(limits.controlProblem(length), CommandLimits.controlBytes(length));
+        checkLimits(limits.controlProblem(length), CommandLimits.controlBytes(length));
         return entries.appendControl(kind, src, index, length);
     }
 
     /** Must be called before any part of the record is written. */
-    private void requireFitting(@Nullable String recordProblem, long bytes) {
+    private void checkLimits(@Nullable String recordProblem, long bytes) {
         String problem = recordProblem == null ? limits.commandProblem(entries.commandBytes() + bytes) : recordProblem;
         if (problem != null) {
             throw new CommandTooLargeException(problem);
@@ -343,7 +343,7 @@ public final class CommitLog implements AutoCloseable {
         try {
             entries.indexCommand(indexes, keyHashes);
         } catch (UncheckedIOException e) {
-            throw failure.fail("write of an index", e);
+            throw logFailureLatch.fail("write of an index", e);
         }
         offsets.clear();
         if (entries.entryBytes() >= settings.entryBytes()) {
@@ -361,13 +361,13 @@ public final class CommitLog implements AutoCloseable {
         try {
             files.append(entries);
         } catch (IOException e) {
-            if (room.isStalledBy(entries.pendingBytes())) {
+            if (diskSpaceGuard.isStalledBy(entries.pendingBytes())) {
                 return false;
             }
-            throw failure.fail("write of the log", e);
+            throw logFailureLatch.fail("write of the log", e);
         }
-        entries.written();
-        room.written();
+        entries.markWritten();
+        diskSpaceGuard.onWritten();
         return true;
     }
 
@@ -378,56 +378,56 @@ public final class CommitLog implements AutoCloseable {
      */
     public long write() {
         if (!tryWrite()) {
-            throw failure.fail("write of the log", new IOException("no space left on the disk"));
+            throw logFailureLatch.fail("write of the log", new IOException("no space left on the disk"));
         }
         return endPosition();
     }
 
     /**
      * Writes the batch to the files unless the disk is full. In that case the batch stays buffered, nothing else may
-     * be appended ({@link #hasRoom} returns false), and the caller must retry.
+     * be appended ({@link #hasSpace} returns false), and the caller must retry.
      *
      * @return whether everything up to {@link #endPosition} is written
      */
     public boolean tryWrite() {
-        failure.check();
+        logFailureLatch.check();
         if (!spill()) {
             return false;
         }
-        if (room.wantsFill()) {
+        if (diskSpaceGuard.needsPreallocation()) {
             maintenance.wake();
         }
         return true;
     }
 
     /** Blocks until everything written is on disk. One fsync covers all writes since the previous one. */
-    public void force() {
-        force.force();
+    public void fsync() {
+        fsync.fsync();
     }
 
     /**
-     * Like {@link #force}, but lets the caller send responses before the flushed position is recorded.
-     * {@link #noteForced} must follow.
+     * Like {@link #fsync}, but lets the caller send responses before the flushed position is recorded.
+     * {@link #recordFlushedPosition} must follow.
      */
-    public void forceRecords() {
-        force.forceRecords();
+    public void fsyncRecords() {
+        fsync.fsyncRecords();
     }
 
-    /** Records the position fsynced by {@link #forceRecords} on disk. */
-    public void noteForced() {
-        force.note();
+    /** Records the position fsynced by {@link #fsyncRecords} on disk. */
+    public void recordFlushedPosition() {
+        fsync.recordPosition();
     }
 
     /** Requests an fsync of everything written so far on the maintenance thread. Used for asynchronous flush. */
-    public void forceInBackground() {
-        failure.check();
-        lateForce.request();
+    public void fsyncInBackground() {
+        logFailureLatch.check();
+        backgroundFsync.request();
         maintenance.wake();
     }
 
     /** Returns the position up to which the log is known to be fsynced. Thread-safe. */
     public long durablePosition() {
-        return force.forcedPosition();
+        return fsync.flushedPosition();
     }
 
     /** Makes everything before the position visible to readers. */
@@ -448,21 +448,21 @@ public final class CommitLog implements AutoCloseable {
      * Returns whether there is enough disk space. Call before appending.
      *
      * @param bytes the size to append, counted as described in {@link CommandLimits}
-     * @param carried true for control records and copied-forward data, which may use the disk reserve and then the
+     * @param mayUseReserve true for control records and copied-forward data, which may use the disk reserve and then the
      *     preallocated space
      */
-    public boolean hasRoom(long bytes, boolean carried) {
-        return room.holds(bytes + entries.pendingBytes() + EntryLayout.HEADER_BYTES, carried);
+    public boolean hasSpace(long bytes, boolean mayUseReserve) {
+        return diskSpaceGuard.fits(bytes + entries.pendingBytes() + EntryLayout.HEADER_BYTES, mayUseReserve);
     }
 
-    /** Returns the name of the storage, for use in error messages when {@link #hasRoom} is false. */
-    public String space() {
-        return space;
+    /** Returns the name of the storage, for use in error messages when {@link #hasSpace} is false. */
+    public String storageName() {
+        return storageName;
     }
 
     /** Returns whether the data written now survives a restart. */
-    public boolean isLasting() {
-        return directory.isLasting();
+    public boolean isPersistent() {
+        return directory.isPersistent();
     }
 
     // ---- replication
@@ -472,16 +472,16 @@ public final class CommitLog implements AutoCloseable {
      *
      * @param committer called on the writer thread with whole entries, in order, once each
      */
-    public void commitBy(EntryCommitter committer) {
-        sealed.by(committer, endPosition());
+    public void setCommitter(EntryCommitter committer) {
+        sealed.setCommitter(committer, endPosition());
     }
 
     /**
      * Blocks until this node is confirmed to still be the leader. Call on the writer thread before sending a response
      * that wrote no entry.
      */
-    public void confirm() {
-        sealed.confirm();
+    public void confirmLeadership() {
+        sealed.confirmLeadership();
     }
 
     /**
@@ -491,21 +491,21 @@ public final class CommitLog implements AutoCloseable {
      *
      * @param bytes whole entries; a trailing partial entry is left in the buffer
      * @return whether all consumed entries are written
-     * @throws ForeignEntryException if an entry is corrupt or does not continue this log; no entry was appended
+     * @throws DivergentEntryException if an entry is corrupt or does not continue this log; no entry was appended
      */
-    public boolean follow(ByteBuffer bytes) {
-        failure.check();
+    public boolean appendReplicated(ByteBuffer bytes) {
+        logFailureLatch.check();
         if (entries.pendingBytes() > 0 && !spill()) {
             return false;
         }
-        if (follower == null) {
-            follower = new EntryFollower(entries, indexes, state, force.logId());
+        if (applier == null) {
+            applier = new ReplicatedEntryApplier(entries, indexes, state, fsync.logId());
         }
         long begin = endPosition();
         try {
-            follower.take(bytes);
+            applier.append(bytes);
         } catch (UncheckedIOException e) {
-            throw failure.fail("write of an index", e);
+            throw logFailureLatch.fail("write of an index", e);
         }
         boolean written = begin == endPosition() || spill();
         if (written) {
@@ -521,13 +521,13 @@ public final class CommitLog implements AutoCloseable {
      * @param bytes the replica's bytes for the whole reported range
      * @return whether the range was repaired; if false, the copy is corrupt too and the log is unchanged
      */
-    public boolean mend(long position, ByteBuffer bytes) throws IOException {
-        return mender.mend(position, bytes);
+    public boolean repair(long position, ByteBuffer bytes) throws IOException {
+        return segmentRepairer.repair(position, bytes);
     }
 
     /** Returns the unique id of this log. Thread-safe. */
     public long logId() {
-        return force.logId();
+        return fsync.logId();
     }
 
     /** Returns the end of the log; call between batches. Replicas with equal ends have identical logs. */
@@ -544,7 +544,7 @@ public final class CommitLog implements AutoCloseable {
      */
     public long copyBytes(long position, ByteBuffer bytes) throws IOException {
         long available = bounds.committedPosition() - position;
-        Segment segment = available > 0 && position >= bounds.startPosition() ? files.hold(position) : null;
+        Segment segment = available > 0 && position >= bounds.startPosition() ? files.acquire(position) : null;
         if (segment == null) {
             return -1;
         }
@@ -560,7 +560,7 @@ public final class CommitLog implements AutoCloseable {
 
     /** Returns the file name of the newest checkpoint, or null if there is none. Thread-safe. */
     public @Nullable String newestCheckpoint() {
-        List<CheckpointSummary> kept = checkpoints.kept();
+        List<CheckpointSummary> kept = checkpoints.retained();
         return kept.isEmpty() ? null : kept.get(0).name();
     }
 
@@ -595,8 +595,8 @@ public final class CommitLog implements AutoCloseable {
     }
 
     /** Returns the number of corrupt ranges found since the log was opened. Thread-safe. */
-    public long damageCount() {
-        return damage.count();
+    public long corruptionCount() {
+        return corruptionTracker.count();
     }
 
     /**
@@ -606,9 +606,9 @@ public final class CommitLog implements AutoCloseable {
      * @param reading may call only thread-safe methods
      * @return false if the log is closed and nothing was read
      */
-    public boolean visit(Consumer<CommitLog> reading) {
-        Lock visit = visits.readLock();
-        if (!visit.tryLock()) {
+    public boolean readIfOpen(Consumer<CommitLog> reading) {
+        Lock readLock = closeLock.readLock();
+        if (!readLock.tryLock()) {
             return false;
         }
         try {
@@ -617,7 +617,7 @@ public final class CommitLog implements AutoCloseable {
             }
             return !isClosed;
         } finally {
-            visit.unlock();
+            readLock.unlock();
         }
     }
 
@@ -631,7 +631,7 @@ public final class CommitLog implements AutoCloseable {
      */
     public int workOnCheckpoint(long nowMs) {
         if (!settleMoves()) {
-            forceInBackground();
+            fsyncInBackground();
             return 0;
         }
         checkpointsTurn = false;
@@ -639,10 +639,10 @@ public final class CommitLog implements AutoCloseable {
             trim(bounds.startPosition()); // deletion was waiting for a checkpoint
         }
         ChainLink next = entries.nextLink();
-        if (readOnlyReason == null && checkpointRun.due(nowMs, next.position(), settings.checkpoint())) {
-            checkpointRun.start(nowMs, next, bounds.startPosition());
+        if (readOnlyReason == null && checkpointProducer.isDue(nowMs, next.position(), settings.checkpoint())) {
+            checkpointProducer.start(nowMs, next, bounds.startPosition());
         }
-        int sliceCount = checkpointRun.work(next.position());
+        int sliceCount = checkpointProducer.work(next.position());
         if (sliceCount > 0) {
             maintenance.wake();
         }
@@ -651,7 +651,7 @@ public final class CommitLog implements AutoCloseable {
 
     /** Returns whether a checkpoint is in progress that {@link #workOnCheckpoint} has yet to finish. */
     public boolean isCheckpointing() {
-        return checkpointRun.task() != null;
+        return checkpointProducer.task() != null;
     }
 
     /**
@@ -663,8 +663,8 @@ public final class CommitLog implements AutoCloseable {
     public boolean checkpointNow(long nowMs) {
         finishCheckpoint();
         ChainLink next = entries.nextLink();
-        if (readOnlyReason == null && !checkpointRun.nothingNew(next.position())) {
-            checkpointRun.start(nowMs, next, bounds.startPosition());
+        if (readOnlyReason == null && !checkpointProducer.isUpToDate(next.position())) {
+            checkpointProducer.start(nowMs, next, bounds.startPosition());
             finishCheckpoint();
         }
         return checkpoints.newestPosition() == next.position();
@@ -672,12 +672,12 @@ public final class CommitLog implements AutoCloseable {
 
     private void finishCheckpoint() {
         if (!settleMoves()) {
-            force();
+            fsync();
             settleMoves();
         }
-        while (checkpointRun.task() != null) {
-            failure.check();
-            checkpointRun.work(entries.nextLink().position());
+        while (checkpointProducer.task() != null) {
+            logFailureLatch.check();
+            checkpointProducer.work(entries.nextLink().position());
             if (maintenance.hasThread()) {
                 maintenance.wake();
                 LockSupport.parkNanos(WAIT_NS);
@@ -749,8 +749,8 @@ public final class CommitLog implements AutoCloseable {
     public void close() throws IOException {
         maintenance.stop();
         try {
-            if (!failure.failed()) {
-                force();
+            if (!logFailureLatch.failed()) {
+                fsync();
             }
         } finally {
             closeFiles();
@@ -759,9 +759,9 @@ public final class CommitLog implements AutoCloseable {
 
     @SuppressWarnings("try") // closes every resource, even if another one throws
     private void closeFiles() throws IOException {
-        endVisits();
+        awaitExternalReads();
         try (Closeable unlocks = lock;
-                DurableMark mark = durable;
+                FlushedPositionFile mark = flushedPosition;
                 SegmentFiles segments = files;
                 Indexes index = indexes) {
             checkpointWriter.close();
@@ -770,13 +770,13 @@ public final class CommitLog implements AutoCloseable {
         }
     }
 
-    private void endVisits() {
-        Lock noVisits = visits.writeLock();
-        noVisits.lock();
+    private void awaitExternalReads() {
+        Lock writeLock = closeLock.writeLock();
+        writeLock.lock();
         try {
             isClosed = true;
         } finally {
-            noVisits.unlock();
+            writeLock.unlock();
         }
     }
 }

@@ -3,7 +3,7 @@ package io.ternmq.log;
 import static java.nio.ByteOrder.BIG_ENDIAN;
 
 import io.ternmq.log.index.QueueIndex;
-import io.ternmq.protocol.message.MessageRecordHoles;
+import io.ternmq.protocol.message.MessageRecordPlaceholders;
 import java.nio.ByteBuffer;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -43,7 +43,7 @@ final class EntryBuilder implements AutoCloseable {
     /**
      * Creates a builder.
      *
-     * @param batchBytesMax maximum bytes buffered before {@link #written} is called, including headers and tables
+     * @param batchBytesMax maximum bytes buffered before {@link #markWritten} is called, including headers and tables
      */
     EntryBuilder(int batchBytesMax) {
         this.batch = new GrowingBuffer(INITIAL_BYTES, Math.max(INITIAL_BYTES, batchBytesMax));
@@ -60,7 +60,7 @@ final class EntryBuilder implements AutoCloseable {
     }
 
     /** Advances the timestamp; an earlier value is ignored. */
-    void time(long newTimeMs) {
+    void advanceTime(long newTimeMs) {
         timeMs = Math.max(timeMs, newTimeMs);
     }
 
@@ -157,7 +157,7 @@ final class EntryBuilder implements AutoCloseable {
         UnsafeBuffer buffer = batch.buffer();
         buffer.putBytes(at, src, index, recordLength);
         long position = beginPosition + at;
-        MessageRecordHoles.fill(buffer, at, queueOffset, position, timeMs);
+        MessageRecordPlaceholders.fill(buffer, at, queueOffset, position, timeMs);
         addRow(at, recordLength, RecordKind.MESSAGE);
         return position;
     }
@@ -171,7 +171,7 @@ final class EntryBuilder implements AutoCloseable {
         UnsafeBuffer buffer = batch.buffer();
         buffer.putBytes(at, src, index, recordLength);
         long position = beginPosition + at;
-        MessageRecordHoles.move(buffer, at, position);
+        MessageRecordPlaceholders.move(buffer, at, position);
         addRow(at, recordLength, RecordKind.MOVED);
         return position;
     }
@@ -291,7 +291,7 @@ final class EntryBuilder implements AutoCloseable {
     }
 
     /** Clears the buffer after it has been written. No entry may be open. */
-    void written() {
+    void markWritten() {
         beginPosition += length;
         length = 0;
     }

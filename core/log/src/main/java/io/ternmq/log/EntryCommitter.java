@@ -19,5 +19,5 @@ public interface EntryCommitter {
      *
      * @throws RuntimeException if another node may be the leader; the log must then be closed and reopened
      */
-    default void confirm() {}
+    default void confirmLeadership() {}
 }

@@ -21,19 +21,19 @@ final class EntryScan implements AutoCloseable {
     private final GrowingBuffer window =
             new GrowingBuffer(INITIAL_BYTES, EntryLayout.TOTAL_BYTES_MAX + EntryLayout.HEADER_BYTES);
     private final long logId;
-    private final UnreadPages unread;
+    private final UnreadablePages unread;
     private @Nullable Segment segment;
     private long windowBegin;
     private int windowBytes;
     private @Nullable String problem;
 
-    EntryScan(long logId, UnreadPages unread) {
+    EntryScan(long logId, UnreadablePages unread) {
         this.logId = logId;
         this.unread = unread;
     }
 
     /** Selects the segment for subsequent reads. */
-    void in(Segment newSegment) {
+    void select(Segment newSegment) {
         if (segment != newSegment) {
             segment = newSegment;
             windowBytes = 0;
@@ -73,7 +73,7 @@ final class EntryScan implements AutoCloseable {
     /**
      * Like {@link #read}, but bypasses the buffer, because the entry may have been partially written at the last read.
      */
-    boolean readAgain(long position) throws IOException {
+    boolean reread(long position) throws IOException {
         windowBytes = 0;
         return read(position);
     }
@@ -88,7 +88,7 @@ final class EntryScan implements AutoCloseable {
         return unread.reason(begin, begin + entry.recordBytes(), "the record's checksum does not match");
     }
 
-    UnreadPages unread() {
+    UnreadablePages unread() {
         return unread;
     }
 

@@ -39,7 +39,7 @@ final class EntryView {
 
     // ---- header
 
-    boolean begins(long position) {
+    boolean startsAt(long position) {
         return intAt(EntryLayout.MAGIC) == EntryLayout.MAGIC_VALUE && longAt(EntryLayout.POSITION) == position;
     }
 
@@ -137,7 +137,7 @@ final class EntryView {
             return "the checksum of the entry's header and table does not match";
         }
         if (format() > EntryLayout.FORMAT_VALUE || featureLevel() > EntryLayout.FEATURE_LEVEL_VALUE) {
-            throw new LogRefusedException("entry at " + position() + ": format " + format() + ", feature level "
+            throw new LogOpenException("entry at " + position() + ": format " + format() + ", feature level "
                     + featureLevel() + " (expected: at most " + EntryLayout.FORMAT_VALUE + ", "
                     + EntryLayout.FEATURE_LEVEL_VALUE + "; the log was written by a newer TernMQ)");
         }
@@ -242,7 +242,7 @@ final class EntryView {
         return buffer.getLong(keys + key * EntryLayout.KEY_BYTES, BIG_ENDIAN);
     }
 
-    boolean recordIsGood() {
+    boolean isRecordValid() {
         return checksum.of(bytes, recordIndex, recordBytes()) == recordChecksum();
     }
 }

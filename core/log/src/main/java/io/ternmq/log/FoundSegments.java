@@ -79,7 +79,7 @@ final class FoundSegments implements AutoCloseable {
     long resync(EntryScan scan, long from) throws IOException {
         for (Segment segment : segments) {
             if (segment.end() > from) {
-                scan.in(segment);
+                scan.select(segment);
                 long position = scan.resync(Math.max(from, segment.begin()));
                 if (position != EntryScan.NOT_FOUND) {
                     return position;
@@ -107,8 +107,8 @@ final class FoundSegments implements AutoCloseable {
         directory.delete(Segment.name(last.begin()));
     }
 
-    void forceNames() throws IOException {
-        directory.force();
+    void fsyncDirectory() throws IOException {
+        directory.fsync();
     }
 
     @Override

@@ -10,11 +10,11 @@ import java.io.IOException;
  */
 final class IndexReplay {
     private final Indexes indexes;
-    private final OpeningProgress progress;
+    private final RecoveryProgress progress;
     private final long[] keyHashes = new long[EntryLayout.KEYS_MAX];
     private boolean mismatched;
 
-    IndexReplay(Indexes indexes, OpeningProgress progress) {
+    IndexReplay(Indexes indexes, RecoveryProgress progress) {
         this.indexes = indexes;
         this.progress = progress;
     }
@@ -29,14 +29,14 @@ final class IndexReplay {
     }
 
     /** Indexes the current row's message: a hole if it is corrupt, the new position if it was moved. */
-    void message(EntryView entry, boolean good) {
+    void message(EntryView entry, boolean valid) {
         if (mismatched) {
             return;
         }
         try {
             if (entry.kind() == RecordKind.MESSAGE) {
-                put(entry, good);
-            } else if (good) {
+                put(entry, valid);
+            } else if (valid) {
                 move(entry);
             }
         } catch (IndexMismatchException e) {
@@ -44,16 +44,16 @@ final class IndexReplay {
         }
     }
 
-    private void put(EntryView entry, boolean good) {
+    private void put(EntryView entry, boolean valid) {
         long position = entry.recordPosition();
         for (int i = 0; i < entry.destinationCount(); i++) {
             int queueNo = entry.queueNo(i);
             long offset = entry.queueOffset(i);
-            int size = good ? entry.recordBytes() : 0;
+            int size = valid ? entry.recordBytes() : 0;
             fillLongGap(queueNo, offset, position);
             indexes.queues().appendReplayed(queueNo, offset, position, size, entry.recordChecksum(), entry.tagHash(i));
         }
-        putKeys(entry, good ? entry.keyCount() : 0);
+        putKeys(entry, valid ? entry.keyCount() : 0);
     }
 
     private void move(EntryView entry) {

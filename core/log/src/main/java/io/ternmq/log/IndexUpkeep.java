@@ -24,7 +24,7 @@ final class IndexUpkeep implements Maintenance.Task {
             return false;
         }
         try {
-            indexes.queues().prepareRoom();
+            indexes.queues().preallocate();
             KeyIndex keys = indexes.keys();
             if (keys.hasRunsToWrite()) {
                 keys.writeRuns();

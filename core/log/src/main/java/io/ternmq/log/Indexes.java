@@ -44,9 +44,9 @@ final class Indexes implements AutoCloseable {
     }
 
     /** Makes all index changes made before the call durable. Maintenance thread only. */
-    void forceFiles() throws IOException {
+    void fsyncFiles() throws IOException {
         keys.writeRuns();
-        queues.forceFiles();
+        queues.fsyncFiles();
     }
 
     @Override

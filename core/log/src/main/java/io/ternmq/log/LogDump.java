@@ -40,7 +40,7 @@ public final class LogDump implements AutoCloseable {
          *
          * @return false to stop
          */
-        boolean damaged(long position, long bytes, String reason);
+        boolean corrupt(long position, long bytes, String reason);
     }
 
     /**
@@ -57,13 +57,13 @@ public final class LogDump implements AutoCloseable {
      * @param kind 0 for a message, 129 for a moved message
      * @param queueNo the destination queue; -1 for a control record
      * @param queueOffset the offset in that queue; -1 for a control record
-     * @param good whether the record's checksum matches
+     * @param valid whether the record's checksum matches
      */
     public record Row(
-            long position, int kind, int queueNo, long queueOffset, int tagHash, int keyCount, boolean good) {}
+            long position, int kind, int queueNo, long queueOffset, int tagHash, int keyCount, boolean valid) {}
 
     /** Number of reads before a position counts as corrupt; a live log may be writing it. */
-    private static final int LOOKS_AT_DAMAGE = 20;
+    private static final int READ_ATTEMPTS = 20;
 
     private final FoundSegments segments;
     private final EntryScan scan;
@@ -80,7 +80,7 @@ public final class LogDump implements AutoCloseable {
      */
     public static LogDump open(LogDirectory directory) throws IOException {
         FoundSegments segments = FoundSegments.open(directory.child(CommitLog.SEGMENTS), OpenMode.READ);
-        UnreadPages unread = new UnreadPages(UnreadPages.COUNT_MAX);
+        UnreadablePages unread = new UnreadablePages(UnreadablePages.COUNT_MAX);
         return new LogDump(segments, new EntryScan(LogIdProbe.of(segments, 0), unread));
     }
 
@@ -93,14 +93,14 @@ public final class LogDump implements AutoCloseable {
         for (Segment segment : segments.all()) {
             long position = Math.max(fromPosition, segment.begin());
             if (more && position > Math.max(fromPosition, reached)) {
-                more = visitor.damaged(reached, position - reached, FoundSegments.MISSING);
+                more = visitor.corrupt(reached, position - reached, FoundSegments.MISSING);
             }
             reached = segment.end();
-            scan.in(segment);
+            scan.select(segment);
             while (more && position < segment.end()) {
                 long next = position;
                 if (!scan.read(position)) {
-                    next = firstGood(position, segment, visitor, first);
+                    next = nextValidEntry(position, segment, visitor, first);
                     more = next >= 0;
                     next = Math.abs(next);
                 }
@@ -116,7 +116,7 @@ public final class LogDump implements AutoCloseable {
     }
 
     /** Returns the start of the next valid entry, or the segment's end; negated if the visitor asked to stop. */
-    private long firstGood(long position, Segment segment, Visitor visitor, boolean first) throws IOException {
+    private long nextValidEntry(long position, Segment segment, Visitor visitor, boolean first) throws IOException {
         String reason = scan.problem();
         long found = scan.resync(position);
         long next = found == EntryScan.NOT_FOUND ? segment.end() : found;
@@ -128,7 +128,7 @@ public final class LogDump implements AutoCloseable {
         if (wasBeingWritten(position)) {
             return position;
         }
-        boolean more = visitor.damaged(position, next - position, reason);
+        boolean more = visitor.corrupt(position, next - position, reason);
         return more && (found == EntryScan.NOT_FOUND || scan.read(found)) ? next : -next;
     }
 
@@ -137,8 +137,8 @@ public final class LogDump implements AutoCloseable {
      * current entry.
      */
     private boolean wasBeingWritten(long position) throws IOException {
-        for (int i = 0; i < LOOKS_AT_DAMAGE; i++) {
-            if (scan.readAgain(position)) {
+        for (int i = 0; i < READ_ATTEMPTS; i++) {
+            if (scan.reread(position)) {
                 return true;
             }
         }
@@ -170,7 +170,7 @@ public final class LogDump implements AutoCloseable {
                 routed ? entry.queueOffset(0) : -1,
                 routed ? entry.tagHash(0) : 0,
                 entry.keyCount(),
-                entry.recordIsGood());
+                entry.isRecordValid());
         if (RecordKind.isMessage(entry.kind())) {
             return visitor.message(record, entry.buffer(), entry.recordIndex(), entry.recordBytes());
         }

@@ -9,19 +9,19 @@ import java.nio.ByteBuffer;
 final class LogIdProbe {
     private LogIdProbe() {}
 
-    static long of(FoundSegments segments, long otherwise) {
+    static long of(FoundSegments segments, long fallback) {
         ByteBuffer header = ByteBuffer.allocate(EntryLayout.HEADER_BYTES).order(BIG_ENDIAN);
         for (Segment segment : segments.all()) {
-            if (isWhole(segment, header.clear())
+            if (readHeader(segment, header.clear())
                     && header.getInt(EntryLayout.MAGIC) == EntryLayout.MAGIC_VALUE
                     && header.getLong(EntryLayout.POSITION) == segment.begin()) {
                 return header.getLong(EntryLayout.LOG_ID);
             }
         }
-        return otherwise;
+        return fallback;
     }
 
-    private static boolean isWhole(Segment segment, ByteBuffer header) {
+    private static boolean readHeader(Segment segment, ByteBuffer header) {
         try {
             return segment.file().read(header, 0) == EntryLayout.HEADER_BYTES;
         } catch (IOException e) {

@@ -3,35 +3,35 @@ package io.ternmq.log;
 /** Receives log events of interest to operators. Called from any engine thread; must not block or throw. */
 public interface LogListener {
     /** Ignores all events. */
-    LogListener SILENT = new LogListener() {};
+    LogListener NO_OP = new LogListener() {};
 
     /** Reports the progress of a long recovery every few seconds. */
-    default void opening(long readBytes, long totalBytes) {}
+    default void onRecoveryProgress(long readBytes, long totalBytes) {}
 
     /** A range of the log failed verification. Called once per range while the log is open. */
-    default void damaged(long position, long bytes, String reason) {}
+    default void onCorruption(long position, long bytes, String reason) {}
 
     /** Recovery truncated a torn tail, which had never been acknowledged as durable. */
-    default void tornTailCut(long position, long bytes) {}
+    default void onTornTailTruncated(long position, long bytes) {}
 
     /** A checkpoint was written and verified. */
-    default void checkpointKept(long position, long bytes) {}
+    default void onCheckpointCompleted(long position, long bytes) {}
 
     /** A checkpoint could not be written. Older checkpoints are kept, and another is attempted later. */
-    default void checkpointFailed(Throwable cause) {}
+    default void onCheckpointFailed(Throwable cause) {}
 
     /** A segment was deleted by retention. */
-    default void segmentDeleted(String name) {}
+    default void onSegmentDeleted(String name) {}
 
     /**
      * An expired segment could not be deleted, or a full segment's preallocated tail not be truncated. Called once per
      * segment; the operation is retried.
      */
-    default void segmentNotDeleted(String name, Throwable cause) {}
+    default void onSegmentDeletionFailed(String name, Throwable cause) {}
 
     /** Free disk space dropped to the reserve ({@code full} is true) or recovered. */
-    default void diskFull(boolean full) {}
+    default void onDiskFull(boolean full) {}
 
     /** A write or fsync failed, or an invariant was violated. The log accepts no more writes and must be reopened. */
-    default void failed(Throwable cause) {}
+    default void onFailure(Throwable cause) {}
 }

@@ -20,28 +20,28 @@ public final class LogReader {
             MessageRecordLayout.BORN_HOST + MessageRecordLayout.HOST_BYTES_IPV6 + Long.BYTES;
 
     /** Record prefix length that includes the record's stored position. */
-    private static final int LOOK_BYTES = MessageRecordLayout.PHYSICAL_OFFSET + Long.BYTES;
+    private static final int PROBE_BYTES = MessageRecordLayout.PHYSICAL_OFFSET + Long.BYTES;
 
     private final SegmentFiles files;
     private final Indexes indexes;
-    private final Damage damage;
+    private final CorruptionTracker corruptionTracker;
     private final PublishedBounds bounds;
     private final LogSettings settings;
-    private final EntryAround entryAround;
+    private final EntryLocator entryLocator;
 
     LogReader(
             SegmentFiles files,
             Indexes indexes,
-            Damage damage,
+            CorruptionTracker corruptionTracker,
             PublishedBounds bounds,
             LogSettings settings,
-            EntryAround entryAround) {
+            EntryLocator entryLocator) {
         this.files = files;
         this.indexes = indexes;
-        this.damage = damage;
+        this.corruptionTracker = corruptionTracker;
         this.bounds = bounds;
         this.settings = settings;
-        this.entryAround = entryAround;
+        this.entryLocator = entryLocator;
     }
 
     /**
@@ -58,7 +58,7 @@ public final class LogReader {
         if (fromOffset > indexes.queues().maxOffset(queueNo)) {
             return new ReadResult(fromOffset, 0, 0, 0, ReadResult.End.BEHIND_MAX);
         }
-        QueueRead read = new QueueRead(new SpanReader(files, bounds, damage, scratch), limits, filter, sink);
+        QueueRead read = new QueueRead(new SpanReader(files, bounds, corruptionTracker, scratch), limits, filter, sink);
         ReadResult.End end = read(read, queueNo, fromOffset, limits, scratch.entries());
         scratch.shrink();
         return read.result(end);
@@ -75,7 +75,7 @@ public final class LogReader {
             if (count == 0) {
                 return ReadResult.End.QUEUE_END;
             }
-            if (!read.take(entries)) {
+            if (!read.deliver(entries)) {
                 return ReadResult.End.LIMIT;
             }
             scanned += count + entries.skippedCount();
@@ -85,7 +85,7 @@ public final class LogReader {
     }
 
     /** The result of reading one message. */
-    public enum Reading {
+    public enum ReadStatus {
         /** The sink accepted the message. */
         READ,
         /** The message does not exist or has been deleted. */
@@ -102,28 +102,28 @@ public final class LogReader {
      * @param entries entries copied from the index
      * @param i index of an entry that is not a hole
      */
-    public Reading readEntry(IndexEntries entries, int i, RecordSink sink, ReadScratch scratch) {
+    public ReadStatus readEntry(IndexEntries entries, int i, RecordSink sink, ReadScratch scratch) {
         long position = entries.position(i);
         int size = entries.size(i);
-        SpanReader span = new SpanReader(files, bounds, damage, scratch);
-        if (position < bounds.startPosition() || span.hold(position) == 0) {
-            return Reading.NONE;
+        SpanReader span = new SpanReader(files, bounds, corruptionTracker, scratch);
+        if (position < bounds.startPosition() || span.acquire(position) == 0) {
+            return ReadStatus.NONE;
         }
         try {
             int index = span.readOne(position, size, entries.crc(i));
             if (index == SpanReader.UNREADABLE) {
-                long unused = span.hold(position);
+                long unused = span.acquire(position);
                 index = span.readOne(position, size, entries.crc(i));
             }
             if (index == SpanReader.UNREADABLE) {
                 span.reportUnreadable(position, size);
-                return Reading.UNREADABLE;
+                return ReadStatus.UNREADABLE;
             }
-            if (index == SpanReader.DAMAGED) {
-                return Reading.DAMAGED;
+            if (index == SpanReader.CORRUPT) {
+                return ReadStatus.DAMAGED;
             }
-            boolean taken = index != SpanReader.GONE && sink.accept(span.view(), index, size, entries.offset(i));
-            return taken ? Reading.READ : Reading.NONE;
+            boolean accepted = index != SpanReader.GONE && sink.accept(span.view(), index, size, entries.offset(i));
+            return accepted ? ReadStatus.READ : ReadStatus.NONE;
         } finally {
             scratch.shrink();
         }
@@ -136,15 +136,15 @@ public final class LogReader {
      * @return false if no published message could be read there
      */
     public boolean readAt(long position, RecordSink sink, ReadScratch scratch) {
-        return tryReadAt(position, sink, scratch) == Reading.READ;
+        return tryReadAt(position, sink, scratch) == ReadStatus.READ;
     }
 
     /**
      * Like {@link #readAt}, but returns the detailed result. Corruption is counted and reported once. Bytes that do
      * not look like a record for that position are not corruption, since clients may pass any position.
      */
-    public Reading tryReadAt(long position, RecordSink sink, ReadScratch scratch) {
-        return tryTwice(position, scratch, segment -> readAt(segment, position, sink, scratch));
+    public ReadStatus tryReadAt(long position, RecordSink sink, ReadScratch scratch) {
+        return readWithRetry(position, scratch, segment -> readAt(segment, position, sink, scratch));
     }
 
     /**
@@ -153,13 +153,13 @@ public final class LogReader {
      *
      * @param queueNo -1 if unknown
      */
-    public Reading tryReadAt(int queueNo, long position, RecordSink sink, ReadScratch scratch) {
+    public ReadStatus tryReadAt(int queueNo, long position, RecordSink sink, ReadScratch scratch) {
         IndexEntries entries = scratch.entries();
-        Reading looked = tryTwice(position, scratch, segment -> {
-            boolean is = queueNo >= 0 && looksLikeMessage(segment, position, scratch);
-            return is && isIndexed(queueNo, position, scratch) ? Reading.READ : Reading.NONE;
+        ReadStatus probe = readWithRetry(position, scratch, segment -> {
+            boolean plausible = queueNo >= 0 && looksLikeMessage(segment, position, scratch);
+            return plausible && isIndexed(queueNo, position, scratch) ? ReadStatus.READ : ReadStatus.NONE;
         });
-        return looked == Reading.READ ? readEntry(entries, 0, sink, scratch) : tryReadAt(position, sink, scratch);
+        return probe == ReadStatus.READ ? readEntry(entries, 0, sink, scratch) : tryReadAt(position, sink, scratch);
     }
 
     private boolean isIndexed(int queueNo, long position, ReadScratch scratch) {
@@ -174,57 +174,57 @@ public final class LogReader {
 
     /** A read that runs while a reference to the segment is held. */
     private interface SegmentRead {
-        Reading read(Segment segment) throws IOException;
+        ReadStatus read(Segment segment) throws IOException;
     }
 
-    private Reading tryTwice(long position, ReadScratch scratch, SegmentRead read) {
+    private ReadStatus readWithRetry(long position, ReadScratch scratch, SegmentRead read) {
         if (position < bounds.startPosition()) {
-            return Reading.NONE;
+            return ReadStatus.NONE;
         }
-        Segment segment = files.hold(position);
+        Segment segment = files.acquire(position);
         if (segment == null) {
-            return Reading.NONE;
+            return ReadStatus.NONE;
         }
         try {
             return read.read(segment);
         } catch (IOException e) {
-            return tryAgain(position, segment, read);
+            return retry(position, segment, read);
         } finally {
             segment.release();
             scratch.shrink();
         }
     }
 
-    private Reading tryAgain(long position, Segment segment, SegmentRead read) {
+    private ReadStatus retry(long position, Segment segment, SegmentRead read) {
         try {
             return read.read(segment);
         } catch (IOException e) {
-            damage.report(position, MessageRecordLayout.RECORD_BYTES_MIN, "cannot be read: " + e.getMessage());
-            return Reading.UNREADABLE;
+            corruptionTracker.report(position, MessageRecordLayout.RECORD_BYTES_MIN, "cannot be read: " + e.getMessage());
+            return ReadStatus.UNREADABLE;
         }
     }
 
-    private Reading readAt(Segment segment, long position, RecordSink sink, ReadScratch scratch) throws IOException {
+    private ReadStatus readAt(Segment segment, long position, RecordSink sink, ReadScratch scratch) throws IOException {
         if (!looksLikeMessage(segment, position, scratch)) {
-            return Reading.NONE;
+            return ReadStatus.NONE;
         }
         long limit = Math.min(segment.end(), bounds.committedPosition());
-        switch (entryAround.find(segment, position, limit, scratch)) {
+        switch (entryLocator.find(segment, position, limit, scratch)) {
             case MESSAGE -> {
-                return give(scratch.entry(), sink) ? Reading.READ : Reading.NONE;
+                return deliver(scratch.entry(), sink) ? ReadStatus.READ : ReadStatus.NONE;
             }
             case DAMAGED_MESSAGE ->
-                damage.report(position, scratch.entry().recordBytes(), "the record does not match its checksum");
+                corruptionTracker.report(position, scratch.entry().recordBytes(), "the record does not match its checksum");
             case NO_ENTRY ->
-                damage.report(position, MessageRecordLayout.RECORD_BYTES_MIN, "the record is not in a valid entry");
+                corruptionTracker.report(position, MessageRecordLayout.RECORD_BYTES_MIN, "the record is not in a valid entry");
             case NO_MESSAGE -> {
-                return Reading.NONE;
+                return ReadStatus.NONE;
             }
         }
-        return Reading.DAMAGED;
+        return ReadStatus.DAMAGED;
     }
 
-    private static boolean give(EntryView entry, RecordSink sink) {
+    private static boolean deliver(EntryView entry, RecordSink sink) {
         MessageRecord record = new MessageRecord().wrap(entry.buffer(), entry.recordIndex(), entry.recordBytes());
         return record.validate() == null
                 && sink.accept(entry.buffer(), entry.recordIndex(), entry.recordBytes(), record.queueOffset());
@@ -234,7 +234,7 @@ public final class LogReader {
     private boolean looksLikeMessage(Segment segment, long position, ReadScratch scratch) throws IOException {
         long limit = Math.min(segment.end(), bounds.committedPosition());
         if (limit - position < MessageRecordLayout.RECORD_BYTES_MIN
-                || segment.file().read(scratch.cleared(LOOK_BYTES), position - segment.begin()) < LOOK_BYTES) {
+                || segment.file().read(scratch.cleared(PROBE_BYTES), position - segment.begin()) < PROBE_BYTES) {
             return false;
         }
         DirectBuffer record = scratch.view();
@@ -248,13 +248,13 @@ public final class LogReader {
 
     /** Returns the timestamp of the oldest retained entry in epoch milliseconds, or -1 if it cannot be read. */
     public long oldestMs(ReadScratch scratch) {
-        Segment segment = files.hold(bounds.startPosition());
+        Segment segment = files.acquire(bounds.startPosition());
         if (segment == null) {
             return -1;
         }
         try {
-            boolean isThere = entryAround.load(segment, segment.begin(), endPosition(), scratch);
-            return isThere ? scratch.entry().timeMs() : -1;
+            boolean loaded = entryLocator.load(segment, segment.begin(), endPosition(), scratch);
+            return loaded ? scratch.entry().timeMs() : -1;
         } catch (IOException e) {
             return -1;
         } finally {
@@ -295,13 +295,13 @@ public final class LogReader {
      */
     public long storeTimeMs(int queueNo, long offset, ReadScratch scratch) {
         IndexEntries entries = scratch.entries();
-        boolean known = indexes.queues().copy(queueNo, offset, 1, entries) == 1
+        boolean indexed = indexes.queues().copy(queueNo, offset, 1, entries) == 1
                 && entries.firstOffset() == offset
                 && entries.size(0) >= MessageRecordLayout.RECORD_BYTES_MIN;
-        if (!known) {
+        if (!indexed) {
             return -1;
         }
-        @Nullable Segment segment = files.hold(entries.position(0));
+        @Nullable Segment segment = files.acquire(entries.position(0));
         if (segment == null) {
             return -1;
         }

@@ -23,9 +23,9 @@ public record LogSettings(
         int entryBytes,
         int recordBytesMax,
         int commandBytesMax,
-        Retain retention,
+        RetentionPolicy retention,
         long reserveBytes,
-        CheckpointEvery checkpoint,
+        CheckpointInterval checkpoint,
         int keyRunEntries,
         int scrubBytesPerSecond,
         boolean backgroundThread,
@@ -52,8 +52,8 @@ public record LogSettings(
      * @param ageMs segments whose last entry is older than this are deleted
      * @param bytesMax the oldest segments are deleted while the log is larger than this
      */
-    public record Retain(long ageMs, long bytesMax) {
-        public Retain {
+    public record RetentionPolicy(long ageMs, long bytesMax) {
+        public RetentionPolicy {
             requireRange("retention.ageMs", ageMs, 1, Long.MAX_VALUE);
             requireRange("retention.bytesMax", bytesMax, 1, Long.MAX_VALUE);
         }
@@ -65,8 +65,8 @@ public record LogSettings(
      * @param bytes bytes appended since the last checkpoint
      * @param ms milliseconds since the last checkpoint
      */
-    public record CheckpointEvery(long bytes, long ms) {
-        public CheckpointEvery {
+    public record CheckpointInterval(long bytes, long ms) {
+        public CheckpointInterval {
             requireRange("checkpoint.bytes", bytes, 1, Long.MAX_VALUE);
             requireRange("checkpoint.ms", ms, 1, Long.MAX_VALUE);
         }
@@ -84,9 +84,9 @@ public record LogSettings(
                 256 * KIB,
                 4 * MIB + 64 * KIB,
                 10 * MIB,
-                new Retain(72 * HOUR_MS, Long.MAX_VALUE),
+                new RetentionPolicy(72 * HOUR_MS, Long.MAX_VALUE),
                 64L * MIB,
-                new CheckpointEvery(128L * MIB, HOUR_MS / 6),
+                new CheckpointInterval(128L * MIB, HOUR_MS / 6),
                 64 * KIB,
                 4 * MIB,
                 true,
@@ -125,7 +125,7 @@ public record LogSettings(
                 newLogId);
     }
 
-    public LogSettings withSpace(Retain newRetention, long newReserveBytes) {
+    public LogSettings withSpace(RetentionPolicy newRetention, long newReserveBytes) {
         return new LogSettings(
                 segmentBytes,
                 zeroFillAheadBytes,
@@ -141,7 +141,7 @@ public record LogSettings(
                 newLogId);
     }
 
-    public LogSettings withCheckpoint(CheckpointEvery newCheckpoint) {
+    public LogSettings withCheckpoint(CheckpointInterval newCheckpoint) {
         return new LogSettings(
                 segmentBytes,
                 zeroFillAheadBytes,

@@ -26,7 +26,7 @@ final class Maintenance {
     private static final long IDLE_PAUSE_NS = 1_000_000_000;
 
     private final EpochClock clock;
-    private final Failure failure;
+    private final LogFailureLatch logFailureLatch;
     private final LongSupplier activity;
     private long activitySeen;
     private final List<Task> tasks = new CopyOnWriteArrayList<>();
@@ -38,9 +38,9 @@ final class Maintenance {
      *
      * @param activity a counter that changes whenever the log is written or scrubbed
      */
-    Maintenance(EpochClock clock, Failure failure, LongSupplier activity) {
+    Maintenance(EpochClock clock, LogFailureLatch logFailureLatch, LongSupplier activity) {
         this.clock = clock;
-        this.failure = failure;
+        this.logFailureLatch = logFailureLatch;
         this.activity = activity;
     }
 
@@ -80,7 +80,7 @@ final class Maintenance {
         boolean worked = false;
         long nowMs = clock.time();
         for (Task task : tasks) {
-            if (failure.failed()) {
+            if (logFailureLatch.failed()) {
                 return false;
             }
             worked |= work(task, nowMs);
@@ -94,7 +94,7 @@ final class Maintenance {
         } catch (LogFailedException e) {
             return false; // already reported
         } catch (RuntimeException e) {
-            failure.note("background work", e);
+            logFailureLatch.record("background work", e);
             return false;
         }
     }

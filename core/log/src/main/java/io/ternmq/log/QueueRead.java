@@ -17,7 +17,7 @@ final class QueueRead {
     private long nextOffset;
     private int count;
     private int bytes;
-    private int damagedCount;
+    private int corruptCount;
     /** Set when reading the whole span failed, so records are read individually. */
     private boolean oneByOne;
 
@@ -47,7 +47,7 @@ final class QueueRead {
     }
 
     ReadResult result(ReadResult.End end) {
-        return new ReadResult(nextOffset, count, bytes, damagedCount, end);
+        return new ReadResult(nextOffset, count, bytes, corruptCount, end);
     }
 
     /**
@@ -56,10 +56,10 @@ final class QueueRead {
      *
      * @return false if a limit was reached or the sink stopped the read
      */
-    boolean take(IndexEntries entries) {
+    boolean deliver(IndexEntries entries) {
         int i = 0;
         while (i < entries.count()) {
-            if (!isWanted(entries, i)) {
+            if (!matches(entries, i)) {
                 i++;
                 nextOffset = entries.firstOffset() + i;
                 continue;
@@ -68,7 +68,7 @@ final class QueueRead {
                 return false;
             }
             int spanEnd = spanEnd(entries, i);
-            if (!takeSpan(entries, i, spanEnd)) {
+            if (!deliverSpan(entries, i, spanEnd)) {
                 return false;
             }
             if (nextOffset < entries.firstOffset() + spanEnd) {
@@ -79,7 +79,7 @@ final class QueueRead {
         return !isFull(bytes, count, 1);
     }
 
-    private boolean isWanted(IndexEntries entries, int i) {
+    private boolean matches(IndexEntries entries, int i) {
         return entries.size(i) > 0 && filter.matches(entries.tagHash(i));
     }
 
@@ -90,13 +90,13 @@ final class QueueRead {
     /** Reads the span that starts with entry {@code begin} and returns the index after its last entry. */
     private int spanEnd(IndexEntries entries, int begin) {
         long spanBegin = entries.position(begin);
-        long segmentEnd = spans.hold(spanBegin);
+        long segmentEnd = spans.acquire(spanBegin);
         long end = spanBegin + entries.size(begin);
         int spanCount = count + 1;
         int spanBytes = bytes + entries.size(begin);
         int spanEnd = begin + 1;
         for (int i = begin + 1; i < entries.count(); i++) {
-            if (!isWanted(entries, i)) {
+            if (!matches(entries, i)) {
                 continue;
             }
             long position = entries.position(i);
@@ -118,10 +118,10 @@ final class QueueRead {
         return spanEnd;
     }
 
-    private boolean takeSpan(IndexEntries entries, int begin, int end) {
+    private boolean deliverSpan(IndexEntries entries, int begin, int end) {
         for (int i = begin; i < end; i++) {
             long offset = entries.firstOffset() + i;
-            if (isWanted(entries, i)) {
+            if (matches(entries, i)) {
                 int index = indexOf(entries, i);
                 if (index == SpanReader.GONE) {
                     return true;
@@ -147,12 +147,12 @@ final class QueueRead {
         if (!oneByOne) {
             return spans.indexOf(position, entries.size(i), entries.crc(i));
         }
-        long unused = spans.hold(position);
+        long unused = spans.acquire(position);
         return spans.readOne(position, entries.size(i), entries.crc(i));
     }
 
     private void skip(IndexEntries entries, int i, int index) {
-        damagedCount++;
+        corruptCount++;
         if (index == SpanReader.UNREADABLE) {
             spans.reportUnreadable(entries.position(i), entries.size(i));
         }

@@ -6,10 +6,10 @@ package io.ternmq.log;
  * @param nextOffset where to continue: after all delivered, filtered and skipped messages
  * @param count number of messages passed to the sink
  * @param bytes their total size
- * @param damagedCount number of corrupt or unreadable messages skipped
+ * @param corruptCount number of corrupt or unreadable messages skipped
  * @param end why the read stopped
  */
-public record ReadResult(long nextOffset, int count, int bytes, int damagedCount, End end) {
+public record ReadResult(long nextOffset, int count, int bytes, int corruptCount, End end) {
     public enum End {
         /** The queue has no more committed messages. */
         QUEUE_END,

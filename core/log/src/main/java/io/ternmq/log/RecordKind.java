@@ -9,7 +9,7 @@ final class RecordKind {
      * The operator accepted the preceding corruption, so the log is writable again. Payload: eight bytes, meant for
      * the position of the first corruption but currently zero.
      */
-    static final int DAMAGE_ACCEPTED = 128;
+    static final int CORRUPTION_ACCEPTED = 128;
 
     /** A message copied forward so that it outlives retention: same queue and offset, new position. */
     static final int MOVED = 129;

@@ -17,32 +17,32 @@ final class Recovery {
      * @param next chain values for the next entry; the log is fsynced up to its position
      * @param unread the unreadable ranges within the replayed part
      */
-    record Outcome(long logId, ChainLink next, RecoveryReport report, List<UnreadPages.Part> unread) {}
+    record Outcome(long logId, ChainLink next, RecoveryReport report, List<UnreadablePages.Range> unread) {}
 
     private final Indexes indexes;
     private final LogState state;
     private final SegmentFiles files;
-    private final DurableMark durable;
+    private final FlushedPositionFile durable;
     private final Checkpoints checkpoints;
-    private final Damage damage;
+    private final CorruptionTracker corruptionTracker;
     private final PublishedBounds bounds;
-    private final OpeningProgress progress;
+    private final RecoveryProgress progress;
 
     Recovery(
             Indexes indexes,
             LogState state,
             SegmentFiles files,
-            DurableMark durable,
+            FlushedPositionFile durable,
             Checkpoints checkpoints,
-            Damage damage,
+            CorruptionTracker corruptionTracker,
             PublishedBounds bounds,
-            OpeningProgress progress) {
+            RecoveryProgress progress) {
         this.indexes = indexes;
         this.state = state;
         this.files = files;
         this.durable = durable;
         this.checkpoints = checkpoints;
-        this.damage = damage;
+        this.corruptionTracker = corruptionTracker;
         this.bounds = bounds;
         this.progress = progress;
     }
@@ -54,22 +54,22 @@ final class Recovery {
      */
     Outcome run(long newLogId) throws IOException {
         files.spare().discard();
-        int refusedCheckpoints = checkpoints.verifyAll();
-        List<CheckpointSummary> good = checkpoints.kept();
-        @Nullable CheckpointSummary checkpoint = good.isEmpty() ? null : good.get(0);
+        int invalidCheckpoints = checkpoints.verifyAll();
+        List<CheckpointSummary> valid = checkpoints.retained();
+        @Nullable CheckpointSummary checkpoint = valid.isEmpty() ? null : valid.get(0);
         FoundSegments found = FoundSegments.open(files.directory(), OpenMode.WRITE);
         try {
-            if (found.isEmpty() && checkpoint == null && refusedCheckpoints == 0) {
+            if (found.isEmpty() && checkpoint == null && invalidCheckpoints == 0) {
                 return create(found, newLogId);
             }
-            refuseWithoutSegments(found, checkpoint);
-            refuseWithoutBeginning(found, checkpoint, refusedCheckpoints);
+            requireSegments(found, checkpoint);
+            requireStartOrCheckpoint(found, checkpoint, invalidCheckpoints);
             long logId = logId(found, checkpoint, newLogId);
-            try (EntryScan scan = new EntryScan(logId, new UnreadPages(UnreadPages.COUNT_MAX))) {
-                if (checkpoint == null && (refusedCheckpoints > 0 || durable.isUnreadable())) {
-                    refuseWithoutEntries(found, scan);
+            try (EntryScan scan = new EntryScan(logId, new UnreadablePages(UnreadablePages.COUNT_MAX))) {
+                if (checkpoint == null && (invalidCheckpoints > 0 || durable.isUnreadable())) {
+                    requireEntries(found, scan);
                 }
-                return recover(found, scan, checkpoint, logId, refusedCheckpoints);
+                return recover(found, scan, checkpoint, logId, invalidCheckpoints);
             }
         } catch (IOException | RuntimeException e) {
             found.close();
@@ -78,15 +78,15 @@ final class Recovery {
     }
 
     private Outcome create(FoundSegments found, long newLogId) throws IOException {
-        if (durable.known() && durable.position() > 0) {
-            throw new LogRefusedException("log: no segment and no checkpoint (expected: a log of "
-                    + durable.position() + " bytes, according to the file " + DurableMark.NAME
+        if (durable.isKnown() && durable.position() > 0) {
+            throw new LogOpenException("log: no segment and no checkpoint (expected: a log of "
+                    + durable.position() + " bytes, according to the file " + FlushedPositionFile.NAME
                     + "); restore the files, or delete that file too to start with an empty log");
         }
-        durable.note(newLogId, 0);
-        durable.force();
+        durable.record(newLogId, 0);
+        durable.fsync();
         found.addEmpty(0);
-        found.forceNames();
+        found.fsyncDirectory();
         files.resume(found.all());
         indexes.createEmpty();
         indexes.recovered();
@@ -94,10 +94,10 @@ final class Recovery {
     }
 
     /** Checkpoints alone hold topics and committed offsets, but no messages. */
-    private static void refuseWithoutSegments(FoundSegments found, @Nullable CheckpointSummary checkpoint) {
+    private static void requireSegments(FoundSegments found, @Nullable CheckpointSummary checkpoint) {
         if (found.isEmpty()) {
             String expected = checkpoint == null ? "" : " of " + checkpoint.position() + " bytes";
-            throw new LogRefusedException("log: no file in the directory '" + CommitLog.SEGMENTS
+            throw new LogOpenException("log: no file in the directory '" + CommitLog.SEGMENTS
                     + "', though there are checkpoints (expected: a log" + expected
                     + "); restore that directory's files, or delete the files next to it too to start with an " + "empty log");
         }
@@ -106,18 +106,18 @@ final class Recovery {
     /**
      * An unreadable checkpoint or flushed-position file proves that a log existed, so the segments must hold entries.
      */
-    private static void refuseWithoutEntries(FoundSegments found, EntryScan scan) throws IOException {
+    private static void requireEntries(FoundSegments found, EntryScan scan) throws IOException {
         if (found.resync(scan, found.begin()) == EntryScan.NOT_FOUND) {
-            throw new LogRefusedException(
+            throw new LogOpenException(
                     "log: the segments contain no valid entry, and the files next to them are empty or " + "corrupt (expected: a log); restore the directory from a backup, or delete all its files " + "to start with an empty log");
         }
     }
 
-    private static void refuseWithoutBeginning(
-            FoundSegments found, @Nullable CheckpointSummary checkpoint, int refusedCheckpoints) {
+    private static void requireStartOrCheckpoint(
+            FoundSegments found, @Nullable CheckpointSummary checkpoint, int invalidCheckpoints) {
         if (checkpoint == null && found.begin() > 0) {
-            throw new LogRefusedException("log: it begins at " + found.begin() + " and has no valid checkpoint ("
-                    + refusedCheckpoints + " corrupt; expected: one valid checkpoint, or a log that begins at 0); restore the " + "checkpoint files of this directory");
+            throw new LogOpenException("log: it begins at " + found.begin() + " and has no valid checkpoint ("
+                    + invalidCheckpoints + " corrupt; expected: one valid checkpoint, or a log that begins at 0); restore the " + "checkpoint files of this directory");
         }
     }
 
@@ -125,7 +125,7 @@ final class Recovery {
         if (checkpoint != null) {
             return checkpoint.logId();
         }
-        return durable.known() ? durable.logId() : LogIdProbe.of(found, newLogId);
+        return durable.isKnown() ? durable.logId() : LogIdProbe.of(found, newLogId);
     }
 
     private Outcome recover(
@@ -133,10 +133,10 @@ final class Recovery {
             EntryScan scan,
             @Nullable CheckpointSummary checkpoint,
             long logId,
-            int refusedCheckpoints)
+            int invalidCheckpoints)
             throws IOException {
-        boolean markKnown = durable.known() && durable.logId() == logId;
-        long durablePosition = markKnown ? durable.position() : 0;
+        boolean positionKnown = durable.isKnown() && durable.logId() == logId;
+        long durablePosition = positionKnown ? durable.position() : 0;
         ChainLink from = ChainLink.FIRST;
         IndexReplay index = new IndexReplay(indexes, progress);
         boolean rebuilt = false;
@@ -151,19 +151,19 @@ final class Recovery {
             rebuilt = restore(found, scan, checkpoint, index);
         }
         Replay replay = new Replay(index, state);
-        ReplayScan replayScan = new ReplayScan(found, scan, replay, progress, damage, durablePosition, markKnown);
+        ReplayScan replayScan = new ReplayScan(found, scan, replay, progress, corruptionTracker, durablePosition, positionKnown);
         ChainLink next = replayScan.run(from);
-        List<UnreadPages.Part> unread = scan.unread().within(from.position(), next.position());
+        List<UnreadablePages.Range> unread = scan.unread().within(from.position(), next.position());
         if (index.mismatched()) {
             rebuilt = true;
             rebuild(found, scan, checkpoint, index, next.position());
         }
         indexes.recovered();
         long tornBytes = finish(found, scan, next.position(), replayScan.tailLost(), durablePosition);
-        durable.note(logId, next.position());
-        durable.force();
+        durable.record(logId, next.position());
+        durable.fsync();
         files.resume(found.all());
-        tellMissingFiles(found);
+        reportMissingFiles(found);
         return new Outcome(
                 logId,
                 next,
@@ -171,9 +171,9 @@ final class Recovery {
                         from.position(),
                         next.position() - from.position(),
                         tornBytes,
-                        replay.damagedRecordCount(),
-                        replay.damagedEntryCount(),
-                        refusedCheckpoints,
+                        replay.corruptRecordCount(),
+                        replay.corruptEntryCount(),
+                        invalidCheckpoints,
                         rebuilt,
                         beginsWithOlderEntries(found, scan),
                         replay.readOnlyReason()),
@@ -182,16 +182,16 @@ final class Recovery {
 
     private static boolean beginsWithOlderEntries(FoundSegments found, EntryScan scan) throws IOException {
         Segment first = found.all().get(0);
-        scan.in(first);
+        scan.select(first);
         return scan.read(first.begin()) && scan.entry().format() < EntryLayout.FORMAT_VALUE;
     }
 
     /** Reports missing or truncated files once here, instead of once per message on reads. */
-    private void tellMissingFiles(FoundSegments found) {
+    private void reportMissingFiles(FoundSegments found) {
         long position = bounds.startPosition();
         for (Segment segment : found.all()) {
             if (segment.begin() > position) {
-                damage.report(position, segment.begin() - position, FoundSegments.MISSING);
+                corruptionTracker.report(position, segment.begin() - position, FoundSegments.MISSING);
             }
             position = Math.max(position, segment.end());
         }
@@ -226,14 +226,14 @@ final class Recovery {
 
     private static long finish(FoundSegments found, EntryScan scan, long end, boolean tailLost, long durablePosition)
             throws IOException {
-        TailCut tail = new TailCut(found, scan);
+        TailTruncation tail = new TailTruncation(found, scan);
         long tornBytes = 0;
         if (tailLost) {
-            tail.continueBehindLoss(end);
+            tail.continueAfterLoss(end);
         } else {
-            tornBytes = tail.cut(end);
+            tornBytes = tail.truncate(end);
         }
-        tail.force(Math.min(durablePosition, end));
+        tail.fsync(Math.min(durablePosition, end));
         return tornBytes;
     }
 }

@@ -8,20 +8,20 @@ import org.jspecify.annotations.Nullable;
  * @param checkpointPosition where replay began; 0 without a checkpoint
  * @param replayedBytes number of bytes replayed from there
  * @param tornBytes bytes truncated after the known durable position
- * @param damagedRecords records that failed their checksum and became holes
- * @param damagedEntries ranges in which entries cannot be read
- * @param refusedCheckpoints checkpoints that failed verification
+ * @param corruptRecords records that failed their checksum and became holes
+ * @param corruptEntries ranges in which entries cannot be read
+ * @param invalidCheckpoints checkpoints that failed verification
  * @param indexRebuilt whether the index was rebuilt from the log
  * @param olderEntries whether the log begins with entries of an earlier format, whose messages cannot be found by key
- * @param readOnlyReason why the log is read-only until {@link CommitLog#acceptDamage()}, or null
+ * @param readOnlyReason why the log is read-only until {@link CommitLog#acceptCorruption()}, or null
  */
 public record RecoveryReport(
         long checkpointPosition,
         long replayedBytes,
         long tornBytes,
-        int damagedRecords,
-        int damagedEntries,
-        int refusedCheckpoints,
+        int corruptRecords,
+        int corruptEntries,
+        int invalidCheckpoints,
         boolean indexRebuilt,
         boolean olderEntries,
         @Nullable String readOnlyReason) {

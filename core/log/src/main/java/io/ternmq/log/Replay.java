@@ -6,8 +6,8 @@ import org.jspecify.annotations.Nullable;
 final class Replay {
     private final IndexReplay indexes;
     private final LogState state;
-    private int damagedRecordCount;
-    private int damagedEntryCount;
+    private int corruptRecordCount;
+    private int corruptEntryCount;
     private @Nullable String readOnlyReason;
 
     Replay(IndexReplay indexes, LogState state) {
@@ -15,12 +15,12 @@ final class Replay {
         this.state = state;
     }
 
-    int damagedRecordCount() {
-        return damagedRecordCount;
+    int corruptRecordCount() {
+        return corruptRecordCount;
     }
 
-    int damagedEntryCount() {
-        return damagedEntryCount;
+    int corruptEntryCount() {
+        return corruptEntryCount;
     }
 
     @Nullable
@@ -29,8 +29,8 @@ final class Replay {
     }
 
     /** Records an unreadable entry, whose content is unknown. */
-    void entryDamaged(long position, long end) {
-        damagedEntryCount++;
+    void onCorruptEntry(long position, long end) {
+        corruptEntryCount++;
         mayHideControlRecords(position, end);
     }
 
@@ -42,21 +42,21 @@ final class Replay {
     }
 
     /** Applies all records of the entry. A corrupt message leaves a hole. */
-    void entry(EntryScan scan, Damage damage) {
+    void entry(EntryScan scan, CorruptionTracker corruptionTracker) {
         EntryView entry = scan.entry();
         entry.beginRows();
         while (entry.nextRow()) {
-            boolean good = entry.recordIsGood();
-            if (!good) {
-                damagedRecordCount++;
-                damage.report(entry.recordPosition(), entry.recordBytes(), scan.recordProblem());
+            boolean valid = entry.isRecordValid();
+            if (!valid) {
+                corruptRecordCount++;
+                corruptionTracker.report(entry.recordPosition(), entry.recordBytes(), scan.recordProblem());
             }
             if (RecordKind.isMessage(entry.kind())) {
-                indexes.message(entry, good);
-                if (good) {
-                    EntryFollower.tell(entry, state);
+                indexes.message(entry, valid);
+                if (valid) {
+                    ReplicatedEntryApplier.notifyMessage(entry, state);
                 }
-            } else if (good) {
+            } else if (valid) {
                 control(entry);
             } else {
                 mayHideControlRecords(entry.recordPosition(), entry.recordPosition() + entry.recordBytes());
@@ -65,7 +65,7 @@ final class Replay {
     }
 
     private void control(EntryView entry) {
-        if (entry.kind() == RecordKind.DAMAGE_ACCEPTED) {
+        if (entry.kind() == RecordKind.CORRUPTION_ACCEPTED) {
             readOnlyReason = null;
         } else if (entry.kind() > RecordKind.OWNER_MAX) {
             throw new UnknownRecordKindException(entry.kind());

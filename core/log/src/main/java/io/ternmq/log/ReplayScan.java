@@ -11,8 +11,8 @@ final class ReplayScan {
     private final FoundSegments segments;
     private final EntryScan scan;
     private final Replay replay;
-    private final OpeningProgress progress;
-    private final Damage damage;
+    private final RecoveryProgress progress;
+    private final CorruptionTracker corruptionTracker;
     /** Data at or after this position may be torn. */
     private final long durablePosition;
     /**
@@ -27,15 +27,15 @@ final class ReplayScan {
             FoundSegments segments,
             EntryScan scan,
             Replay replay,
-            OpeningProgress progress,
-            Damage damage,
+            RecoveryProgress progress,
+            CorruptionTracker corruptionTracker,
             long durablePosition,
             boolean durableKnown) {
         this.segments = segments;
         this.scan = scan;
         this.replay = replay;
         this.progress = progress;
-        this.damage = damage;
+        this.corruptionTracker = corruptionTracker;
         this.durablePosition = durableKnown ? durablePosition : Long.MAX_VALUE;
         this.durableKnown = durableKnown;
     }
@@ -64,48 +64,48 @@ final class ReplayScan {
         boolean durable = position < durablePosition;
         Segment segment = segments.at(position);
         boolean readable = segment != null && readAt(segment, position);
-        if (readable && scan.entry().continues(expected) && (durable || recordsAreGood())) {
-            take();
+        if (readable && scan.entry().continues(expected) && (durable || areRecordsValid())) {
+            applyEntry();
             return true;
         }
         if (!durable) {
-            tellUnread(position);
+            reportUnreadable(position);
         }
-        return durable && stepOverDamage(position, readable);
+        return durable && skipCorruption(position, readable);
     }
 
     /** A torn tail is normal, but an I/O error while reading it is reported. */
-    private void tellUnread(long position) {
-        UnreadPages unread = scan.unread();
-        if (unread.hits(position, Long.MAX_VALUE)) {
+    private void reportUnreadable(long position) {
+        UnreadablePages unread = scan.unread();
+        if (unread.overlaps(position, Long.MAX_VALUE)) {
             long end = unread.end();
-            damage.report(position, end - position, unread.reason(position, end, "") + "; treated as a torn tail");
+            corruptionTracker.report(position, end - position, unread.reason(position, end, "") + "; treated as a torn tail");
         }
     }
 
     private boolean readAt(Segment segment, long position) throws IOException {
-        scan.in(segment);
+        scan.select(segment);
         return scan.read(position);
     }
 
-    private boolean recordsAreGood() {
+    private boolean areRecordsValid() {
         EntryView entry = scan.entry();
         entry.beginRows();
         while (entry.nextRow()) {
-            if (!entry.recordIsGood()) {
+            if (!entry.isRecordValid()) {
                 return false;
             }
         }
         return true;
     }
 
-    private void take() {
-        replay.entry(scan, damage);
+    private void applyEntry() {
+        replay.entry(scan, corruptionTracker);
         expected = scan.entry().next();
     }
 
     /** Continues with the next valid entry; returns false if there is none. */
-    private boolean stepOverDamage(long position, boolean readable) throws IOException {
+    private boolean skipCorruption(long position, boolean readable) throws IOException {
         String reason = readable ? "the entry does not continue the one before it" : scan.problem();
         long next = segments.resync(scan, position);
         while (next != EntryScan.NOT_FOUND && scan.entry().entryIndex() < expected.entryIndex()) {
@@ -114,13 +114,13 @@ final class ReplayScan {
         if (next == EntryScan.NOT_FOUND) {
             return loseTail(position);
         }
-        damage.report(position, next - position, reason);
-        replay.entryDamaged(position, next);
-        if (next >= durablePosition && !recordsAreGood()) {
+        corruptionTracker.report(position, next - position, reason);
+        replay.onCorruptEntry(position, next);
+        if (next >= durablePosition && !areRecordsValid()) {
             expected = new ChainLink(next, expected.entryIndex(), expected.previousChecksum(), expected.timeMs());
             return false;
         }
-        take();
+        applyEntry();
         return true;
     }
 
@@ -128,9 +128,9 @@ final class ReplayScan {
         if (durableKnown) {
             tailLost = true;
             String reason = "the log ends before its durable position";
-            damage.report(
+            corruptionTracker.report(
                     position, durablePosition - position, scan.unread().reason(position, durablePosition, reason));
-            replay.entryDamaged(position, durablePosition);
+            replay.onCorruptEntry(position, durablePosition);
             expected = new ChainLink(
                     durablePosition, expected.entryIndex(), expected.previousChecksum(), expected.timeMs());
         }

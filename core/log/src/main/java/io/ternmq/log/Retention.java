@@ -13,15 +13,15 @@ final class Retention {
 
     private final SegmentFiles files;
     private final Checkpoints checkpoints;
-    private final LogSettings.Retain retain;
-    private final EntryAround entryAround;
+    private final LogSettings.RetentionPolicy retentionPolicy;
+    private final EntryLocator entryLocator;
     private final ReadScratch scratch = new ReadScratch();
 
-    Retention(SegmentFiles files, Checkpoints checkpoints, LogSettings.Retain retain, EntryAround entryAround) {
+    Retention(SegmentFiles files, Checkpoints checkpoints, LogSettings.RetentionPolicy retentionPolicy, EntryLocator entryLocator) {
         this.files = files;
         this.checkpoints = checkpoints;
-        this.retain = retain;
-        this.entryAround = entryAround;
+        this.retentionPolicy = retentionPolicy;
+        this.entryLocator = entryLocator;
     }
 
     /**
@@ -34,12 +34,12 @@ final class Retention {
         long limit = Math.min(needed, replayablePosition());
         long end = files.writtenPosition();
         for (int i = 1; i < segments.length && segments[i].begin() <= limit; i++) {
-            boolean tooLarge = end - begin > retain.bytesMax();
+            boolean tooLarge = end - begin > retentionPolicy.bytesMax();
             long firstMs = firstTimeMs(segments[i]);
             if (!tooLarge && firstMs == UNREADABLE) {
                 continue; // decide by the next segment's timestamp
             }
-            if (!tooLarge && ageMs.applyAsLong(firstMs) <= retain.ageMs()) {
+            if (!tooLarge && ageMs.applyAsLong(firstMs) <= retentionPolicy.ageMs()) {
                 break;
             }
             begin = segments[i].begin();
@@ -52,8 +52,8 @@ final class Retention {
      * two checkpoints.
      */
     long replayablePosition() {
-        List<CheckpointSummary> kept = checkpoints.kept();
-        return kept.size() < Checkpoints.KEPT
+        List<CheckpointSummary> kept = checkpoints.retained();
+        return kept.size() < Checkpoints.RETAINED_COUNT
                 ? 0
                 : Math.min(kept.get(0).replay().position(), kept.get(1).replay().position());
     }
@@ -63,11 +63,11 @@ final class Retention {
      * verified first, since a corrupt timestamp could be anything.
      */
     private long firstTimeMs(Segment segment) {
-        if (segment.firstTimeMs() != UNREADABLE || !segment.hold()) {
+        if (segment.firstTimeMs() != UNREADABLE || !segment.acquire()) {
             return segment.firstTimeMs();
         }
         try {
-            if (entryAround.load(segment, segment.begin(), segment.end(), scratch)) {
+            if (entryLocator.load(segment, segment.begin(), segment.end(), scratch)) {
                 segment.firstTimeMs(scratch.entry().timeMs());
             }
             return segment.firstTimeMs();

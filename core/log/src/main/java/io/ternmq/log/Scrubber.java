@@ -19,23 +19,23 @@ final class Scrubber implements Maintenance.Task, AutoCloseable {
     private static final long UNREAD_PAUSE_MS = 10_000;
 
     private final SegmentFiles files;
-    private final LogForce force;
-    private final Damage damage;
+    private final LogFlusher flusher;
+    private final CorruptionTracker corruptionTracker;
     private final long bytesPerSecond;
-    private final UnreadPages unread = new UnreadPages(UNREAD_PAGES_MAX);
+    private final UnreadablePages unread = new UnreadablePages(UNREAD_PAGES_MAX);
     private @Nullable EntryScan scan;
     /** Set when read errors prevented finding the next entry, so the position is not an entry boundary. */
-    private boolean lost;
+    private boolean needsResync;
 
     private long logId;
     private long position;
     private long lastMs;
     private long pausedUntilMs;
 
-    Scrubber(SegmentFiles files, LogForce force, Damage damage, long bytesPerSecond) {
+    Scrubber(SegmentFiles files, LogFlusher flusher, CorruptionTracker corruptionTracker, long bytesPerSecond) {
         this.files = files;
-        this.force = force;
-        this.damage = damage;
+        this.flusher = flusher;
+        this.corruptionTracker = corruptionTracker;
         this.bytesPerSecond = bytesPerSecond;
     }
 
@@ -59,11 +59,11 @@ final class Scrubber implements Maintenance.Task, AutoCloseable {
             return false;
         }
         lastMs = nowMs;
-        long end = force.forcedPosition();
+        long end = flusher.flushedPosition();
         position = Math.max(position, files.startPosition());
         if (position >= end) {
             position = 0;
-            lost = false;
+            needsResync = false;
             pausedUntilMs = nowMs + PASS_PAUSE_MS;
             return false;
         }
@@ -80,7 +80,7 @@ final class Scrubber implements Maintenance.Task, AutoCloseable {
         scan = reader;
         boolean more = true;
         while (more && position < until) {
-            Segment segment = files.hold(position);
+            Segment segment = files.acquire(position);
             if (segment == null) {
                 position = files.nextBegin(position);
                 return;
@@ -95,12 +95,12 @@ final class Scrubber implements Maintenance.Task, AutoCloseable {
 
     /** Returns false if read errors end this round. */
     private boolean scrub(EntryScan reader, Segment segment, long until, long end) {
-        reader.in(segment);
+        reader.select(segment);
         while (position < Math.min(until, end)) {
             try {
                 step(reader, segment);
             } catch (IOException e) {
-                giveUp(segment, e);
+                skipUnreadable(segment, e);
                 return false;
             }
         }
@@ -108,37 +108,37 @@ final class Scrubber implements Maintenance.Task, AutoCloseable {
     }
 
     private void step(EntryScan reader, Segment segment) throws IOException {
-        if (!lost && reader.read(position)) {
+        if (!needsResync && reader.read(position)) {
             checkRecords(reader);
             position = reader.entry().next().position();
             return;
         }
         String reason = reader.problem();
         long next = reader.resync(position);
-        long goodAt = next == EntryScan.NOT_FOUND ? segment.end() : next;
-        if (!lost) {
-            damage.report(position, goodAt - position, reason);
+        long validAt = next == EntryScan.NOT_FOUND ? segment.end() : next;
+        if (!needsResync) {
+            corruptionTracker.report(position, validAt - position, reason);
         }
-        lost = false;
-        position = goodAt;
+        needsResync = false;
+        position = validAt;
     }
 
     /** Skips the attempted range; the next round continues after it. */
-    private void giveUp(Segment segment, IOException cause) {
+    private void skipUnreadable(Segment segment, IOException cause) {
         long triedEnd = Math.min(segment.end(), Math.max(position + 1, unread.end()));
-        if (!lost) {
-            damage.report(position, triedEnd - position, "cannot be read: " + cause.getMessage());
+        if (!needsResync) {
+            corruptionTracker.report(position, triedEnd - position, "cannot be read: " + cause.getMessage());
         }
         position = triedEnd;
-        lost = triedEnd < segment.end();
+        needsResync = triedEnd < segment.end();
     }
 
     private void checkRecords(EntryScan reader) {
         EntryView entry = reader.entry();
         entry.beginRows();
         while (entry.nextRow()) {
-            if (!entry.recordIsGood()) {
-                damage.report(entry.recordPosition(), entry.recordBytes(), reader.recordProblem());
+            if (!entry.isRecordValid()) {
+                corruptionTracker.report(entry.recordPosition(), entry.recordBytes(), reader.recordProblem());
             }
         }
     }

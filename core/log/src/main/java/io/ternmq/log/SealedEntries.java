@@ -8,15 +8,15 @@ final class SealedEntries {
     /** Entries before this position are committed, though not necessarily written. */
     private long committedPosition;
 
-    void by(EntryCommitter newCommitter, long position) {
+    void setCommitter(EntryCommitter newCommitter, long position) {
         committer = newCommitter;
         committedPosition = position;
     }
 
     /** Blocks until leadership is confirmed. */
-    void confirm() {
+    void confirmLeadership() {
         if (committer != null) {
-            committer.confirm();
+            committer.confirmLeadership();
         }
     }
 

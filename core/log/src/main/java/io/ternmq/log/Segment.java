@@ -18,7 +18,7 @@ final class Segment {
     static final long TIME_UNKNOWN = -1;
 
     /** The number of readers, plus one while the segment is part of the log. */
-    private final AtomicInteger holders = new AtomicInteger(1);
+    private final AtomicInteger refCount = new AtomicInteger(1);
 
     private final long begin;
     private final StorageFile file;
@@ -104,12 +104,12 @@ final class Segment {
      *
      * @return the position reached
      */
-    long bury(long from, long to) throws IOException {
+    long overwrite(long from, long to) throws IOException {
         long until = Math.min(to, end);
         byte[] filler = new byte[(int) (until - from)];
-        Arrays.fill(filler, UnreadPages.FILLER);
+        Arrays.fill(filler, UnreadablePages.FILLER);
         file.write(ByteBuffer.wrap(filler), from - begin);
-        file.force();
+        file.fsync();
         return until;
     }
 
@@ -133,7 +133,7 @@ final class Segment {
     }
 
     /** Truncates the preallocated space after the last entry. Maintenance thread only. */
-    synchronized void cutFill() throws IOException {
+    synchronized void truncatePreallocated() throws IOException {
         if (sealed && filledEnd > end) {
             file.truncate(end - begin);
             filledEnd = end;
@@ -144,24 +144,24 @@ final class Segment {
      * Acquires a reference, which {@link #release} must release. Returns false if the segment is already retired and
      * unreferenced.
      */
-    boolean hold() {
-        int count = holders.get();
+    boolean acquire() {
+        int count = refCount.get();
         while (count > 0) {
-            if (holders.compareAndSet(count, count + 1)) {
+            if (refCount.compareAndSet(count, count + 1)) {
                 return true;
             }
-            count = holders.get();
+            count = refCount.get();
         }
         return false;
     }
 
     void release() {
-        holders.decrementAndGet();
+        refCount.decrementAndGet();
     }
 
     /** Returns whether the segment is retired and has no readers. */
-    boolean free() {
-        return holders.get() == 0;
+    boolean isUnreferenced() {
+        return refCount.get() == 0;
     }
 
     void close() throws IOException {

@@ -12,9 +12,9 @@ final class SegmentDeletion implements Maintenance.Task {
 
     private final SegmentFiles files;
     private final LogListener listener;
-    private long cutEnd;
+    private long truncatedEnd;
     private long retryMs = Long.MIN_VALUE;
-    private @Nullable Segment told;
+    private @Nullable Segment lastReported;
 
     SegmentDeletion(SegmentFiles files, LogListener listener) {
         this.files = files;
@@ -28,21 +28,21 @@ final class SegmentDeletion implements Maintenance.Task {
         }
         boolean worked = false;
         for (Segment segment : files.all()) {
-            if (segment.sealed() && segment.begin() >= cutEnd) {
-                worked |= cut(segment, nowMs);
+            if (segment.sealed() && segment.begin() >= truncatedEnd) {
+                worked |= truncate(segment, nowMs);
             }
         }
         Segment retired = files.firstRetired();
         return retired == null ? worked : delete(retired, nowMs);
     }
 
-    private boolean cut(Segment segment, long nowMs) {
+    private boolean truncate(Segment segment, long nowMs) {
         try {
-            segment.cutFill();
+            segment.truncatePreallocated();
         } catch (IOException e) {
             return failed(segment, e, nowMs);
         }
-        cutEnd = segment.end();
+        truncatedEnd = segment.end();
         return true;
     }
 
@@ -55,16 +55,16 @@ final class SegmentDeletion implements Maintenance.Task {
             return failed(retired, e, nowMs);
         }
         files.deleted(retired);
-        listener.segmentDeleted(name);
+        listener.onSegmentDeleted(name);
         return true;
     }
 
     @SuppressWarnings("ReferenceEquality") // compares identity
     private boolean failed(Segment segment, IOException cause, long nowMs) {
         retryMs = nowMs + RETRY_MS;
-        if (told != segment) {
-            told = segment;
-            listener.segmentNotDeleted(Segment.name(segment.begin()), cause);
+        if (lastReported != segment) {
+            lastReported = segment;
+            listener.onSegmentDeletionFailed(Segment.name(segment.begin()), cause);
         }
         return false;
     }

@@ -24,7 +24,7 @@ final class SegmentFiles implements AutoCloseable {
     /** End of the written data, whether or not it is fsynced. */
     private volatile long writtenPosition;
 
-    private volatile boolean namesChanged;
+    private volatile boolean directoryChanged;
 
     SegmentFiles(LogDirectory directory, int segmentBytes) {
         this.directory = directory;
@@ -104,11 +104,11 @@ final class SegmentFiles implements AutoCloseable {
         Segment full = active();
         full.seal();
         long begin = full.end();
-        long filledBytes = spare.takeAs(Segment.name(begin));
+        long filledBytes = spare.renameTo(Segment.name(begin));
         StorageFile file = directory.open(Segment.name(begin), filledBytes > 0 ? OpenMode.WRITE : OpenMode.CREATE);
         Segment[] grown = Arrays.copyOf(segments, segments.length + 1);
         grown[segments.length] = new Segment(begin, file, begin, begin + filledBytes);
-        namesChanged = true;
+        directoryChanged = true;
         segments = grown;
     }
 
@@ -116,23 +116,23 @@ final class SegmentFiles implements AutoCloseable {
      * Fsyncs the directory if it changed, then every file with data after {@code flushedPosition}. Callers must
      * serialise calls.
      */
-    void force(long forcedPosition) throws IOException {
-        if (namesChanged) {
-            namesChanged = false;
-            directory.force();
+    void fsync(long flushedPosition) throws IOException {
+        if (directoryChanged) {
+            directoryChanged = false;
+            directory.fsync();
         }
         for (Segment segment : segments) {
-            if (segment.end() > forcedPosition) {
-                segment.file().force();
+            if (segment.end() > flushedPosition) {
+                segment.file().fsync();
             }
         }
     }
 
     /** Acquires and returns the segment that contains the position, or returns null if it is outside the log. */
     @Nullable
-    Segment hold(long position) {
+    Segment acquire(long position) {
         Segment segment = find(position);
-        return segment != null && segment.hold() ? segment : null;
+        return segment != null && segment.acquire() ? segment : null;
     }
 
     /** Returns the start of the first segment after the position, or the position itself if there is none. */
@@ -164,15 +164,15 @@ final class SegmentFiles implements AutoCloseable {
      * Overwrites the ranges that were unreadable during recovery and fsyncs them, so that their data cannot reappear
      * later. Writer thread only.
      */
-    void bury(List<UnreadPages.Part> unread) throws IOException {
-        for (UnreadPages.Part part : unread) {
-            long at = part.begin();
-            while (at < part.end()) {
+    void overwrite(List<UnreadablePages.Range> unread) throws IOException {
+        for (UnreadablePages.Range range : unread) {
+            long at = range.begin();
+            while (at < range.end()) {
                 Segment segment = find(at);
                 if (segment == null) {
                     throw new IOException("no segment has position " + at + " (expected: what was replayed)");
                 }
-                at = segment.bury(at, part.end());
+                at = segment.overwrite(at, range.end());
             }
         }
     }
@@ -200,7 +200,7 @@ final class SegmentFiles implements AutoCloseable {
     @Nullable
     Segment firstRetired() {
         synchronized (retired) {
-            boolean free = !retired.isEmpty() && retired.get(0).free();
+            boolean free = !retired.isEmpty() && retired.get(0).isUnreferenced();
             return free ? retired.get(0) : null;
         }
     }

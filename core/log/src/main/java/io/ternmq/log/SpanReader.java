@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /** Reads a contiguous span of a segment into the scratch buffer and verifies its records. Not thread-safe. */
 final class SpanReader {
     /** The record failed verification; already reported. */
-    static final int DAMAGED = -1;
+    static final int CORRUPT = -1;
     /** The record was deleted by retention. */
     static final int GONE = -2;
     /** Reading the record failed with an I/O error; not yet reported. */
@@ -18,9 +18,9 @@ final class SpanReader {
 
     private final SegmentFiles files;
     private final PublishedBounds bounds;
-    private final Damage damage;
+    private final CorruptionTracker corruptionTracker;
     private final ReadScratch scratch;
-    private @Nullable Segment held;
+    private @Nullable Segment acquired;
     private long spanBegin;
     private int spanBytes;
     /** Set when no file contains the span; recovery has already reported that. */
@@ -28,10 +28,10 @@ final class SpanReader {
 
     private @Nullable IOException problem;
 
-    SpanReader(SegmentFiles files, PublishedBounds bounds, Damage damage, ReadScratch scratch) {
+    SpanReader(SegmentFiles files, PublishedBounds bounds, CorruptionTracker corruptionTracker, ReadScratch scratch) {
         this.files = files;
         this.bounds = bounds;
-        this.damage = damage;
+        this.corruptionTracker = corruptionTracker;
         this.scratch = scratch;
     }
 
@@ -40,9 +40,9 @@ final class SpanReader {
      *
      * @return the segment's end, or 0 if there is no such segment
      */
-    long hold(long position) {
-        Segment segment = files.hold(position);
-        held = segment;
+    long acquire(long position) {
+        Segment segment = files.acquire(position);
+        acquired = segment;
         return segment == null ? 0 : segment.end();
     }
 
@@ -54,8 +54,8 @@ final class SpanReader {
     boolean read(long begin, int bytes) {
         spanBegin = begin;
         spanBytes = 0;
-        Segment segment = held;
-        held = null;
+        Segment segment = acquired;
+        acquired = null;
         missing = segment == null;
         if (segment == null) {
             return true;
@@ -81,31 +81,31 @@ final class SpanReader {
     }
 
     void reportUnreadable(long position, int size) {
-        damage.report(position, size, "cannot be read: " + (problem == null ? "" : problem.getMessage()));
+        corruptionTracker.report(position, size, "cannot be read: " + (problem == null ? "" : problem.getMessage()));
     }
 
     DirectBuffer view() {
         return scratch.view();
     }
 
-    /** Verifies the record and returns its index in {@link #view}, or {@link #DAMAGED} or {@link #GONE}. */
+    /** Verifies the record and returns its index in {@link #view}, or {@link #CORRUPT} or {@link #GONE}. */
     int indexOf(long position, int size, int crc) {
         int index = (int) (position - spanBegin);
-        boolean good = index + size <= spanBytes
+        boolean valid = index + size <= spanBytes
                 && size >= MessageRecordLayout.RECORD_BYTES_MIN
                 && scratch.checksumOf(index, size) == crc
                 && view().getInt(index + MessageRecordLayout.TOTAL_SIZE, BIG_ENDIAN) == size
                 && view().getLong(index + MessageRecordLayout.PHYSICAL_OFFSET, BIG_ENDIAN) == position;
-        if (good) {
+        if (valid) {
             return index;
         }
         if (position < bounds.startPosition()) {
             return GONE;
         }
         if (missing) {
-            return DAMAGED;
+            return CORRUPT;
         }
-        damage.report(position, size, "the record does not match its checksum, size or position");
-        return DAMAGED;
+        corruptionTracker.report(position, size, "the record does not match its checksum, size or position");
+        return CORRUPT;
     }
 }

@@ -40,13 +40,13 @@ final class SpareSegment {
                 file.write(step, bytes);
                 bytes += step.position();
             }
-            file.force();
+            file.fsync();
         }
         filledBytes = bytes;
     }
 
     /** Renames the file and returns its size, or returns 0 if it was not ready. */
-    long takeAs(String name) throws IOException {
+    long renameTo(String name) throws IOException {
         long taken = filledBytes;
         if (taken > 0) {
             directory.rename(NAME, name);

@@ -29,7 +29,7 @@ class CommitLogTest {
         fixture.log.endCommand();
         long end = fixture.log.write();
         assertThat(fixture.messages(0)).isEmpty();
-        fixture.log.force();
+        fixture.log.fsync();
         fixture.log.publish(end);
         assertThat(fixture.messages(0)).containsExactly(1L);
     }
@@ -40,7 +40,7 @@ class CommitLogTest {
         CommitLog log = fixture.log;
         var closing = new Thread(fixture::close);
         List<Long> seen = new ArrayList<>();
-        boolean isOpen = log.visit(visited -> {
+        boolean isOpen = log.readIfOpen(visited -> {
             closing.start();
             while (closing.getState() != Thread.State.WAITING) {
                 Thread.onSpinWait();
@@ -50,7 +50,7 @@ class CommitLogTest {
         closing.join();
         assertThat(isOpen).isTrue();
         assertThat(seen).containsExactly(1L);
-        assertThat(log.visit(visited -> seen.clear())).isFalse();
+        assertThat(log.readIfOpen(visited -> seen.clear())).isFalse();
         assertThat(seen).isNotEmpty();
     }
 
@@ -150,13 +150,13 @@ class CommitLogTest {
     @Test
     void refusesWhatDoesNotFitOnTheDiskAndTakesItWhenThereIsRoom() {
         fixture.close();
-        fixture.settings = fixture.settings.withSpace(new LogSettings.Retain(60_000, Long.MAX_VALUE), 32L << 20);
+        fixture.settings = fixture.settings.withSpace(new LogSettings.RetentionPolicy(60_000, Long.MAX_VALUE), 32L << 20);
         fixture.open();
         fixture.send(0, 0, 1000);
         fixture.maintain();
         fixture.disk.capacity(fixture.disk.usedBytes() + (32L << 20) + 100 * 1024);
         int sent = 1;
-        while (sent < 1000 && fixture.log.hasRoom(1200, false)) {
+        while (sent < 1000 && fixture.log.hasSpace(1200, false)) {
             fixture.send(0, sent, 1000);
             fixture.maintain();
             fixture.clock.advance(1000);
@@ -164,12 +164,12 @@ class CommitLogTest {
         }
         assertThat(sent).isBetween(5, 200);
         assertThat(fixture.reports).contains("full true");
-        assertThat(fixture.log.hasRoom(1200, true)).isTrue();
+        assertThat(fixture.log.hasSpace(1200, true)).isTrue();
         assertThat(fixture.messages(0)).isEqualTo(numbers(sent));
         fixture.disk.capacity(Long.MAX_VALUE / 2);
         fixture.clock.advance(1000);
         fixture.maintain();
-        assertThat(fixture.log.hasRoom(1200, false)).isTrue();
+        assertThat(fixture.log.hasSpace(1200, false)).isTrue();
         assertThat(fixture.reports).contains("full false");
     }
 
@@ -186,7 +186,7 @@ class CommitLogTest {
     @Test
     void namesTheLock() {
         assertThatThrownBy(() -> CommitLog.open(
-                        fixture.disk.root(), fixture.settings, new TestState(), fixture.clock, LogListener.SILENT))
+                        fixture.disk.root(), fixture.settings, new TestState(), fixture.clock, LogListener.NO_OP))
                 .isInstanceOf(DirectoryLockedException.class);
     }
 

@@ -22,14 +22,14 @@ class DiskLogTest {
     private final TestRecords records = new TestRecords();
     private final LogSettings settings = LogSettings.defaults()
             .withSizes(1024 * 1024, 256 * 1024, 16 * 1024)
-            .withCheckpoint(new LogSettings.CheckpointEvery(512 * 1024, 60_000))
-            .withSpace(new LogSettings.Retain(60_000, Long.MAX_VALUE), 0);
+            .withCheckpoint(new LogSettings.CheckpointInterval(512 * 1024, 60_000))
+            .withSpace(new LogSettings.RetentionPolicy(60_000, Long.MAX_VALUE), 0);
 
     @TempDir
     Path folder;
 
     private CommitLog open() throws IOException {
-        return open(LogListener.SILENT);
+        return open(LogListener.NO_OP);
     }
 
     private CommitLog open(LogListener listener) throws IOException {
@@ -78,7 +78,7 @@ class DiskLogTest {
     void keepsEverythingOverCleanStopsWhileTheThreadFillsForcesAndWritesCheckpoints() throws IOException {
         try (CommitLog log = open()) {
             write(log, 0, COUNT / 2);
-            log.forceInBackground();
+            log.fsyncInBackground();
             long end = log.endPosition();
             await().until(() -> log.durablePosition() >= end);
         }
@@ -86,13 +86,13 @@ class DiskLogTest {
             assertThat(count(log)).isEqualTo(COUNT / 2);
             assertThat(log.recoveryReport().checkpointPosition()).isPositive();
             write(log, COUNT / 2, COUNT);
-            log.force();
+            log.fsync();
             assertThat(log.checkpointNow(SystemEpochClock.INSTANCE.time())).isTrue();
         }
         try (CommitLog log = open()) {
             assertThat(log.recoveryReport().replayedBytes()).isZero();
             assertThat(count(log)).isEqualTo(COUNT);
-            assertThat(log.damageCount()).isZero();
+            assertThat(log.corruptionCount()).isZero();
         }
     }
 
@@ -111,7 +111,7 @@ class DiskLogTest {
         AtomicReference<Throwable> told = new AtomicReference<>();
         LogListener listener = new LogListener() {
             @Override
-            public void failed(Throwable cause) {
+            public void onFailure(Throwable cause) {
                 told.set(cause);
             }
         };

@@ -43,7 +43,7 @@ final class FaultyLife {
         long ageMs = 10_000L + random.nextInt(200_000);
         long bytesMax = random.nextBoolean() ? Long.MAX_VALUE : 4096L << random.nextInt(6);
         fixture.settings = fixture.settings
-                .withSpace(new LogSettings.Retain(ageMs, bytesMax), RESERVE_BYTES)
+                .withSpace(new LogSettings.RetentionPolicy(ageMs, bytesMax), RESERVE_BYTES)
                 .withScrub(random.nextBoolean() ? 0 : 1 << 20);
         damage = new LifeDamage(random, fixture);
         retention = new LifeRetention(fixture);
@@ -120,7 +120,7 @@ final class FaultyLife {
 
     /** What is gone now stays so. */
     private void accept() {
-        fixture.log.acceptDamage();
+        fixture.log.acceptCorruption();
         Set<Long> state = Set.copyOf(fixture.state.values());
         int[] left = new int[QUEUES];
         for (int queueNo = 0; queueNo < QUEUES; queueNo++) {
@@ -165,7 +165,7 @@ final class FaultyLife {
         }
         assertThat(fixture.failed && failingStep < 0).as("the log failed").isFalse();
         if (atRisk.isEmpty()) {
-            assertThat(fixture.log.damageCount()).isZero();
+            assertThat(fixture.log.corruptionCount()).isZero();
         }
     }
 
@@ -227,7 +227,7 @@ final class FaultyLife {
     }
 
     private void batch() {
-        if (!fixture.log.hasRoom(BATCH_BYTES_MAX, false)) {
+        if (!fixture.log.hasSpace(BATCH_BYTES_MAX, false)) {
             return;
         }
         fixture.log.beginBatch(fixture.clock.time());
@@ -239,7 +239,7 @@ final class FaultyLife {
         if (random.nextInt(8) == 0) {
             return; // appended, not forced
         }
-        fixture.log.force();
+        fixture.log.fsync();
         fixture.log.publish(end);
         publishedCount = model.size();
     }
@@ -303,7 +303,7 @@ final class FaultyLife {
             assertThat(found).isEqualTo(there);
         }
         if (atRisk.isEmpty()) {
-            assertThat(fixture.log.damageCount()).isZero();
+            assertThat(fixture.log.corruptionCount()).isZero();
         }
     }
 

@@ -97,7 +97,7 @@ class FilesFuzzTest {
         }
 
         @Override
-        public boolean damaged(long position, long bytes, String reason) {
+        public boolean corrupt(long position, long bytes, String reason) {
             assertThat(bytes).isPositive();
             return true;
         }

@@ -108,7 +108,7 @@ final class LifeDamage {
 
         @Override
         public boolean message(LogDump.Row row, DirectBuffer buffer, int index, int length) {
-            return add(row.good() ? TestRecords.number(buffer, index, length) : -1);
+            return add(row.valid() ? TestRecords.number(buffer, index, length) : -1);
         }
 
         @Override
@@ -121,7 +121,7 @@ final class LifeDamage {
         }
 
         @Override
-        public boolean damaged(long position, long bytes, String reason) {
+        public boolean corrupt(long position, long bytes, String reason) {
             return true; // since an earlier life
         }
     }

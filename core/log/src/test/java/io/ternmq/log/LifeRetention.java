@@ -27,13 +27,13 @@ final class LifeRetention {
 
     /** Checks where retention wants the log to begin. */
     void checkCut(long cut, long nowMs) {
-        LogSettings.Retain retain = fixture.settings.retention();
+        LogSettings.RetentionPolicy retentionPolicy = fixture.settings.retention();
         Long segment = segments().floor(cut);
         assertThat(segment).as("a segment begins at the cut").isEqualTo(cut);
         Map.Entry<Long, Long> lastCut = times.lowerEntry(cut);
         long lastCutSegment = segments().lower(cut);
-        boolean isBeyond = fixture.log.endPosition() - lastCutSegment > retain.bytesMax();
-        boolean isOld = lastCut != null && lastCut.getValue() < nowMs - retain.ageMs();
+        boolean isBeyond = fixture.log.endPosition() - lastCutSegment > retentionPolicy.bytesMax();
+        boolean isOld = lastCut != null && lastCut.getValue() < nowMs - retentionPolicy.ageMs();
         assertThat(isBeyond || isOld)
                 .as("what goes before %d is too much (%s) or too old (%s)", cut, isBeyond, isOld)
                 .isTrue();
@@ -41,17 +41,17 @@ final class LifeRetention {
 
     /** @param limit two checkpoints know everything before it */
     void checkRest(long begin, long limit, long nowMs) {
-        LogSettings.Retain retain = fixture.settings.retention();
+        LogSettings.RetentionPolicy retentionPolicy = fixture.settings.retention();
         Long second = segments().higher(begin);
         if (second == null || second > limit) {
             return;
         }
-        assertThat(fixture.log.endPosition() - begin).as("bytes that stay").isLessThanOrEqualTo(retain.bytesMax());
+        assertThat(fixture.log.endPosition() - begin).as("bytes that stay").isLessThanOrEqualTo(retentionPolicy.bytesMax());
         Map.Entry<Long, Long> firstOfSecond = times.ceilingEntry(second);
         if (firstOfSecond != null) {
             assertThat(firstOfSecond.getValue())
                     .as("time of the second segment that stays")
-                    .isGreaterThanOrEqualTo(nowMs - retain.ageMs());
+                    .isGreaterThanOrEqualTo(nowMs - retentionPolicy.ageMs());
         }
     }
 

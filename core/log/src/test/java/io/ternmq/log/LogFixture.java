@@ -23,39 +23,39 @@ final class LogFixture {
     private final ReadScratch scratch = new ReadScratch();
     private final LogListener listener = new LogListener() {
         @Override
-        public void damaged(long position, long bytes, String reason) {
+        public void onCorruption(long position, long bytes, String reason) {
             reports.add("damaged " + position + "+" + bytes + ": " + reason);
         }
 
         @Override
-        public void segmentDeleted(String name) {
+        public void onSegmentDeleted(String name) {
             reports.add("deleted " + name);
         }
 
         @Override
-        public void segmentNotDeleted(String name, Throwable cause) {
+        public void onSegmentDeletionFailed(String name, Throwable cause) {
             reports.add("not deleted " + name);
         }
 
         @Override
-        public void checkpointFailed(Throwable cause) {
+        public void onCheckpointFailed(Throwable cause) {
             reports.add("checkpoint failed: " + cause);
         }
 
         @Override
-        public void failed(Throwable cause) {
+        public void onFailure(Throwable cause) {
             failed = true;
         }
 
         @Override
-        public void diskFull(boolean full) {
+        public void onDiskFull(boolean full) {
             reports.add("full " + full);
         }
     };
     LogSettings settings = LogSettings.defaults()
             .withoutBackgroundThread(LOG_ID)
             .withSizes(16 * 1024, 8 * 1024, 2 * 1024)
-            .withSpace(new LogSettings.Retain(60_000, Long.MAX_VALUE), 0)
+            .withSpace(new LogSettings.RetentionPolicy(60_000, Long.MAX_VALUE), 0)
             .withScrub(0)
             .withKeyRunEntries(255);
     TestState state = new TestState();
@@ -176,7 +176,7 @@ final class LogFixture {
 
     void commit() {
         long end = log.write();
-        log.force();
+        log.fsync();
         log.publish(end);
     }
 

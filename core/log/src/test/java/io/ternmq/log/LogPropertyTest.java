@@ -46,7 +46,7 @@ class LogPropertyTest {
         List<Long> left = fixture.messages(0);
         assertThat(left).isEqualTo(numbers(left.size()));
         assertThat(left.size()).isLessThanOrEqualTo(count);
-        assertThat(fixture.log.damageCount()).isZero();
+        assertThat(fixture.log.corruptionCount()).isZero();
         fixture.send(0, left.size());
         fixture.kill().open();
         assertThat(fixture.messages(0)).isEqualTo(numbers(left.size() + 1));
@@ -73,8 +73,8 @@ class LogPropertyTest {
                 .containsAll(safe)
                 .isSubsetOf(numbers(count))
                 .isSorted();
-        assertThat(fixture.log.damageCount()).isPositive();
-        fixture.log.acceptDamage();
+        assertThat(fixture.log.corruptionCount()).isPositive();
+        fixture.log.acceptCorruption();
         List<Long> found = fixture.messages(0);
         fixture.kill().open();
         assertThat(fixture.messages(0)).isEqualTo(found);
@@ -162,7 +162,7 @@ class LogPropertyTest {
         }
 
         @Override
-        public boolean damaged(long position, long bytes, String reason) {
+        public boolean corrupt(long position, long bytes, String reason) {
             return false;
         }
     }

@@ -25,7 +25,7 @@ class MissingFileTest {
         List<Long> left = fixture.messages(0);
         assertThat(left).hasSizeBetween(COUNT - 20, COUNT - 10).startsWith(0L).endsWith(COUNT - 1L);
         assertThat(fixture.messages(0)).isEqualTo(left);
-        assertThat(fixture.log.damageCount()).isEqualTo(1);
+        assertThat(fixture.log.corruptionCount()).isEqualTo(1);
         assertThat(fixture.reports).hasSize(1);
     }
 
@@ -79,7 +79,7 @@ class MissingFileTest {
         fixture.close();
         files().forEach(fixture.disk::lose);
         assertThatThrownBy(fixture::open)
-                .isInstanceOf(LogRefusedException.class)
+                .isInstanceOf(LogOpenException.class)
                 .hasMessageContaining("no file in the directory 'log'")
                 .hasMessageContaining("restore that directory's files");
     }
@@ -91,7 +91,7 @@ class MissingFileTest {
         fixture.close();
         fixture.disk.paths().forEach(path -> fixture.disk.truncate(path, 0));
         assertThatThrownBy(fixture::open)
-                .isInstanceOf(LogRefusedException.class)
+                .isInstanceOf(LogOpenException.class)
                 .hasMessageContaining("empty")
                 .hasMessageContaining("backup");
     }

@@ -162,7 +162,7 @@ class MoveTest {
                         scratch);
         assertThat(found).startsWith(0L).contains(20L, 22L, (long) COUNT).isSorted();
         assertThat(found).doesNotContain(21L).doesNotHaveDuplicates();
-        assertThat(result.damagedCount()).isZero();
+        assertThat(result.corruptCount()).isZero();
         assertThat(result.nextOffset()).isEqualTo(COUNT + 1);
     }
 }

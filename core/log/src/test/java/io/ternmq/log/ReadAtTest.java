@@ -3,7 +3,7 @@ package io.ternmq.log;
 import static java.nio.ByteOrder.BIG_ENDIAN;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ternmq.log.LogReader.Reading;
+import io.ternmq.log.LogReader.ReadStatus;
 import io.ternmq.log.index.IndexEntries;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.message.MessageRecordLayout;
@@ -39,7 +39,7 @@ class ReadAtTest {
         for (int i = 0; i < positions.size(); i++) {
             assertThat(number(positions.get(i))).isEqualTo(i);
         }
-        assertThat(fixture.log.damageCount()).isZero();
+        assertThat(fixture.log.corruptionCount()).isZero();
     }
 
     @Test
@@ -49,12 +49,12 @@ class ReadAtTest {
         long bytes = positions.get(18) - position;
         for (long at = 0; at < bytes; at++) {
             fixture.disk.flipBit(FIRST, position + at, (int) (at % 8));
-            assertThat(read(position)).as("bit at %d", at).isNotEqualTo(Reading.READ);
-            assertThat(readOfQueue(position)).as("bit at %d", at).isNotEqualTo(Reading.READ);
+            assertThat(read(position)).as("bit at %d", at).isNotEqualTo(ReadStatus.READ);
+            assertThat(readOfQueue(position)).as("bit at %d", at).isNotEqualTo(ReadStatus.READ);
             fixture.disk.flipBit(FIRST, position + at, (int) (at % 8));
         }
-        assertThat(read(position)).isEqualTo(Reading.READ);
-        assertThat(readOfQueue(position)).isEqualTo(Reading.READ);
+        assertThat(read(position)).isEqualTo(ReadStatus.READ);
+        assertThat(readOfQueue(position)).isEqualTo(ReadStatus.READ);
     }
 
     @Test
@@ -62,11 +62,11 @@ class ReadAtTest {
         batch(3, 300);
         long position = positions.get(1);
         fixture.disk.flipBit(FIRST, position + MessageRecordLayout.FLAG, 0);
-        assertThat(read(position)).isEqualTo(Reading.DAMAGED);
-        assertThat(readOfQueue(position)).isEqualTo(Reading.DAMAGED);
+        assertThat(read(position)).isEqualTo(ReadStatus.DAMAGED);
+        assertThat(readOfQueue(position)).isEqualTo(ReadStatus.DAMAGED);
         assertThat(fixture.reports).hasSize(1);
         assertThat(fixture.reports.get(0)).contains("damaged " + position + "+");
-        assertThat(read(positions.get(2))).isEqualTo(Reading.READ);
+        assertThat(read(positions.get(2))).isEqualTo(ReadStatus.READ);
     }
 
     @Test
@@ -74,9 +74,9 @@ class ReadAtTest {
         batch(1, 300);
         batch(2, 300);
         fixture.disk.flipBit(FIRST, positions.get(1) - EntryLayout.HEADER_BYTES + EntryLayout.TIME, 3);
-        assertThat(read(positions.get(2))).isEqualTo(Reading.DAMAGED);
-        assertThat(readOfQueue(positions.get(2))).isEqualTo(Reading.READ);
-        assertThat(fixture.log.damageCount()).isEqualTo(1);
+        assertThat(read(positions.get(2))).isEqualTo(ReadStatus.DAMAGED);
+        assertThat(readOfQueue(positions.get(2))).isEqualTo(ReadStatus.READ);
+        assertThat(fixture.log.corruptionCount()).isEqualTo(1);
     }
 
     @Test
@@ -98,10 +98,10 @@ class ReadAtTest {
                 .isEqualTo(outer);
         fixture.log.endCommand();
         fixture.commit();
-        assertThat(read(outer)).isEqualTo(Reading.READ);
-        assertThat(read(outer + at)).isEqualTo(Reading.NONE);
-        assertThat(readOfQueue(outer + at)).isEqualTo(Reading.NONE);
-        assertThat(fixture.log.damageCount()).isZero();
+        assertThat(read(outer)).isEqualTo(ReadStatus.READ);
+        assertThat(read(outer + at)).isEqualTo(ReadStatus.NONE);
+        assertThat(readOfQueue(outer + at)).isEqualTo(ReadStatus.NONE);
+        assertThat(fixture.log.corruptionCount()).isZero();
     }
 
     @Test
@@ -113,10 +113,10 @@ class ReadAtTest {
         for (int i = 0; i < 5_000; i++) {
             long position = random.nextLong(fixture.log.endPosition() + 1_000) - 100;
             boolean known = positions.contains(position);
-            assertThat(read(position)).isEqualTo(known ? Reading.READ : Reading.NONE);
-            assertThat(readOfQueue(position)).isEqualTo(known ? Reading.READ : Reading.NONE);
+            assertThat(read(position)).isEqualTo(known ? ReadStatus.READ : ReadStatus.NONE);
+            assertThat(readOfQueue(position)).isEqualTo(known ? ReadStatus.READ : ReadStatus.NONE);
         }
-        assertThat(fixture.log.damageCount()).isZero();
+        assertThat(fixture.log.corruptionCount()).isZero();
     }
 
     @Test
@@ -126,11 +126,11 @@ class ReadAtTest {
         long moved = fixture.log.endPosition();
         IndexedPosition at = new IndexedPosition();
         assertThat(at.of(2)).isBetween(positions.get(4), moved);
-        assertThat(read(at.of(2))).isEqualTo(Reading.READ);
-        assertThat(readOfQueue(at.of(2))).isEqualTo(Reading.READ);
-        assertThat(readOfQueue(positions.get(2))).isEqualTo(Reading.READ);
+        assertThat(read(at.of(2))).isEqualTo(ReadStatus.READ);
+        assertThat(readOfQueue(at.of(2))).isEqualTo(ReadStatus.READ);
+        assertThat(readOfQueue(positions.get(2))).isEqualTo(ReadStatus.READ);
         fixture.disk.flipBit(FIRST, positions.get(2) + MessageRecordLayout.FLAG, 0);
-        assertThat(readOfQueue(positions.get(2))).isEqualTo(Reading.DAMAGED);
+        assertThat(readOfQueue(positions.get(2))).isEqualTo(ReadStatus.DAMAGED);
     }
 
     private final class IndexedPosition {
@@ -152,11 +152,11 @@ class ReadAtTest {
         fixture.commit();
     }
 
-    private Reading read(long position) {
+    private ReadStatus read(long position) {
         return fixture.log.reader().tryReadAt(position, (buffer, index, length, offset) -> true, scratch);
     }
 
-    private Reading readOfQueue(long position) {
+    private ReadStatus readOfQueue(long position) {
         return fixture.log.reader().tryReadAt(QUEUE, position, (buffer, index, length, offset) -> true, scratch);
     }
 

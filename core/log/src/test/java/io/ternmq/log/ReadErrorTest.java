@@ -36,7 +36,7 @@ class ReadErrorTest {
         assertThat(fixture.reports).hasSize(2);
         assertThat(fixture.reports.get(0)).contains("damaged " + positions.get(4) + "+", "cannot be read");
         assertThat(fixture.reports.get(1)).contains("damaged " + positions.get(9) + "+");
-        assertThat(fixture.log.damageCount()).isEqualTo(2);
+        assertThat(fixture.log.corruptionCount()).isEqualTo(2);
         fixture.send(0, 20);
     }
 
@@ -48,7 +48,7 @@ class ReadErrorTest {
         fixture.disk.flipBit(FIRST, positions.get(9) + 90, 3);
         scrubAll();
         assertThat(fixture.failed).isFalse();
-        assertThat(fixture.log.damageCount()).isEqualTo(2);
+        assertThat(fixture.log.corruptionCount()).isEqualTo(2);
     }
 
     @Test
@@ -58,7 +58,7 @@ class ReadErrorTest {
         fixture.disk.failReads(FIRST, 0, Long.MAX_VALUE);
         scrubAll();
         assertThat(fixture.failed).isFalse();
-        assertThat(fixture.log.damageCount()).isEqualTo(1);
+        assertThat(fixture.log.corruptionCount()).isEqualTo(1);
         assertThat(fixture.reports.get(0)).contains("damaged 0+", "cannot be read");
         fixture.send(0, positions.size());
     }
@@ -71,7 +71,7 @@ class ReadErrorTest {
         fixture.open();
         assertThat(fixture.log.readOnlyReason()).isNull();
         assertThat(fixture.messages(0)).isEqualTo(without(10, 4L));
-        assertThat(fixture.log.recoveryReport().damagedRecords()).isEqualTo(1);
+        assertThat(fixture.log.recoveryReport().corruptRecords()).isEqualTo(1);
         assertThat(fixture.reports).hasSize(1);
         assertThat(fixture.reports.get(0)).contains("cannot be read");
         fixture.send(0, 10);
@@ -84,7 +84,7 @@ class ReadErrorTest {
         failReads(positions.get(4) - 2, 1);
         fixture.open();
         assertThat(fixture.log.readOnlyReason()).contains("until an operator accepts it");
-        assertThat(fixture.log.recoveryReport().damagedEntries()).isEqualTo(1);
+        assertThat(fixture.log.recoveryReport().corruptEntries()).isEqualTo(1);
         assertThat(fixture.reports).hasSize(1);
         assertThat(fixture.reports.get(0)).contains("cannot be read");
         assertThat(fixture.messages(0)).isEqualTo(without(10, 3L, 4L));
@@ -108,7 +108,7 @@ class ReadErrorTest {
         failReads(lost + 1, 1);
         fixture.open();
         assertThat(fixture.state.values()).containsExactly(7L);
-        fixture.log.acceptDamage();
+        fixture.log.acceptCorruption();
         fixture.send(0, 6);
         fixture.kill();
         failReads(0, 0);
@@ -126,7 +126,7 @@ class ReadErrorTest {
         fixture.open();
         assertThat(fixture.log.readOnlyReason()).isNotNull();
         assertThat(fixture.messages(0)).isEqualTo(numbers(5));
-        fixture.log.acceptDamage();
+        fixture.log.acceptCorruption();
         fixture.send(0, 16);
         fixture.send(0, 17);
         fixture.kill();
@@ -166,7 +166,7 @@ class ReadErrorTest {
         fixture.disk.failReads(FIRST, positions.get(4) + MIDDLE, positions.get(4) + MIDDLE + 1, 1);
         fixture.open();
         assertThat(fixture.messages(0)).isEqualTo(numbers(10));
-        assertThat(fixture.log.damageCount()).isZero();
+        assertThat(fixture.log.corruptionCount()).isZero();
     }
 
     @Test
@@ -197,7 +197,7 @@ class ReadErrorTest {
         fixture.disk.failReads(newest, 70, 71);
         fixture.open();
         assertThat(fixture.log.recoveryReport().checkpointPosition()).isEqualTo(older);
-        assertThat(fixture.log.recoveryReport().refusedCheckpoints()).isEqualTo(1);
+        assertThat(fixture.log.recoveryReport().invalidCheckpoints()).isEqualTo(1);
         assertThat(fixture.messages(0)).isEqualTo(numbers(11));
     }
 

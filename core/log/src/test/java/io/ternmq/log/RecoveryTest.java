@@ -26,7 +26,7 @@ class RecoveryTest {
         fixture.disk.flipBit(FIRST, positions.get(4) + 90, 3);
         fixture.open();
         assertThat(fixture.messages(0)).containsExactly(0L, 1L, 2L, 3L, 5L, 6L, 7L, 8L, 9L);
-        assertThat(fixture.log.recoveryReport().damagedRecords()).isEqualTo(1);
+        assertThat(fixture.log.recoveryReport().corruptRecords()).isEqualTo(1);
         assertThat(fixture.log.readOnlyReason()).isNull();
         assertThat(fixture.reports).hasSize(1);
         assertThat(fixture.log.queues().maxOffset(0)).isEqualTo(10);
@@ -40,9 +40,9 @@ class RecoveryTest {
         fixture.disk.flipBit(FIRST, header + EntryLayout.TIME, 0);
         fixture.open();
         assertThat(fixture.log.readOnlyReason()).contains("until an operator accepts it");
-        assertThat(fixture.log.recoveryReport().damagedEntries()).isEqualTo(1);
+        assertThat(fixture.log.recoveryReport().corruptEntries()).isEqualTo(1);
         assertThat(fixture.messages(0)).containsExactly(0L, 1L, 2L, 3L, 5L, 6L, 7L, 8L, 9L);
-        fixture.log.acceptDamage();
+        fixture.log.acceptCorruption();
         fixture.send(0, 10);
         fixture.kill().open();
         assertThat(fixture.log.readOnlyReason()).isNull();
@@ -59,7 +59,7 @@ class RecoveryTest {
         fixture.open();
         assertThat(fixture.log.readOnlyReason()).isNotNull();
         assertThat(fixture.messages(0)).isEqualTo(LongStream.range(0, 8).boxed().toList());
-        fixture.log.acceptDamage();
+        fixture.log.acceptCorruption();
         fixture.send(0, 11);
         fixture.kill().open();
         assertThat(fixture.messages(0)).startsWith(0L).endsWith(11L).hasSize(9);
@@ -81,7 +81,7 @@ class RecoveryTest {
         fixture.disk.flipBit(checkpoints.get(1), 70, 2);
         fixture.open();
         assertThat(fixture.log.recoveryReport().checkpointPosition()).isEqualTo(older);
-        assertThat(fixture.log.recoveryReport().refusedCheckpoints()).isEqualTo(1);
+        assertThat(fixture.log.recoveryReport().invalidCheckpoints()).isEqualTo(1);
         fixture.kill();
         fixture.disk.flipBit(checkpoints.get(0), 70, 2);
         fixture.open();
@@ -98,7 +98,7 @@ class RecoveryTest {
         fixture.close();
         fixture.disk.lose(FIRST);
         assertThatThrownBy(fixture::open)
-                .isInstanceOf(LogRefusedException.class)
+                .isInstanceOf(LogOpenException.class)
                 .hasMessageContaining("checkpoint");
     }
 
@@ -107,7 +107,7 @@ class RecoveryTest {
         sendMany(3);
         fixture.close();
         fixture.disk.lose(FIRST);
-        assertThatThrownBy(fixture::open).isInstanceOf(LogRefusedException.class);
+        assertThatThrownBy(fixture::open).isInstanceOf(LogOpenException.class);
     }
 
     @Test
@@ -170,7 +170,7 @@ class RecoveryTest {
         int tableBytes = bytes.getInt(EntryLayout.TOTAL_BYTES) - table;
         bytes.putInt(EntryLayout.CHECKSUM, new RangeChecksum().of(bytes, 0, EntryLayout.CHECKSUM, table, tableBytes));
         file.write(bytes.flip(), 0);
-        file.force();
+        file.fsync();
         file.close();
     }
 
@@ -217,13 +217,13 @@ class RecoveryTest {
         List<Long> toldBytes = new ArrayList<>();
         var listener = new LogListener() {
             @Override
-            public void opening(long readBytes, long totalBytes) {
+            public void onRecoveryProgress(long readBytes, long totalBytes) {
                 assertThat(totalBytes).isGreaterThanOrEqualTo(end);
                 toldBytes.add(readBytes);
             }
         };
         var nowMs = new AtomicLong();
-        EpochClock slowMachine = () -> nowMs.addAndGet(OpeningProgress.INTERVAL_MS / 3);
+        EpochClock slowMachine = () -> nowMs.addAndGet(RecoveryProgress.INTERVAL_MS / 3);
         CommitLog.open(fixture.disk.root(), fixture.settings, new TestState(), slowMachine, listener)
                 .close();
         assertThat(toldBytes).isSorted().hasSize(3).allMatch(bytes -> bytes > 0 && bytes < end);
@@ -258,7 +258,7 @@ class RecoveryTest {
         assertThat(fixture.reports).hasSize(1);
         assertThat(fixture.messages(0)).hasSize(4);
         assertThat(fixture.reports).hasSize(1);
-        assertThat(fixture.log.damageCount()).isEqualTo(1);
+        assertThat(fixture.log.corruptionCount()).isEqualTo(1);
     }
 
     private List<Long> sendMany(int count) {

@@ -23,7 +23,7 @@ record SeenInDump(List<String> seen) implements LogDump.Visitor {
     }
 
     @Override
-    public boolean damaged(long position, long bytes, String reason) {
+    public boolean corrupt(long position, long bytes, String reason) {
         return seen.add("damaged");
     }
 }

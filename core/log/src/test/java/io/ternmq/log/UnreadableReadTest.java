@@ -28,7 +28,7 @@ class UnreadableReadTest {
     void oneUnreadableMessageIsAHoleAndAllAroundItAreRead() {
         failReads(40, Integer.MAX_VALUE);
         assertThat(fixture.messages(0)).isEqualTo(without(40));
-        assertThat(fixture.log.damageCount()).isEqualTo(1);
+        assertThat(fixture.log.corruptionCount()).isEqualTo(1);
         assertThat(fixture.reports.get(0)).contains("damaged " + positions.get(40) + "+", "cannot be read");
     }
 
@@ -40,7 +40,7 @@ class UnreadableReadTest {
             ReadResult first = read(30, found);
             ReadResult second = read(first.nextOffset(), found);
             assertThat(found).isEqualTo(LongStream.range(30, COUNT).boxed().toList());
-            assertThat(first.damagedCount() + second.damagedCount()).isZero();
+            assertThat(first.corruptCount() + second.corruptCount()).isZero();
         }
     }
 
@@ -52,7 +52,7 @@ class UnreadableReadTest {
         assertThat(found).hasSize(10);
         assertThat(result).isEqualTo(new ReadResult(40, 10, result.bytes(), 0, ReadResult.End.LIMIT));
         failReads(40, 0);
-        assertThat(read(40, found).damagedCount()).isZero();
+        assertThat(read(40, found).corruptCount()).isZero();
         assertThat(found).hasSize(70);
     }
 
@@ -61,7 +61,7 @@ class UnreadableReadTest {
         fixture.disk.failReads(FIRST, positions.get(40), positions.get(60));
         List<Long> found = new ArrayList<>();
         ReadResult result = read(40, found);
-        assertThat(result.damagedCount()).isEqualTo(20);
+        assertThat(result.corruptCount()).isEqualTo(20);
         assertThat(found).isEqualTo(LongStream.range(60, COUNT).boxed().toList());
         assertThat(result.nextOffset()).isEqualTo(COUNT);
     }
@@ -75,8 +75,8 @@ class UnreadableReadTest {
         var entries = new io.ternmq.log.index.IndexEntries(1);
         assertThat(fixture.log.queues().copy(0, 40, 1, entries)).isEqualTo(1);
         assertThat(fixture.log.reader().readEntry(entries, 0, (b, i, l, offset) -> true, scratch))
-                .isEqualTo(LogReader.Reading.READ);
-        assertThat(fixture.log.damageCount()).isZero();
+                .isEqualTo(LogReader.ReadStatus.READ);
+        assertThat(fixture.log.corruptionCount()).isZero();
     }
 
     private ReadResult read(long fromOffset, List<Long> into) {

@@ -38,11 +38,11 @@ public final class BufferAccess {
                             "implAddExports",
                             MethodType.methodType(void.class, String.class, Module.class))
                     .invoke(jdk, PACKAGE, buffers);
-        } catch (Throwable refused) {
+        } catch (Throwable e) {
             throw new IllegalStateException(
                     "the JVM's options: no access to " + PACKAGE + " (expected: --add-opens java.base/" + PACKAGE + "="
                             + (buffers.isNamed() ? buffers.getName() : "ALL-UNNAMED") + ")",
-                    refused);
+                    e);
         }
     }
 
@@ -51,11 +51,11 @@ public final class BufferAccess {
      * constructor. Loaded by name, because some runtimes lack the module {@code jdk.unsupported}.
      */
     private static MethodHandles.Lookup trustedLookup() throws ReflectiveOperationException {
-        Class<?> door = Class.forName("sun.reflect.ReflectionFactory");
-        Constructor<?> closed = MethodHandles.Lookup.class.getDeclaredConstructor(Class.class, Class.class, int.class);
-        Constructor<?> open = (Constructor<?>) door.getMethod(
+        Class<?> factoryClass = Class.forName("sun.reflect.ReflectionFactory");
+        Constructor<?> privateConstructor = MethodHandles.Lookup.class.getDeclaredConstructor(Class.class, Class.class, int.class);
+        Constructor<?> accessibleConstructor = (Constructor<?>) factoryClass.getMethod(
                         "newConstructorForSerialization", Class.class, Constructor.class)
-                .invoke(door.getMethod("getReflectionFactory").invoke(null), MethodHandles.Lookup.class, closed);
-        return (MethodHandles.Lookup) open.newInstance(Object.class, null, TRUSTED);
+                .invoke(factoryClass.getMethod("getReflectionFactory").invoke(null), MethodHandles.Lookup.class, privateConstructor);
+        return (MethodHandles.Lookup) accessibleConstructor.newInstance(Object.class, null, TRUSTED);
     }
 }

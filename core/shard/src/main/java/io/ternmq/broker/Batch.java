@@ -7,8 +7,8 @@ import io.ternmq.broker.command.Command;
 import io.ternmq.broker.command.Decision;
 import io.ternmq.broker.command.EncodedMessage;
 import io.ternmq.broker.command.InternalCommand;
-import io.ternmq.broker.command.Refusal;
-import io.ternmq.broker.command.RefusedException;
+import io.ternmq.broker.command.ErrorCode;
+import io.ternmq.broker.command.RejectedException;
 import io.ternmq.broker.delay.DelayedDelivery;
 import io.ternmq.broker.delivery.Waiters;
 import io.ternmq.broker.lease.Leases;
@@ -45,27 +45,27 @@ final class Batch implements Decision, StagedChanges.Target {
     private final TimedDelivery timed;
     private final Leases leases;
     private final ShardMemory memory;
-    private final Consumer<Throwable> failed;
+    private final Consumer<Throwable> errorHandler;
     private final IntArrayList appendedQueues = new IntArrayList();
     private final RecordOutput recordOutput = new RecordOutput();
     private final StagedChanges staged = new StagedChanges();
-    private final ArrayDeque<MadeTopic> madeTopics = new ArrayDeque<>();
-    private final ArrayDeque<Command> answered = new ArrayDeque<>();
-    private final ArrayDeque<Command> again = new ArrayDeque<>();
+    private final ArrayDeque<TopicChange> topicChanges = new ArrayDeque<>();
+    private final ArrayDeque<Command> completed = new ArrayDeque<>();
+    private final ArrayDeque<Command> yielded = new ArrayDeque<>();
     private long nowMs;
     private long bytes;
     private @Nullable Command deciding;
     /** True once the current command has finished deciding; part of the batch may already have been written. */
-    private boolean isWhole;
+    private boolean isDecided;
 
     private @Nullable Command waiting;
     private boolean begun;
     private final AtomicLong appendedMessages = new AtomicLong();
 
     /** A topic that the current command created or changed, with its previous value for rollback. */
-    private record MadeTopic(TopicPut put, @Nullable Topic before) {}
+    private record TopicChange(TopicPut put, @Nullable Topic before) {}
 
-    /** @param failed receives unexpected exceptions (not rejections) thrown by commands, which indicate a bug */
+    /** @param errorHandler receives unexpected exceptions (not rejections) thrown by commands, which indicate a bug */
     Batch(
             CommitLog log,
             ShardState state,
@@ -75,7 +75,7 @@ final class Batch implements Decision, StagedChanges.Target {
             TimedDelivery timed,
             Leases leases,
             ShardMemory memory,
-            Consumer<Throwable> failed) {
+            Consumer<Throwable> errorHandler) {
         this.memory = memory;
         this.log = log;
         this.state = state;
@@ -84,7 +84,7 @@ final class Batch implements Decision, StagedChanges.Target {
         this.delayed = delayed;
         this.timed = timed;
         this.leases = leases;
-        this.failed = failed;
+        this.errorHandler = errorHandler;
     }
 
     /** Starts a new batch at the given shard time. */
@@ -92,20 +92,20 @@ final class Batch implements Decision, StagedChanges.Target {
         nowMs = timeMs;
         bytes = 0;
         begun = false;
-        answered.clear();
+        completed.clear();
     }
 
     /** Resumes the commands that yielded with work remaining, and returns their count. */
-    int addAgain() {
-        int count = again.size();
+    int resumeYielded() {
+        int count = yielded.size();
         for (int left = count; left > 0; left--) {
-            add(again.remove());
+            add(yielded.remove());
         }
         return count;
     }
 
     boolean hasMore() {
-        return !again.isEmpty();
+        return !yielded.isEmpty();
     }
 
     /** Executes one command. */
@@ -117,21 +117,21 @@ final class Batch implements Decision, StagedChanges.Target {
         }
         waiting = null;
         log.beginCommand();
-        if (decided(command)) {
-            isWhole = true;
+        if (tryDecide(command)) {
+            isDecided = true;
             log.endCommand();
             staged.drainTo(this);
-            isWhole = false;
+            isDecided = false;
         }
         deciding = null;
         memory.update();
         if (waiting != command) {
-            answered.add(command);
+            completed.add(command);
         }
     }
 
     /** Returns whether the command finished; if not, its appends have been discarded. */
-    private boolean decided(Command command) {
+    private boolean tryDecide(Command command) {
         long bytesBefore = bytes;
         try {
             command.decide(this);
@@ -141,28 +141,28 @@ final class Batch implements Decision, StagedChanges.Target {
         } catch (Throwable e) { // no failure of one command may affect the rest of the batch
             log.dropCommand();
             staged.clear();
-            madeTopics.forEach(made -> state.takeBack(made.put(), made.before()));
+            topicChanges.forEach(change -> state.rollBack(change.put(), change.before()));
             bytes = bytesBefore;
-            again.remove(command);
+            yielded.remove(command);
             waiting = null;
-            refuse(command, e);
+            reject(command, e);
             return false;
         } finally {
-            madeTopics.clear();
+            topicChanges.clear();
         }
     }
 
-    private void refuse(Command command, Throwable cause) {
-        if (cause instanceof RefusedException refused) {
-            command.refuse(refused.refusal(), refused.detail());
+    private void reject(Command command, Throwable cause) {
+        if (cause instanceof RejectedException rejected) {
+            command.reject(rejected.errorCode(), rejected.detail());
         } else if (cause instanceof CommandTooLargeException) {
-            command.refuse(Refusal.TOO_LARGE, String.valueOf(cause.getMessage()));
+            command.reject(ErrorCode.TOO_LARGE, String.valueOf(cause.getMessage()));
             if (command instanceof InternalCommand) {
-                failed.accept(cause); // an internal command has no client to report to
+                errorHandler.accept(cause); // an internal command has no client to report to
             }
         } else {
-            command.refuse(Refusal.FAILED, "internal server error, see the server log; nothing was changed");
-            failed.accept(cause);
+            command.reject(ErrorCode.FAILED, "internal server error, see the server log; nothing was changed");
+            errorHandler.accept(cause);
         }
     }
 
@@ -170,24 +170,24 @@ final class Batch implements Decision, StagedChanges.Target {
      * Aborts the batch without committing it. Its records may still have reached the disk and survive a restart, so
      * the outcome of its commands is unknown. A partially executed command and commands that yielded are rejected.
      */
-    void endUncommitted(String reason) {
+    void abort(String reason) {
         if (hasRecords()) {
-            answered.forEach(command -> command.loseSight(reason));
+            completed.forEach(command -> command.markUnknown(reason));
         } else {
-            answered.forEach(command -> command.refuse(Refusal.STOPPED, reason));
+            completed.forEach(command -> command.reject(ErrorCode.STOPPED, reason));
         }
         if (deciding != null) {
-            if (isWhole) {
-                deciding.loseSight(reason);
+            if (isDecided) {
+                deciding.markUnknown(reason);
             } else {
-                deciding.refuse(Refusal.STOPPED, reason);
+                deciding.reject(ErrorCode.STOPPED, reason);
             }
-            answered.add(deciding);
+            completed.add(deciding);
             deciding = null;
         }
-        again.forEach(command -> command.refuse(Refusal.STOPPED, reason));
-        answered.addAll(again);
-        again.clear();
+        yielded.forEach(command -> command.reject(ErrorCode.STOPPED, reason));
+        completed.addAll(yielded);
+        yielded.clear();
     }
 
     boolean hasRecords() {
@@ -200,18 +200,18 @@ final class Batch implements Decision, StagedChanges.Target {
 
     /** Removes and returns the next command to complete, in arrival order, or null. */
     @Nullable
-    Command pollAnswered() {
-        return answered.poll();
+    Command pollCompleted() {
+        return completed.poll();
     }
 
     /** Removes the append commands and passes them to the consumer in arrival order, before the batch is committed. */
-    void takeSends(Consumer<Command> taker) {
-        for (int left = answered.size(); left > 0; left--) {
-            Command command = answered.remove();
+    void drainSends(Consumer<Command> consumer) {
+        for (int left = completed.size(); left > 0; left--) {
+            Command command = completed.remove();
             if (command instanceof AppendCommand) {
-                taker.accept(command);
+                consumer.accept(command);
             } else {
-                answered.add(command);
+                completed.add(command);
             }
         }
     }
@@ -261,10 +261,10 @@ final class Batch implements Decision, StagedChanges.Target {
         if (!admitsChange(command)) {
             return false;
         }
-        if (!log.hasRoom(wantedBytes, false)) {
-            command.refuse(
-                    Refusal.DISK_FULL,
-                    log.space() + ": full except for the reserve (expected: free space for " + wantedBytes + " bytes)");
+        if (!log.hasSpace(wantedBytes, false)) {
+            command.reject(
+                    ErrorCode.DISK_FULL,
+                    log.storageName() + ": full except for the reserve (expected: free space for " + wantedBytes + " bytes)");
             return false;
         }
         return true;
@@ -275,28 +275,28 @@ final class Batch implements Decision, StagedChanges.Target {
         if (!admitsChange(command)) {
             return false;
         }
-        if (!hasRoom(wantedBytes)) {
-            command.refuse(Refusal.DISK_FULL, space() + ": full (expected: free space for " + wantedBytes + " bytes)");
+        if (!hasSpace(wantedBytes)) {
+            command.reject(ErrorCode.DISK_FULL, storageName() + ": full (expected: free space for " + wantedBytes + " bytes)");
             return false;
         }
         return true;
     }
 
     @Override
-    public String space() {
-        return log.space();
+    public String storageName() {
+        return log.storageName();
     }
 
     @Override
-    public boolean hasRoom(long wantedBytes) {
-        return log.hasRoom(wantedBytes, true);
+    public boolean hasSpace(long wantedBytes) {
+        return log.hasSpace(wantedBytes, true);
     }
 
     @Override
     public boolean admitsChange(Command command) {
         String readOnlyReason = log.readOnlyReason();
         if (readOnlyReason != null) {
-            command.refuse(Refusal.READ_ONLY, "shard: read-only: " + readOnlyReason);
+            command.reject(ErrorCode.READ_ONLY, "shard: read-only: " + readOnlyReason);
             return false;
         }
         return true;
@@ -309,7 +309,7 @@ final class Batch implements Decision, StagedChanges.Target {
         bytes += recordOutput.length();
         staged.add(record, position);
         if (record instanceof TopicPut put) { // applied immediately, because the command that creates a topic may use it right away
-            madeTopics.push(new MadeTopic(put, state.topics().get(put.config().name())));
+            topicChanges.push(new TopicChange(put, state.topics().get(put.config().name())));
             state.apply(record, position);
         }
     }
@@ -370,8 +370,8 @@ final class Batch implements Decision, StagedChanges.Target {
     }
 
     @Override
-    public void again(Command command) {
-        again.add(command);
+    public void continueLater(Command command) {
+        yielded.add(command);
         waiting = command;
     }
 

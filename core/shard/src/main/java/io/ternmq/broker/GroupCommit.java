@@ -13,14 +13,14 @@ import org.agrona.concurrent.NanoClock;
  */
 final class GroupCommit {
     /** The maximum gap between arrivals is the last fsync's duration divided by this value. */
-    private static final int SOON_PART = 4;
+    private static final int ARRIVAL_GAP_DIVISOR = 4;
 
     private final NanoClock clock;
-    private long beganNanos;
+    private long startNanos;
     private long lastNanos;
-    private long answeredNanos;
-    private long cameNanos;
-    private int together;
+    private long acknowledgedNanos;
+    private long lastArrivalNanos;
+    private int arrived;
     private int expected;
 
     GroupCommit(NanoClock clock) {
@@ -29,12 +29,12 @@ final class GroupCommit {
 
     /** Marks the start of an fsync. */
     void begin() {
-        beganNanos = clock.nanoTime();
+        startNanos = clock.nanoTime();
     }
 
     /** Marks the end of the fsync. */
     void end() {
-        lastNanos = clock.nanoTime() - beganNanos;
+        lastNanos = clock.nanoTime() - startNanos;
     }
 
     /**
@@ -42,11 +42,11 @@ final class GroupCommit {
      *
      * @param writers their count, plus the commands that arrived in the meantime
      */
-    void answered(int writers) {
+    void onAcknowledged(int writers) {
         expected = writers;
-        together = 0;
-        answeredNanos = clock.nanoTime();
-        cameNanos = answeredNanos;
+        arrived = 0;
+        acknowledgedNanos = clock.nanoTime();
+        lastArrivalNanos = acknowledgedNanos;
     }
 
     /** Returns whether to delay the fsync for more producers, given the number already in the batch. */
@@ -55,11 +55,11 @@ final class GroupCommit {
             return false;
         }
         long nowNanos = clock.nanoTime();
-        if (writers > together) {
-            together = writers;
-            cameNanos = nowNanos;
+        if (writers > arrived) {
+            arrived = writers;
+            lastArrivalNanos = nowNanos;
         }
-        return nowNanos - cameNanos < lastNanos / SOON_PART && nowNanos - answeredNanos < lastNanos;
+        return nowNanos - lastArrivalNanos < lastNanos / ARRIVAL_GAP_DIVISOR && nowNanos - acknowledgedNanos < lastNanos;
     }
 
     /** Returns the duration of the last fsync. */

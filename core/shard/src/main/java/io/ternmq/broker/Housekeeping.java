@@ -22,40 +22,40 @@ final class Housekeeping {
     private final CommitLog log;
     private final PendingProgress progress;
     private final Leases leases;
-    private final Trimming trimming;
-    private final boolean lateForces;
-    private final long forceIntervalMs;
+    private final RetentionTask retentionTask;
+    private final boolean periodicFsync;
+    private final long fsyncIntervalMs;
     private long progressDueMs;
-    private long forceDueMs;
+    private long fsyncDueMs;
     private long checkpointDueMs = Long.MAX_VALUE;
     /** The last offset record could not be written because the disk was full. */
-    private boolean waitsForRoom;
+    private boolean waitsForSpace;
 
-    Housekeeping(ShardSettings settings, CommitLog log, PendingProgress progress, Leases leases, Trimming trimming) {
+    Housekeeping(ShardSettings settings, CommitLog log, PendingProgress progress, Leases leases, RetentionTask retentionTask) {
         this.log = log;
         this.progress = progress;
         this.leases = leases;
-        this.trimming = trimming;
-        this.lateForces = settings.flush() == Flush.ASYNC;
-        this.forceIntervalMs = settings.flushIntervalMs();
+        this.retentionTask = retentionTask;
+        this.periodicFsync = settings.flush() == Flush.ASYNC;
+        this.fsyncIntervalMs = settings.flushIntervalMs();
     }
 
     /** Submits commands for the tasks that are due, and returns their count. */
     int decide(long nowMs, Consumer<Command> executor) {
         int count = 0;
-        if (hasProgress() && (nowMs >= progressDueMs || (progress.isFull() && !waitsForRoom))) {
+        if (hasProgress() && (nowMs >= progressDueMs || (progress.isFull() && !waitsForSpace))) {
             progressDueMs = nowMs + PROGRESS_INTERVAL_MS;
-            gatherProgress(executor);
+            flushProgress(executor);
             count++;
         }
-        return count + trimming.decide(nowMs, executor);
+        return count + retentionTask.decide(nowMs, executor);
     }
 
     /** Runs one step of the tasks that write no log record, and returns the amount of work done. */
     int work(long nowMs) {
-        if (lateForces && nowMs >= forceDueMs) {
-            forceDueMs = nowMs + forceIntervalMs;
-            log.forceInBackground();
+        if (periodicFsync && nowMs >= fsyncDueMs) {
+            fsyncDueMs = nowMs + fsyncIntervalMs;
+            log.fsyncInBackground();
         }
         int count = log.workOnCheckpoint(nowMs);
         checkpointDueMs = log.isCheckpointing() ? nowMs + CHECKPOINT_PAUSE_MS : Long.MAX_VALUE;
@@ -64,26 +64,26 @@ final class Housekeeping {
 
     /** Returns when the next task is due, in epoch milliseconds. */
     long nextMs() {
-        long nextMs = Math.min(trimming.nextMs(), checkpointDueMs);
+        long nextMs = Math.min(retentionTask.nextMs(), checkpointDueMs);
         if (hasProgress()) {
             nextMs = Math.min(nextMs, progressDueMs);
         }
-        if (lateForces && log.endPosition() > log.durablePosition()) {
-            nextMs = Math.min(nextMs, forceDueMs);
+        if (periodicFsync && log.endPosition() > log.durablePosition()) {
+            nextMs = Math.min(nextMs, fsyncDueMs);
         }
         return nextMs;
     }
 
     /** Persists pending consumer offsets and lease changes; deferred while the disk is full. */
-    void gatherProgress(Consumer<Command> executor) {
-        leases.note(executor);
-        executor.accept(new InternalCommand(this::noteProgress));
+    void flushProgress(Consumer<Command> executor) {
+        leases.persist(executor);
+        executor.accept(new InternalCommand(this::appendProgress));
     }
 
-    private void noteProgress(Decision decision) {
-        waitsForRoom = !decision.hasRoom(progress.recordBytes());
-        if (!waitsForRoom) {
-            progress.take().forEach(decision::append);
+    private void appendProgress(Decision decision) {
+        waitsForSpace = !decision.hasSpace(progress.recordBytes());
+        if (!waitsForSpace) {
+            progress.drain().forEach(decision::append);
         }
     }
 

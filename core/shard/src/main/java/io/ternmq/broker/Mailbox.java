@@ -41,7 +41,7 @@ final class Mailbox {
      * Returns whether a command is queued while the shard thread sleeps. The submitter must then wake the thread or do
      * the work itself.
      */
-    boolean isForgotten() {
+    boolean isUnattended() {
         // the offer must be visible before we read sleeper; sleep() rechecks the queue after setting it
         VarHandle.fullFence();
         return sleeper != null && !commands.isEmpty();
@@ -53,7 +53,7 @@ final class Mailbox {
     }
 
     /** Releases the bytes held by a completed command. */
-    void answered(Command command) {
+    void release(Command command) {
         int bytes = command.heldBytes();
         if (bytes > 0) {
             heldBytes.addAndGet(-bytes);

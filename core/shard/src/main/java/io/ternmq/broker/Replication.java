@@ -13,7 +13,7 @@ interface Replication {
      * @return false if the disk is full: the data is retained, no other command may execute, and the call must be
      *     retried
      * @throws RuntimeException if it is unknown whether the data will survive a restart. The shard then stops, and the
-     *     batch's commands end as {@link io.ternmq.broker.command.Command#unknown unknown}
+     *     batch's commands end as {@link io.ternmq.broker.command.Command#onUnknown unknown}
      */
     boolean commit(CommitLog log);
 
@@ -25,5 +25,5 @@ interface Replication {
     void confirm(CommitLog log);
 
     /** Called after the responses of a commit were sent, to run deferred work. */
-    void answered(CommitLog log);
+    void afterResponses(CommitLog log);
 }

@@ -6,7 +6,7 @@ import io.ternmq.broker.claim.QueueClaims;
 import io.ternmq.broker.command.Command;
 import io.ternmq.broker.lease.Leases;
 import io.ternmq.broker.memory.MemoryAccount;
-import io.ternmq.broker.repeat.Repeats;
+import io.ternmq.broker.repeat.RetriedSends;
 import io.ternmq.broker.tail.QueueWatch;
 import io.ternmq.broker.transaction.Transactions;
 import io.ternmq.log.CommandLimits;
@@ -39,9 +39,9 @@ public final class Shard implements AutoCloseable {
     /**
      * One iteration for the queued commands, one for the waiters they wake, and one to confirm that nothing is left.
      */
-    private static final int BORROWED_ROUNDS = 3;
+    private static final int INLINE_ITERATIONS = 3;
     /** With more commands, the event loop should read the next batch instead of blocking on fsync. */
-    private static final int FORCED_COMMANDS_MAX = 1;
+    private static final int INLINE_FSYNC_COMMANDS_MAX = 1;
     /** An event loop must never block on replication. */
     private static final int NO_COMMANDS = 0;
 
@@ -51,18 +51,18 @@ public final class Shard implements AutoCloseable {
     private final Catalog catalog;
     private final Thread thread;
     private final MemoryAccount memory;
-    private final int borrowedCommandsMax;
-    private final ReentrantLock turn = new ReentrantLock();
+    private final int inlineCommandsMax;
+    private final ReentrantLock writerLock = new ReentrantLock();
     private final CountDownLatch stopped = new CountDownLatch(1);
     private final AtomicBoolean closeBegun = new AtomicBoolean();
     private volatile boolean closing;
     private volatile boolean finished;
     /** When the shard's thread will next wake up, in shard time. */
-    private volatile long wakesMs = Long.MAX_VALUE;
+    private volatile long wakeUpMs = Long.MAX_VALUE;
 
     private Shard(ShardSettings settings, ShardLog opened, ShardLoop loop, Mailbox mailbox, Catalog catalog) {
-        int quickCommandsMax = settings.flush() == Flush.ASYNC ? settings.mailboxCountMax() : FORCED_COMMANDS_MAX;
-        this.borrowedCommandsMax = opened.isCommittedElsewhere() ? NO_COMMANDS : quickCommandsMax;
+        int quickCommandsMax = settings.flush() == Flush.ASYNC ? settings.mailboxCountMax() : INLINE_FSYNC_COMMANDS_MAX;
+        this.inlineCommandsMax = opened.isReplicated() ? NO_COMMANDS : quickCommandsMax;
         this.log = opened.log();
         this.loop = loop;
         this.memory = opened.memory();
@@ -111,14 +111,14 @@ public final class Shard implements AutoCloseable {
      * {@link #recoveryReport} and the possible loss of state changes. This is recorded in the log, so later restarts
      * reach the same state. Call before {@link #start}; does nothing unless the shard is read-only.
      */
-    public void acceptDamage() {
+    public void acceptCorruption() {
         if (log.readOnlyReason() != null) {
-            log.acceptDamage();
+            log.acceptCorruption();
             loop.begin();
         }
     }
 
-    /** Returns why the shard is read-only until {@link #acceptDamage}, or null. Call before {@link #start}. */
+    /** Returns why the shard is read-only until {@link #acceptCorruption}, or null. Call before {@link #start}. */
     public @Nullable String readOnlyReason() {
         return log.readOnlyReason();
     }
@@ -133,11 +133,11 @@ public final class Shard implements AutoCloseable {
      * @return false if the mailbox is full; the caller then sends its protocol's "busy" response
      */
     public boolean submit(Command command) {
-        boolean taken = enqueue(command);
-        if (taken) {
+        boolean accepted = enqueue(command);
+        if (accepted) {
             mailbox.wake();
         }
-        return taken;
+        return accepted;
     }
 
     /**
@@ -151,7 +151,7 @@ public final class Shard implements AutoCloseable {
             return false;
         }
         if (finished) { // the shard closed concurrently
-            refuseRest();
+            rejectRemaining();
         }
         return true;
     }
@@ -161,20 +161,20 @@ public final class Shard implements AutoCloseable {
      * from a broker thread that is never interrupted, and never from a command's callback.
      */
     public void work() {
-        if (!mailbox.isForgotten()) {
+        if (!mailbox.isUnattended()) {
             return;
         }
-        if (mailbox.count() > borrowedCommandsMax || !turn.tryLock()) {
+        if (mailbox.count() > inlineCommandsMax || !writerLock.tryLock()) {
             mailbox.wake();
             return;
         }
         boolean more;
         try {
-            more = !closing && workHere();
+            more = !closing && workInline();
         } finally {
-            turn.unlock();
+            writerLock.unlock();
         }
-        if (more || mailbox.isForgotten()) {
+        if (more || mailbox.isUnattended()) {
             mailbox.wake();
         }
     }
@@ -183,15 +183,15 @@ public final class Shard implements AutoCloseable {
      * Returns whether the calling thread holds the writer lock, as in a command's callback. Such a thread must not
      * block on the shard.
      */
-    public boolean isWorkedHere() {
-        return turn.isHeldByCurrentThread();
+    public boolean holdsWriterLock() {
+        return writerLock.isHeldByCurrentThread();
     }
 
     /** Returns whether the shard's thread must be woken to continue. */
-    private boolean workHere() {
-        for (int round = 0; round < BORROWED_ROUNDS && loop.isQuick(); round++) {
-            if (loop.doBorrowedWork() == 0) {
-                return loop.nextMs() < wakesMs;
+    private boolean workInline() {
+        for (int round = 0; round < INLINE_ITERATIONS && loop.isQuick(); round++) {
+            if (loop.doInlineWork() == 0) {
+                return loop.nextMs() < wakeUpMs;
             }
         }
         return true;
@@ -218,8 +218,8 @@ public final class Shard implements AutoCloseable {
     }
 
     /** Returns the deduplicator for sends retried after a failover, or null outside a cluster. Thread-safe. */
-    public @Nullable Repeats repeats() {
-        return loop.repeats();
+    public @Nullable RetriedSends retriedSends() {
+        return loop.retriedSends();
     }
 
     /** Returns the lease service. Callers may use only its thread-safe methods. */
@@ -268,11 +268,11 @@ public final class Shard implements AutoCloseable {
     /**
      * Converts a wall-clock time to shard time, for scheduling work that must not run earlier. Thread-safe.
      *
-     * @param momentMs epoch milliseconds
+     * @param wallClockMs epoch milliseconds
      * @return normally the same value; a later one while shard time is ahead of the wall clock
      */
-    public long timeAtMs(long momentMs) {
-        return loop.timeAtMs(momentMs);
+    public long timeAtMs(long wallClockMs) {
+        return loop.timeAtMs(wallClockMs);
     }
 
     /** Returns how far shard time is ahead of a wall clock that was set back; normally 0. Thread-safe. */
@@ -281,8 +281,8 @@ public final class Shard implements AutoCloseable {
     }
 
     /** Returns a snapshot of the shard's statistics. Thread-safe. */
-    public ShardFigures figures() {
-        return loop.figures();
+    public ShardStats stats() {
+        return loop.stats();
     }
 
     /** Returns the mailbox capacity, in commands. Thread-safe. */
@@ -351,7 +351,7 @@ public final class Shard implements AutoCloseable {
     private void run() {
         try {
             while (!closing) {
-                long idleNanos = takeTurn();
+                long idleNanos = runIteration();
                 if (idleNanos > 0) {
                     mailbox.sleep(idleNanos);
                 }
@@ -363,37 +363,37 @@ public final class Shard implements AutoCloseable {
     }
 
     /** Runs one iteration and returns the maximum nanoseconds to sleep; 0 if more work may be pending. */
-    private long takeTurn() {
-        turn.lock();
+    private long runIteration() {
+        writerLock.lock();
         try {
             if (loop.doWork() > 0) {
                 return 0;
             }
-            wakesMs = loop.nextMs();
+            wakeUpMs = loop.nextMs();
             return loop.idleNanos();
         } finally {
-            turn.unlock();
+            writerLock.unlock();
         }
     }
 
     private void finish() {
-        turn.lock();
+        writerLock.lock();
         try {
             loop.finish();
         } finally {
-            turn.unlock();
+            writerLock.unlock();
         }
         finished = true;
-        refuseRest();
+        rejectRemaining();
     }
 
     /** Rejects commands that missed the last iteration. Called by the closing thread or by the submitter. */
-    private void refuseRest() {
-        turn.lock();
+    private void rejectRemaining() {
+        writerLock.lock();
         try {
-            loop.refuseRest();
+            loop.rejectRemaining();
         } finally {
-            turn.unlock();
+            writerLock.unlock();
         }
     }
 }

@@ -11,23 +11,23 @@ import org.agrona.concurrent.NanoClock;
  * ahead and advances at 7/8 of real time, so that timeouts still expire, none expires early, and the wall clock
  * catches up.
  *
- * <p>{@link #advance} and {@link #takeUnseenMs} are for the shard thread only; the other methods are thread-safe.
+ * <p>{@link #advance} and {@link #drainJumpMs} are for the shard thread only; the other methods are thread-safe.
  */
 final class ShardClock {
     /** While ahead of the wall clock, shard time loses elapsed time divided by this value. */
-    private static final long LOST_PART = 8;
+    private static final long SLOWDOWN_DIVISOR = 8;
 
     /** Smaller differences count as normal clock slewing, not as a jump. */
     private static final long SLEW_MS_MAX = 1_000;
 
     private final EpochClock clock;
     private final NanoClock nanoClock;
-    private volatile Seen seen;
+    private volatile Sample sample;
     /** Total forward jump of the wall clock, including downtime, not yet reported. */
-    private long unseenMs;
+    private long jumpMs;
 
     /** A shard time and the monotonic clock reading taken with it. */
-    private record Seen(long timeMs, long nanos) {}
+    private record Sample(long timeMs, long nanos) {}
 
     /**
      * @param clock wall clock, in milliseconds
@@ -37,8 +37,8 @@ final class ShardClock {
     ShardClock(EpochClock clock, NanoClock nanoClock, long lastMs) {
         this.clock = clock;
         this.nanoClock = nanoClock;
-        this.seen = new Seen(Math.max(clock.time(), lastMs), nanoClock.nanoTime());
-        this.unseenMs = lastMs > 0 ? seen.timeMs - lastMs : 0;
+        this.sample = new Sample(Math.max(clock.time(), lastMs), nanoClock.nanoTime());
+        this.jumpMs = lastMs > 0 ? sample.timeMs - lastMs : 0;
     }
 
     /** Advances and returns the shard time, in epoch milliseconds. Never decreases. */
@@ -46,51 +46,51 @@ final class ShardClock {
         // Read the wall clock first; otherwise the time between the two reads counts twice and shard time runs ahead.
         long clockMs = clock.time();
         long nanos = nanoClock.nanoTime();
-        long atLeastMs = atLeastMs(seen, nanos);
+        long atLeastMs = atLeastMs(sample, nanos);
         if (clockMs <= atLeastMs) {
             return atLeastMs;
         }
-        long aheadMs = clockMs - seen.timeMs - TimeUnit.NANOSECONDS.toMillis(Math.max(0, nanos - seen.nanos));
+        long aheadMs = clockMs - sample.timeMs - TimeUnit.NANOSECONDS.toMillis(Math.max(0, nanos - sample.nanos));
         if (aheadMs > SLEW_MS_MAX) {
-            unseenMs += aheadMs;
+            jumpMs += aheadMs;
         }
-        seen = new Seen(clockMs, nanos);
+        sample = new Sample(clockMs, nanos);
         return clockMs;
     }
 
     /** Returns and resets the total forward clock jump since the last call, including downtime before startup. */
-    long takeUnseenMs() {
-        long taken = unseenMs;
-        unseenMs = 0;
-        return taken;
+    long drainJumpMs() {
+        long result = jumpMs;
+        jumpMs = 0;
+        return result;
     }
 
     /** Returns the current shard time, in epoch milliseconds. */
     long timeMs() {
-        return Math.max(clock.time(), atLeastMs(seen, nanoClock.nanoTime()));
+        return Math.max(clock.time(), atLeastMs(sample, nanoClock.nanoTime()));
     }
 
     /** Returns how far shard time is ahead of the wall clock; normally 0. */
     long aheadMs() {
-        return Math.max(0, atLeastMs(seen, nanoClock.nanoTime()) - clock.time());
+        return Math.max(0, atLeastMs(sample, nanoClock.nanoTime()) - clock.time());
     }
 
     /**
      * Converts a wall-clock time to shard time. The two differ while shard time is ahead.
      *
-     * @param momentMs epoch milliseconds
+     * @param wallClockMs epoch milliseconds
      * @return the shard time at that instant, assuming the clock is not adjusted again; a past time is returned
      *     unchanged
      */
-    long timeAtMs(long momentMs) {
+    long timeAtMs(long wallClockMs) {
         // Read the wall clock last; otherwise the time between the two reads is waited for twice.
-        long atLeastMs = atLeastMs(seen, nanoClock.nanoTime());
-        long waitMs = momentMs - clock.time();
-        return waitMs <= 0 ? momentMs : Math.max(momentMs, atLeastMs + waitMs - waitMs / LOST_PART);
+        long atLeastMs = atLeastMs(sample, nanoClock.nanoTime());
+        long waitMs = wallClockMs - clock.time();
+        return waitMs <= 0 ? wallClockMs : Math.max(wallClockMs, atLeastMs + waitMs - waitMs / SLOWDOWN_DIVISOR);
     }
 
-    private static long atLeastMs(Seen from, long nanos) {
+    private static long atLeastMs(Sample from, long nanos) {
         long passedMs = TimeUnit.NANOSECONDS.toMillis(Math.max(0, nanos - from.nanos));
-        return from.timeMs + passedMs - passedMs / LOST_PART;
+        return from.timeMs + passedMs - passedMs / SLOWDOWN_DIVISOR;
     }
 }

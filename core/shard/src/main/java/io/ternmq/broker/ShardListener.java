@@ -6,10 +6,10 @@ import io.ternmq.log.LogListener;
  * Receives shard events. Called on the shard thread unless stated otherwise; must return quickly and must not throw.
  */
 public interface ShardListener extends LogListener {
-    ShardListener SILENT = new ShardListener() {};
+    ShardListener NO_OP = new ShardListener() {};
 
     /** All commands of a batch have completed, so buffered responses can be flushed. */
-    default void batchAnswered() {}
+    default void batchCompleted() {}
 
     /** A command failed unexpectedly. It was rejected, nothing was changed, and the shard keeps running. */
     default void commandFailed(Throwable cause) {}
@@ -39,11 +39,11 @@ public interface ShardListener extends LogListener {
      * The wall clock jumped forward, because it was adjusted or the machine was off. The jump does not count towards
      * the age of existing data, which retention deletes correspondingly later.
      */
-    default void timeUnseen(long unseenMs) {}
+    default void clockJumped(long jumpMs) {}
 
     /**
      * Retention is paused although this many bytes exceed its limits: most are pending timed messages, which would
      * only be copied forward. Called once each time the pause starts.
      */
-    default void retentionHeld(long bytes) {}
+    default void retentionPaused(long bytes) {}
 }

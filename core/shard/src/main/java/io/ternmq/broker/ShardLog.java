@@ -5,7 +5,7 @@ import io.ternmq.broker.memory.Charge;
 import io.ternmq.broker.memory.MemoryAccount;
 import io.ternmq.broker.memory.MemoryUse;
 import io.ternmq.broker.repeat.RecentSends;
-import io.ternmq.broker.repeat.Repeats;
+import io.ternmq.broker.repeat.RetriedSends;
 import io.ternmq.broker.state.Progress;
 import io.ternmq.broker.state.ShardState;
 import io.ternmq.log.CommitLog;
@@ -24,9 +24,9 @@ public final class ShardLog implements AutoCloseable {
     private final CommitLog log;
     private final ShardState state;
     private final Catalog catalog = new Catalog();
-    private boolean committedElsewhere;
-    private boolean answersSealed;
-    private boolean isSettled = true;
+    private boolean replicated;
+    private boolean earlyAck;
+    private boolean isStateCurrent = true;
 
     private final @Nullable RecentSends recentSends;
     private final MemoryAccount memory;
@@ -46,7 +46,7 @@ public final class ShardLog implements AutoCloseable {
      * Opens and recovers the log in the directory.
      *
      * @param clock wall clock, in milliseconds
-     * @throws io.ternmq.log.LogRefusedException if opening would lose data; the message says what to do
+     * @throws io.ternmq.log.LogOpenException if opening would lose data; the message says what to do
      */
     public static ShardLog open(
             ShardSettings settings, LogDirectory directory, EpochClock clock, ShardListener listener)
@@ -121,20 +121,20 @@ public final class ShardLog implements AutoCloseable {
      * @param committer waits for the quorum
      */
     public void commitBy(EntryCommitter committer) {
-        log.commitBy(committer);
-        committedElsewhere = true;
+        log.setCommitter(committer);
+        replicated = true;
     }
 
     /**
      * Makes the shard created from this log acknowledge sends once they are sequenced, before the commit, so they can
      * be lost with this node. Readers still see only committed messages.
      */
-    public void answerSealed() {
-        answersSealed = true;
+    public void enableEarlyAck() {
+        earlyAck = true;
     }
 
-    boolean answersSealed() {
-        return answersSealed;
+    boolean isEarlyAck() {
+        return earlyAck;
     }
 
     /** Returns the number of parts into which the state digest is split. */
@@ -151,26 +151,26 @@ public final class ShardLog implements AutoCloseable {
      *     changes are not yet applied
      */
     public OptionalLong digest(int part) {
-        return isSettled ? OptionalLong.of(state.digest(part, log::nextOffset)) : OptionalLong.empty();
+        return isStateCurrent ? OptionalLong.of(state.digest(part, log::nextOffset)) : OptionalLong.empty();
     }
 
     /** Sets whether the state reflects everything appended to the log. */
-    void settled(boolean newSettled) {
-        isSettled = newSettled;
+    void setStateCurrent(boolean current) {
+        isStateCurrent = current;
     }
 
-    Replication replication(boolean isForced) {
-        return new LocalDisk(isForced && !committedElsewhere);
+    Replication replication(boolean fsync) {
+        return new LocalDiskCommit(fsync && !replicated);
     }
 
     /** Returns a deduplicator of retried sends for the shard, or null outside a cluster. */
     @Nullable
-    Repeats repeats() {
-        return recentSends == null ? null : new Repeats(recentSends, log);
+    RetriedSends retriedSends() {
+        return recentSends == null ? null : new RetriedSends(recentSends, log);
     }
 
-    boolean isCommittedElsewhere() {
-        return committedElsewhere;
+    boolean isReplicated() {
+        return replicated;
     }
 
     ShardState state() {

@@ -8,15 +8,15 @@ import io.ternmq.broker.claim.QueueClaims;
 import io.ternmq.broker.command.Command;
 import io.ternmq.broker.command.Decision;
 import io.ternmq.broker.command.InternalCommand;
-import io.ternmq.broker.command.Refusal;
+import io.ternmq.broker.command.ErrorCode;
 import io.ternmq.broker.compaction.Compaction;
-import io.ternmq.broker.copy.Carrier;
+import io.ternmq.broker.copy.Relocator;
 import io.ternmq.broker.copy.UndeliveredMessages;
 import io.ternmq.broker.delay.DelayedDelivery;
 import io.ternmq.broker.delivery.Deadlines;
 import io.ternmq.broker.delivery.Waiters;
 import io.ternmq.broker.lease.Leases;
-import io.ternmq.broker.repeat.Repeats;
+import io.ternmq.broker.repeat.RetriedSends;
 import io.ternmq.broker.state.PendingProgress;
 import io.ternmq.broker.state.ShardState;
 import io.ternmq.broker.tail.QueueWatch;
@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The shard's main loop: poll commands, execute them, write, fsync, publish, respond. Shard thread only, except
- * {@link #figures}, {@link #timeMs}, {@link #timeAtMs}, {@link #timeAheadMs} and {@link #claims}.
+ * {@link #stats}, {@link #timeMs}, {@link #timeAtMs}, {@link #timeAheadMs} and {@link #claims}.
  */
 final class ShardLoop {
     /** Bounds the latency of the first command in a batch. */
@@ -43,13 +43,13 @@ final class ShardLoop {
     private static final long BATCH_BYTES_MAX = 4L * 1024 * 1024;
 
     /** The longest fsync that an event loop may block on; SSDs take a fraction of it. */
-    private static final long QUICK_FORCE_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+    private static final long FAST_FSYNC_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
     /** Mailbox polling interval during group commit on a slow disk, where spinning would occupy a core. */
-    private static final long GATHER_PAUSE_NANOS = TimeUnit.MICROSECONDS.toNanos(50);
+    private static final long GROUP_COMMIT_PAUSE_NANOS = TimeUnit.MICROSECONDS.toNanos(50);
 
     private final boolean syncFlush;
-    private final boolean answersSealed;
+    private final boolean earlyAck;
     private final ShardLog opened;
     private final CommitLog log;
     private final Replication replication;
@@ -66,19 +66,19 @@ final class ShardLoop {
     private final TimedDelivery timed;
     private final Leases leases;
     private final Housekeeping housekeeping;
-    private final TimeWatch timeWatch;
-    private final UnseenTime unseenTime;
+    private final ClockSkewMonitor clockSkewMonitor;
+    private final ClockJumps clockJumps;
     private final Batch batch;
     private final ShardMemory memory;
     private final List<QueueWatch> watches = new CopyOnWriteArrayList<>();
     private final GroupCommit groupCommit;
-    private final @Nullable Repeats repeats;
+    private final @Nullable RetriedSends retriedSends;
     private long nowMs;
 
     /** The current batch could not be written because the disk is full. */
     private boolean unwritten;
 
-    private long writeAgainMs;
+    private long retryWriteMs;
 
     /** Number of commands in this iteration that carry messages. */
     private int writers;
@@ -95,17 +95,17 @@ final class ShardLoop {
             NanoClock nanoClock,
             ShardListener listener) {
         this.syncFlush = settings.flush() == Flush.SYNC;
-        this.answersSealed = opened.answersSealed();
+        this.earlyAck = opened.isEarlyAck();
         this.opened = opened;
-        opened.settled(false);
+        opened.setStateCurrent(false);
         this.log = opened.log();
         this.state = opened.state();
         this.replication = replication;
-        this.repeats = opened.repeats();
+        this.retriedSends = opened.retriedSends();
         this.mailbox = mailbox;
         this.catalog = catalog;
         this.clock = new ShardClock(clock, nanoClock, log.lastTimeMs());
-        this.timeWatch = new TimeWatch(this.clock, listener);
+        this.clockSkewMonitor = new ClockSkewMonitor(this.clock, listener);
         this.groupCommit = new GroupCommit(nanoClock);
         this.listener = listener;
         this.nowMs = this.clock.advance();
@@ -116,14 +116,14 @@ final class ShardLoop {
         this.delayed = new DelayedDelivery(log, state, listener::delayedMessageDropped, undelivered);
         this.timed = new TimedDelivery(log, state, listener::delayedMessageDropped, undelivered);
         this.transactions = new Transactions(settings.transactions(), log, state, listener::halfMessageLost, nowMs);
-        this.leases = new Leases(log, state, progress, claims, settings.openMessagesMax(), repeats != null);
-        this.unseenTime = new UnseenTime(
-                settings.log().retention().ageMs(), state.settings().get(UnseenTime.KEY));
+        this.leases = new Leases(log, state, progress, claims, settings.openMessagesMax(), retriedSends != null);
+        this.clockJumps = new ClockJumps(
+                settings.log().retention().ageMs(), state.settings().get(ClockJumps.KEY));
         Compaction compaction = new Compaction(log, state);
-        log.addBackgroundWork(compaction::survey);
-        List<Carrier> carriers = List.of(timed, transactions.carrier(), compaction);
-        Trimming trimming = new Trimming(log, unseenTime, delayed, timed, compaction, carriers, listener, nowMs);
-        this.housekeeping = new Housekeeping(settings, log, progress, leases, trimming);
+        log.addBackgroundWork(compaction::scan);
+        List<Relocator> carriers = List.of(timed, transactions.relocator(), compaction);
+        RetentionTask retentionTask = new RetentionTask(log, clockJumps, delayed, timed, compaction, carriers, listener, nowMs);
+        this.housekeeping = new Housekeeping(settings, log, progress, leases, retentionTask);
         this.memory = new ShardMemory(opened, progress, claims, waiters, leases);
         this.batch = new Batch(log, state, progress, waiters, delayed, timed, leases, memory, listener::commandFailed);
     }
@@ -136,19 +136,19 @@ final class ShardLoop {
             commit();
         } else {
             batch.add(new InternalCommand(ShardLoop::decideSystemTopics));
-            lookForUnseenTime();
+            recordClockJump();
             commit();
             delayed.begin();
             timed.begin();
-            makeRoomForLeases();
+            evictExcessLeases();
             leases.begin(nowMs);
             memory.update();
         }
     }
 
-    private void makeRoomForLeases() {
+    private void evictExcessLeases() {
         boolean hasMoved = false;
-        while (!unwritten && leases.makeRoom(hasMoved, batch::add)) {
+        while (!unwritten && leases.evictExcess(hasMoved, batch::add)) {
             hasMoved = true;
             commit();
             batch.clear(nowMs);
@@ -165,16 +165,16 @@ final class ShardLoop {
     }
 
     /** Like {@link #doWork}, but never waits for group commit. For event loops. */
-    int doBorrowedWork() {
+    int doInlineWork() {
         return doWork(false);
     }
 
     private int doWork(boolean mayWait) {
         if (stoppedReason != null) {
-            return refuseAll(Refusal.STOPPED, stoppedReason);
+            return rejectAll(ErrorCode.STOPPED, stoppedReason);
         }
         try {
-            return unwritten ? workOnFullDisk() : round(mayWait);
+            return unwritten ? workOnFullDisk() : iterate(mayWait);
         } catch (Throwable e) { // top-level handler: after any failure, nothing more may be written
             stop(e);
             return 1;
@@ -191,13 +191,13 @@ final class ShardLoop {
      * fast.
      */
     boolean isQuick() {
-        return groupCommit.lastNanos() <= QUICK_FORCE_NANOS && nextMs() > clock.timeMs();
+        return groupCommit.lastNanos() <= FAST_FSYNC_NANOS && nextMs() > clock.timeMs();
     }
 
     /** Returns when the next timed task is due, in epoch milliseconds. */
     long nextMs() {
         if (unwritten) {
-            return writeAgainMs;
+            return retryWriteMs;
         }
         long nextMs = Math.min(housekeeping.nextMs(), Math.min(delayed.nextDueMs(), timed.nextDueMs()));
         nextMs = Math.min(nextMs, Math.min(transactions.nextDueMs(), leases.nextMs(nowMs)));
@@ -213,7 +213,7 @@ final class ShardLoop {
             doWork();
         }
         if (unwritten) {
-            writeAgainMs = nowMs;
+            retryWriteMs = nowMs;
             doWork();
         }
         if (unwritten) {
@@ -221,9 +221,9 @@ final class ShardLoop {
         }
         waiters.wakeAll();
         waiters.drainReady(Command::complete);
-        refuseWaiting("shard: closing");
-        listener.batchAnswered();
-        if (stoppedReason == null && !isReadOnly() && log.isLasting()) {
+        rejectWaiting("shard: closing");
+        listener.batchCompleted();
+        if (stoppedReason == null && !isReadOnly() && log.isPersistent()) {
             try {
                 writeLast();
             } catch (Throwable e) { // as in the main loop: the next startup recovers from the incomplete write
@@ -233,21 +233,21 @@ final class ShardLoop {
     }
 
     /** Rejects commands submitted after {@link #finish}. */
-    void refuseRest() {
-        int unused = refuseAll(Refusal.STOPPED, "shard: closed");
+    void rejectRemaining() {
+        int unused = rejectAll(ErrorCode.STOPPED, "shard: closed");
     }
 
     private void writeLast() {
         long lastWrittenMs = log.lastTimeMs();
         batch.clear(nowMs);
         leases.end();
-        housekeeping.gatherProgress(batch::add);
-        unseenTime.stops(nowMs, lastWrittenMs);
-        if (unseenTime.isChanged()) {
-            batch.add(new InternalCommand(unseenTime::note));
+        housekeeping.flushProgress(batch::add);
+        clockJumps.onShutdown(nowMs, lastWrittenMs);
+        if (clockJumps.isChanged()) {
+            batch.add(new InternalCommand(clockJumps::persist));
         }
         commit();
-        log.force();
+        log.fsync();
         log.checkpointNow(nowMs);
     }
 
@@ -265,8 +265,8 @@ final class ShardLoop {
     }
 
     @Nullable
-    Repeats repeats() {
-        return repeats;
+    RetriedSends retriedSends() {
+        return retriedSends;
     }
 
     Transactions transactions() {
@@ -279,8 +279,8 @@ final class ShardLoop {
     }
 
     /** Converts a wall-clock time to shard time. Thread-safe. */
-    long timeAtMs(long momentMs) {
-        return clock.timeAtMs(momentMs);
+    long timeAtMs(long wallClockMs) {
+        return clock.timeAtMs(wallClockMs);
     }
 
     /** Returns how far shard time is ahead of the wall clock. Thread-safe. */
@@ -288,30 +288,30 @@ final class ShardLoop {
         return clock.aheadMs();
     }
 
-    ShardFigures figures() {
-        return new ShardFigures(
+    ShardStats stats() {
+        return new ShardStats(
                 batch.appendedMessages(),
                 log.committedPosition(),
                 log.startPosition(),
-                log.damageCount(),
+                log.corruptionCount(),
                 waiters.count(),
                 mailbox.count(),
                 stoppedReason);
     }
 
-    private int round(boolean mayWait) {
+    private int iterate(boolean mayWait) {
         nowMs = clock.advance();
-        timeWatch.look(nowMs);
+        clockSkewMonitor.check(nowMs);
         batch.clear(nowMs);
         writers = 0;
-        int done = batch.addAgain() + memory.purgeAbandoned(nowMs);
+        int done = batch.resumeYielded() + memory.purgeAbandoned(nowMs);
         if (!isReadOnly()) {
-            done += lookForUnseenTime();
+            done += recordClockJump();
             done += leases.serve(nowMs, batch::add);
         }
-        done += takeCommands();
+        done += pollCommands();
         if (mayWait && syncFlush) {
-            done += gather();
+            done += awaitGroupCommit();
         }
         if (!isReadOnly()) {
             done += delayed.deliver(nowMs, batch::add);
@@ -333,10 +333,10 @@ final class ShardLoop {
      */
     private int workOnFullDisk() {
         nowMs = clock.advance();
-        int count = refuseAll(Refusal.DISK_FULL, log.space() + ": full (expected: free space for the pending batch)");
+        int count = rejectAll(ErrorCode.DISK_FULL, log.storageName() + ": full (expected: free space for the pending batch)");
         count += waiters.expire(nowMs);
         waiters.drainReady(Command::complete);
-        if (nowMs >= writeAgainMs) {
+        if (nowMs >= retryWriteMs) {
             commit();
             count++;
         }
@@ -344,15 +344,15 @@ final class ShardLoop {
     }
 
     /** Returns 1 if a clock jump is being recorded, otherwise 0. */
-    private int lookForUnseenTime() {
-        long unseenMs = clock.takeUnseenMs();
-        if (unseenMs > 0 && unseenTime.passed(nowMs, unseenMs)) {
-            listener.timeUnseen(unseenMs);
+    private int recordClockJump() {
+        long jumpMs = clock.drainJumpMs();
+        if (jumpMs > 0 && clockJumps.add(nowMs, jumpMs)) {
+            listener.clockJumped(jumpMs);
         }
-        if (!unseenTime.isChanged() || !log.hasRoom(Decision.RECORDS_BYTES, true)) {
+        if (!clockJumps.isChanged() || !log.hasSpace(Decision.RECORDS_BYTES, true)) {
             return 0; // on a full disk, the jump is recorded once space is available
         }
-        batch.add(new InternalCommand(unseenTime::note));
+        batch.add(new InternalCommand(clockJumps::persist));
         return 1;
     }
 
@@ -360,7 +360,7 @@ final class ShardLoop {
         return log.readOnlyReason() != null;
     }
 
-    private int takeCommands() {
+    private int pollCommands() {
         int count = 0;
         while (count < BATCH_COUNT_MAX && batch.bytes() < BATCH_BYTES_MAX) {
             Command command = mailbox.poll();
@@ -377,22 +377,22 @@ final class ShardLoop {
     }
 
     /** Keeps polling commands while group commit delays the fsync. */
-    private int gather() {
+    private int awaitGroupCommit() {
         int count = 0;
         while (batch.bytes() < BATCH_BYTES_MAX && groupCommit.isWorthWaiting(writers)) {
-            int taken = takeCommands();
-            if (taken == 0) {
+            int polled = pollCommands();
+            if (polled == 0) {
                 pause();
             }
-            count += taken;
+            count += polled;
         }
         return count;
     }
 
     @SuppressWarnings("ThreadPriorityCheck") // the awaited producers may need this core
     private void pause() {
-        if (groupCommit.lastNanos() > QUICK_FORCE_NANOS) {
-            LockSupport.parkNanos(GATHER_PAUSE_NANOS);
+        if (groupCommit.lastNanos() > FAST_FSYNC_NANOS) {
+            LockSupport.parkNanos(GROUP_COMMIT_PAUSE_NANOS);
         } else {
             Thread.yield();
         }
@@ -400,22 +400,22 @@ final class ShardLoop {
 
     private void commit() {
         if (batch.hasRecords()) {
-            if (answersSealed && !unwritten) {
-                batch.takeSends(this::answer);
-                listener.batchAnswered();
+            if (earlyAck && !unwritten) {
+                batch.drainSends(this::respond);
+                listener.batchCompleted();
             }
             groupCommit.begin();
-            opened.settled(true);
+            opened.setStateCurrent(true);
             unwritten = !replication.commit(log);
-            opened.settled(false);
+            opened.setStateCurrent(false);
             groupCommit.end();
             if (unwritten) {
-                writeAgainMs = nowMs + Decision.RETRY_MS;
+                retryWriteMs = nowMs + Decision.RETRY_MS;
                 return;
             }
             log.publish(log.endPosition());
-            if (repeats != null) {
-                repeats.committed(groupCommit.lastNanos());
+            if (retriedSends != null) {
+                retriedSends.committed(groupCommit.lastNanos());
             }
         } else {
             replication.confirm(log);
@@ -423,11 +423,11 @@ final class ShardLoop {
         state.publish(catalog);
         notifyWatches();
         int arrived = mailbox.count();
-        answer();
+        respond();
         if (syncFlush) {
-            groupCommit.answered(writers + arrived);
+            groupCommit.onAcknowledged(writers + arrived);
         }
-        replication.answered(log);
+        replication.afterResponses(log);
     }
 
     private void notifyWatches() {
@@ -439,16 +439,16 @@ final class ShardLoop {
         queueNos.clear();
     }
 
-    private void answer() {
-        for (Command command = batch.pollAnswered(); command != null; command = batch.pollAnswered()) {
-            answer(command);
+    private void respond() {
+        for (Command command = batch.pollCompleted(); command != null; command = batch.pollCompleted()) {
+            respond(command);
         }
         waiters.drainReady(Command::complete);
-        listener.batchAnswered();
+        listener.batchCompleted();
     }
 
-    private void answer(Command command) {
-        mailbox.answered(command);
+    private void respond(Command command) {
+        mailbox.release(command);
         command.complete();
     }
 
@@ -456,29 +456,29 @@ final class ShardLoop {
         String reason = "shard: stopped: " + cause;
         stoppedReason = reason;
         listener.shardStopped(cause);
-        batch.endUncommitted(reason);
+        batch.abort(reason);
         waiters.wakeAll();
-        answer();
-        refuseWaiting(reason);
-        int unused = refuseAll(Refusal.STOPPED, reason);
+        respond();
+        rejectWaiting(reason);
+        int unused = rejectAll(ErrorCode.STOPPED, reason);
     }
 
-    private void refuseWaiting(String reason) {
-        for (Command command : leases.takeWaiting()) {
-            command.refuse(Refusal.STOPPED, reason);
+    private void rejectWaiting(String reason) {
+        for (Command command : leases.drainWaiting()) {
+            command.reject(ErrorCode.STOPPED, reason);
             command.complete();
         }
     }
 
-    private int refuseAll(Refusal refusal, String reason) {
+    private int rejectAll(ErrorCode errorCode, String reason) {
         int count = 0;
         for (Command command = mailbox.poll(); command != null; command = mailbox.poll()) {
-            command.refuse(refusal, reason);
-            mailbox.answered(command);
+            command.reject(errorCode, reason);
+            mailbox.release(command);
             command.complete();
             count++;
         }
-        listener.batchAnswered();
+        listener.batchCompleted();
         return count;
     }
 

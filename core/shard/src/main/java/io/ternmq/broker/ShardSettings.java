@@ -40,9 +40,9 @@ public record ShardSettings(
     private static final long MAILBOX_BYTES_MAX = 32L * 1024 * 1024;
     private static final int FLUSH_INTERVAL_MS = 500;
     private static final long QUEUE_LOCK_MS_MAX = 600_000;
-    private static final int OPEN_MESSAGES_MIN = 1_024;
+    private static final int IN_FLIGHT_MIN = 1_024;
     /** An in-flight message uses a quarter of this; the rest is left for other uses of the heap. */
-    private static final int HEAP_BYTES_PER_OPEN_MESSAGE = 1_024;
+    private static final int HEAP_BYTES_PER_IN_FLIGHT_MESSAGE = 1_024;
 
     public ShardSettings {
         if (flushIntervalMs < 1 || flushIntervalMs > 60_000) {
@@ -52,9 +52,9 @@ public record ShardSettings(
             throw new IllegalArgumentException(
                     "queueLockMs: " + queueLockMs + " (expected: 1.." + QUEUE_LOCK_MS_MAX + ")");
         }
-        if (openMessagesMax < OPEN_MESSAGES_MIN) {
+        if (openMessagesMax < IN_FLIGHT_MIN) {
             throw new IllegalArgumentException(
-                    "openMessagesMax: " + openMessagesMax + " (expected: " + OPEN_MESSAGES_MIN + " or more)");
+                    "openMessagesMax: " + openMessagesMax + " (expected: " + IN_FLIGHT_MIN + " or more)");
         }
         if (Integer.bitCount(mailboxCountMax) != 1) {
             throw new IllegalArgumentException("mailboxCountMax: " + mailboxCountMax + " (expected: a power of two)");
@@ -99,7 +99,7 @@ public record ShardSettings(
 
     /** Returns the in-flight message limit for a heap of the given size. */
     public static int openMessagesMax(long heapBytes) {
-        return (int) Math.max(OPEN_MESSAGES_MIN, Math.min(Integer.MAX_VALUE, heapBytes / HEAP_BYTES_PER_OPEN_MESSAGE));
+        return (int) Math.max(IN_FLIGHT_MIN, Math.min(Integer.MAX_VALUE, heapBytes / HEAP_BYTES_PER_IN_FLIGHT_MESSAGE));
     }
 
     public ShardSettings withLog(LogSettings newLog) {

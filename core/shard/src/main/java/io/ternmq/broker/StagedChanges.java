@@ -15,7 +15,7 @@ final class StagedChanges {
 
     private @Nullable ControlRecord[] records = new ControlRecord[INITIAL_COUNT];
     /** The log position of a control record, or the queue offset of a message. */
-    private long[] places = new long[INITIAL_COUNT];
+    private long[] locations = new long[INITIAL_COUNT];
 
     private int[] queueNos = new int[INITIAL_COUNT];
     private int[] tagHashes = new int[INITIAL_COUNT];
@@ -30,13 +30,13 @@ final class StagedChanges {
     void add(ControlRecord record, long position) {
         growIfFull();
         records[count] = record;
-        places[count++] = position;
+        locations[count++] = position;
     }
 
     void add(int queueNo, int tagHash, long offset) {
         growIfFull();
         records[count] = null;
-        places[count] = offset;
+        locations[count] = offset;
         queueNos[count] = queueNo;
         tagHashes[count++] = tagHash;
     }
@@ -46,9 +46,9 @@ final class StagedChanges {
         for (int i = 0; i < count; i++) {
             ControlRecord record = records[i];
             if (record == null) {
-                target.messageAppended(queueNos[i], tagHashes[i], places[i]);
+                target.messageAppended(queueNos[i], tagHashes[i], locations[i]);
             } else {
-                target.recordAppended(record, places[i]);
+                target.recordAppended(record, locations[i]);
             }
         }
         clear();
@@ -63,14 +63,14 @@ final class StagedChanges {
     }
 
     private void growIfFull() {
-        if (count == places.length) {
+        if (count == locations.length) {
             resize(2 * count);
         }
     }
 
     private void resize(int capacity) {
         records = Arrays.copyOf(records, capacity);
-        places = Arrays.copyOf(places, capacity);
+        locations = Arrays.copyOf(locations, capacity);
         queueNos = Arrays.copyOf(queueNos, capacity);
         tagHashes = Arrays.copyOf(tagHashes, capacity);
     }

@@ -28,8 +28,8 @@ final class CompactionLife {
     private static final String NOTHING = "";
     private static final LogSettings SETTINGS = LogSettings.defaults()
             .withSizes(32_768, 16_384, 4_096)
-            .withSpace(new LogSettings.Retain(3_600_000, 130_000), 1 << 20)
-            .withCheckpoint(new LogSettings.CheckpointEvery(20_000, 3_600_000))
+            .withSpace(new LogSettings.RetentionPolicy(3_600_000, 130_000), 1 << 20)
+            .withCheckpoint(new LogSettings.CheckpointInterval(20_000, 3_600_000))
             .withKeyRunEntries(255);
 
     private final Random random;

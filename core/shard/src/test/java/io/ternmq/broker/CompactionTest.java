@@ -6,7 +6,7 @@ import io.ternmq.broker.catalog.GroupConfig;
 import io.ternmq.broker.catalog.Topic;
 import io.ternmq.broker.catalog.TopicConfig;
 import io.ternmq.broker.command.FormerPosition;
-import io.ternmq.broker.command.Refusal;
+import io.ternmq.broker.command.ErrorCode;
 import io.ternmq.broker.command.StateCommands;
 import io.ternmq.log.LogSettings;
 import io.ternmq.log.ReadScratch;
@@ -31,8 +31,8 @@ class CompactionTest {
     /** Small segments that retention takes soon. */
     private static final LogSettings SHORT_LIVED = LogSettings.defaults()
             .withSizes(65_536, 16_384, 4_096)
-            .withSpace(new LogSettings.Retain(3_600_000, 262_144), 1 << 20)
-            .withCheckpoint(new LogSettings.CheckpointEvery(32_768, 3_600_000));
+            .withSpace(new LogSettings.RetentionPolicy(3_600_000, 262_144), 1 << 20)
+            .withCheckpoint(new LogSettings.CheckpointInterval(32_768, 3_600_000));
 
     @TempDir
     private Path folder;
@@ -59,8 +59,8 @@ class CompactionTest {
 
     /** Sends until retention has taken everything there is now. */
     private void outlive() {
-        long position = shard.shard().figures().committedPosition();
-        for (int i = 0; shard.shard().figures().startPosition() <= position; i++) {
+        long position = shard.shard().stats().committedPosition();
+        for (int i = 0; shard.shard().stats().startPosition() <= position; i++) {
             assertThat(i).as("rounds of filling").isLessThan(300);
             fill();
         }
@@ -198,8 +198,8 @@ class CompactionTest {
 
     @Test
     void aMessageWithoutAKeyIsRefused() {
-        assertThat(shard.send(TOPIC, "value").refusal).isEqualTo(Refusal.KEY_MISSING);
-        assertThat(put(" ", "value").refusal).isEqualTo(Refusal.KEY_MISSING);
+        assertThat(shard.send(TOPIC, "value").errorCode).isEqualTo(ErrorCode.KEY_MISSING);
+        assertThat(put(" ", "value").errorCode).isEqualTo(ErrorCode.KEY_MISSING);
         assertThat(messages()).isEmpty();
     }
 
@@ -207,7 +207,7 @@ class CompactionTest {
     void anUnknownPolicyIsRefusedByNameValueAndExpectation() {
         TopicConfig config = new TopicConfig("other", 1, 1, 6, false, Map.of("cleanup.policy", "SHRED"));
         ShardFixture.Answer<Topic> answer = shard.tell(outcome -> StateCommands.putTopic(config, outcome));
-        assertThat(answer.refusal).isEqualTo(Refusal.ILLEGAL);
+        assertThat(answer.errorCode).isEqualTo(ErrorCode.ILLEGAL);
         assertThat(answer.detail).contains("cleanup.policy", "SHRED", "DELETE or COMPACTION");
     }
 
@@ -264,12 +264,12 @@ class CompactionTest {
             shard.maintain();
             shard.advance(1_000);
         }
-        long end = shard.shard().figures().committedPosition();
+        long end = shard.shard().stats().committedPosition();
         for (int i = 0; i < 100; i++) {
             shard.maintain();
             shard.advance(1_000);
         }
-        assertThat(shard.shard().figures().committedPosition()).isEqualTo(end);
+        assertThat(shard.shard().stats().committedPosition()).isEqualTo(end);
         assertThat(messages()).hasSize(400);
     }
 }

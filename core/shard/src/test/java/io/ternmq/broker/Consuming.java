@@ -4,17 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ternmq.broker.catalog.GroupConfig;
 import io.ternmq.broker.command.Command;
-import io.ternmq.broker.command.Refusal;
+import io.ternmq.broker.command.ErrorCode;
 import io.ternmq.broker.command.StateCommands;
 import io.ternmq.broker.lease.AwaitLeasable;
 import io.ternmq.broker.lease.ChangedLease;
 import io.ternmq.broker.lease.LaneMember;
-import io.ternmq.broker.lease.LeaseAnswer;
+import io.ternmq.broker.lease.LeaseStatus;
 import io.ternmq.broker.lease.LeaseHandle;
-import io.ternmq.broker.lease.LeaseWait;
+import io.ternmq.broker.lease.LeasePoll;
 import io.ternmq.broker.lease.QueueRef;
-import io.ternmq.broker.lease.TakeMessages;
-import io.ternmq.broker.lease.TakenMessages;
+import io.ternmq.broker.lease.AcquireLeases;
+import io.ternmq.broker.lease.LeasedMessages;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntPredicate;
@@ -32,7 +32,7 @@ final class Consuming {
     boolean ordered;
     boolean withRetries = true;
     LaneMember member = LaneMember.BASE;
-    int queueId = LeaseWait.ANY_QUEUE;
+    int queueId = LeasePoll.ANY_QUEUE;
 
     Consuming(ShardFixture fixture, String group, String topic) {
         this.fixture = fixture;
@@ -57,15 +57,15 @@ final class Consuming {
 
     /** Takes, or waits so long. */
     Take ask(int countMax, long invisibleMs, long waitMs) {
-        Take take = new Take(request(waitMs), new TakeMessages.Terms(countMax, 1 << 20, invisibleMs));
+        Take take = new Take(request(waitMs), new AcquireLeases.Options(countMax, 1 << 20, invisibleMs));
         assertThat(fixture.shard().submit(take)).isTrue();
         fixture.work();
         return take;
     }
 
     /** Takes at most so many under these terms. */
-    List<Held> take(TakeMessages.Terms terms) {
-        Take take = new Take(request(0), terms);
+    List<Held> take(AcquireLeases.Options options) {
+        Take take = new Take(request(0), options);
         assertThat(fixture.shard().submit(take)).isTrue();
         fixture.work();
         return take.held();
@@ -79,8 +79,8 @@ final class Consuming {
         return notice;
     }
 
-    private LeaseWait.Request request(long waitMs) {
-        return new LeaseWait.Request(
+    private LeasePoll.Request request(long waitMs) {
+        return new LeasePoll.Request(
                 group,
                 topic,
                 queueId,
@@ -110,7 +110,7 @@ final class Consuming {
         fixture.<Boolean>ask(outcome -> fixture.shard().leases().leaveLane(group, topic, member, outcome));
     }
 
-    LeaseAnswer acknowledge(Held held) {
+    LeaseStatus acknowledge(Held held) {
         return fixture.ask(outcome -> fixture.shard().leases().acknowledge(handle(held), outcome));
     }
 
@@ -124,28 +124,28 @@ final class Consuming {
 
     void tryAgain(Held held, long delayMs, int retryMax) {
         fixture.<ChangedLease>ask(
-                outcome -> fixture.shard().leases().tryAgain(handle(held), delayMs, retryMax, outcome));
+                outcome -> fixture.shard().leases().nack(handle(held), delayMs, retryMax, outcome));
     }
 
     /** Acknowledges without turning the shard. */
-    Command acknowledgement(Held held, ShardFixture.Answer<LeaseAnswer> answer) {
+    Command acknowledgement(Held held, ShardFixture.Answer<LeaseStatus> answer) {
         return fixture.shard().leases().acknowledge(handle(held), answer);
     }
 
     void takeBack(Held held, long delayMs) {
-        fixture.<LeaseAnswer>ask(outcome -> fixture.shard().leases().takeBack(handle(held), delayMs, outcome));
+        fixture.<LeaseStatus>ask(outcome -> fixture.shard().leases().revertDelivery(handle(held), delayMs, outcome));
     }
 
     void handOver(Held held, String toTopic) {
-        fixture.<LeaseAnswer>ask(outcome -> fixture.shard().leases().handOver(handle(held), toTopic, outcome));
+        fixture.<LeaseStatus>ask(outcome -> fixture.shard().leases().reserveForTopic(handle(held), toTopic, outcome));
     }
 
     void giveUp(Held held) {
-        fixture.<LeaseAnswer>ask(outcome -> fixture.shard().leases().giveUp(handle(held), outcome));
+        fixture.<LeaseStatus>ask(outcome -> fixture.shard().leases().deadLetterUndelivered(handle(held), outcome));
     }
 
-    LeaseAnswer bury(Held held) {
-        return fixture.ask(outcome -> fixture.shard().leases().bury(handle(held), "", outcome));
+    LeaseStatus bury(Held held) {
+        return fixture.ask(outcome -> fixture.shard().leases().deadLetter(handle(held), "", outcome));
     }
 
     /** The group's committed offset. */
@@ -177,31 +177,31 @@ final class Consuming {
         }
 
         @Override
-        protected void committed() {
+        protected void onCommitted() {
             answered = true;
         }
 
         @Override
-        protected void refused(Refusal reason, String detail) {
+        protected void onRejected(ErrorCode reason, String detail) {
             throw new AssertionError(detail);
         }
     }
 
     /** One request to take. */
-    final class Take extends TakeMessages {
+    final class Take extends AcquireLeases {
         boolean answered;
         boolean abandoned;
 
         @Nullable
-        Refusal refusal;
+        ErrorCode errorCode;
 
-        Take(Request request, Terms terms) {
-            super(fixture.shard().leases(), request, terms);
+        Take(Request request, Options options) {
+            super(fixture.shard().leases(), request, options);
         }
 
         List<Held> held() {
             List<Held> held = new ArrayList<>();
-            for (TakenMessages messages : taken()) {
+            for (LeasedMessages messages : leased()) {
                 for (int i = 0; i < messages.offsets().length; i++) {
                     long offset = messages.offsets()[i];
                     String body = fixture.readOne(messages.topic(), messages.queueId(), offset);
@@ -218,13 +218,13 @@ final class Consuming {
         }
 
         @Override
-        protected void committed() {
+        protected void onCommitted() {
             answered = true;
         }
 
         @Override
-        protected void refused(Refusal reason, String detail) {
-            refusal = reason;
+        protected void onRejected(ErrorCode reason, String detail) {
+            errorCode = reason;
         }
     }
 }

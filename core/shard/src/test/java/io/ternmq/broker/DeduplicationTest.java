@@ -8,7 +8,7 @@ import io.ternmq.broker.catalog.Topic;
 import io.ternmq.broker.catalog.TopicConfig;
 import io.ternmq.broker.command.AppendRule;
 import io.ternmq.broker.command.EncodedMessage;
-import io.ternmq.broker.command.OnceRule;
+import io.ternmq.broker.command.DeduplicationRule;
 import io.ternmq.broker.command.StateCommands;
 import io.ternmq.broker.record.MessageId;
 import io.ternmq.broker.transaction.TransactionEnd.Verdict;
@@ -53,7 +53,7 @@ class DeduplicationTest {
                 .mapToObj(i -> shard.message("orders", queueId, ids[i], Map.of(PropertyNames.UNIQUE_KEY, ids[i])))
                 .toArray(EncodedMessage[]::new);
         var sent = new ShardFixture.Sent(
-                new OnceRule(AppendRule.NONE, topic, queueId, 0, messageIds), topic.queueNo(queueId), messages);
+                new DeduplicationRule(AppendRule.NONE, topic, queueId, 0, messageIds), topic.queueNo(queueId), messages);
         assertThat(shard.shard().submit(sent)).isTrue();
         shard.work();
         assertThat(sent.stored).isTrue();

@@ -7,8 +7,8 @@ import io.ternmq.broker.catalog.SettingKey;
 import io.ternmq.broker.catalog.TopicConfig;
 import io.ternmq.broker.command.Command;
 import io.ternmq.broker.command.Decision;
-import io.ternmq.broker.command.Refusal;
-import io.ternmq.broker.command.RefusedException;
+import io.ternmq.broker.command.ErrorCode;
+import io.ternmq.broker.command.RejectedException;
 import io.ternmq.broker.command.StateCommand;
 import io.ternmq.broker.command.StateCommands;
 import io.ternmq.broker.record.CommittedOffset;
@@ -64,7 +64,7 @@ class FailingCommandTest {
                     }
                 }
                 shard.work();
-                assertThat(failing).as(name).allMatch(answer -> answer.refusal != null);
+                assertThat(failing).as(name).allMatch(answer -> answer.errorCode != null);
                 check(shard, stored, counter, name);
             }
             assertThat(shard.events).as(name).noneMatch(event -> event.startsWith("stopped"));
@@ -122,7 +122,7 @@ class FailingCommandTest {
             }
         }
         switch (random.nextInt(4)) {
-            case 0 -> throw new RefusedException(Refusal.ILLEGAL, "refused after it had appended");
+            case 0 -> throw new RejectedException(ErrorCode.ILLEGAL, "refused after it had appended");
             case 1 -> throw new StackOverflowError("as deep as that");
             case 2 -> throw new AssertionError("what cannot be");
             default -> throw new IllegalStateException("a fault");
@@ -142,9 +142,9 @@ class FailingCommandTest {
             assertThat(shard.shard().submit(keys)).isTrue();
 
             assertThat(shard.send("orders", "next").stored).isTrue();
-            assertThat(setting.refusal).isEqualTo(Refusal.TOO_LARGE);
+            assertThat(setting.errorCode).isEqualTo(ErrorCode.TOO_LARGE);
             assertThat(setting.detail).contains("expected: at most " + limits.recordBytesMax());
-            assertThat(keys.refusal).isEqualTo(Refusal.TOO_LARGE);
+            assertThat(keys.errorCode).isEqualTo(ErrorCode.TOO_LARGE);
             assertThat(shard.events).isEmpty();
         }
     }

@@ -8,7 +8,7 @@ import io.ternmq.broker.catalog.Names;
 import io.ternmq.broker.catalog.RetryPolicy;
 import io.ternmq.broker.catalog.Topic;
 import io.ternmq.broker.catalog.TopicConfig;
-import io.ternmq.broker.command.Refusal;
+import io.ternmq.broker.command.ErrorCode;
 import io.ternmq.broker.command.StateCommands;
 import io.ternmq.broker.delay.DelayLevels;
 import io.ternmq.broker.delay.DelayRule;
@@ -75,23 +75,23 @@ class FullDiskTest {
             Consuming group = group(shard);
             fill(shard);
 
-            assertThat(shard.send("orders", "refused").refusal).isEqualTo(Refusal.DISK_FULL);
+            assertThat(shard.send("orders", "refused").errorCode).isEqualTo(ErrorCode.DISK_FULL);
             ShardFixture.Answer<Topic> topic =
                     shard.tell(outcome -> StateCommands.putTopic(TopicConfig.of("bills", 1), outcome));
-            assertThat(topic.refusal).isEqualTo(Refusal.DISK_FULL);
+            assertThat(topic.errorCode).isEqualTo(ErrorCode.DISK_FULL);
             assertThat(topic.detail).contains("disk: full").contains("expected: room");
             ShardFixture.Answer<List<CommittedOffset>> reset =
                     shard.tell(outcome -> StateCommands.resetOffsets(List.of(offset(1)), outcome));
-            assertThat(reset.refusal).isEqualTo(Refusal.DISK_FULL);
+            assertThat(reset.errorCode).isEqualTo(ErrorCode.DISK_FULL);
             ShardFixture.Answer<TransactionEnd> end = shard.end(half, Verdict.ROLL_BACK);
-            assertThat(end.refusal).isEqualTo(Refusal.DISK_FULL);
-            assertThat(group.ask(1, 30_000, 0).refusal).isEqualTo(Refusal.DISK_FULL);
+            assertThat(end.errorCode).isEqualTo(ErrorCode.DISK_FULL);
+            assertThat(group.ask(1, 30_000, 0).errorCode).isEqualTo(ErrorCode.DISK_FULL);
             assertThat(shard.read("orders")).containsExactly("first");
 
             empty(shard);
             shard.topic("bills", 1);
             assertThat(shard.send("orders", "second").stored).isTrue();
-            assertThat(shard.end(half, Verdict.COMMIT).refusal).isNull();
+            assertThat(shard.end(half, Verdict.COMMIT).errorCode).isNull();
             assertThat(Consuming.bodies(group.take(3))).containsExactly("first", "second", "half");
             assertThat(shard.events).isEmpty();
         }
@@ -127,7 +127,7 @@ class FullDiskTest {
             fill(shard);
 
             shard.advance(11_000);
-            assertThat(waiting.answered || waiting.refusal == Refusal.DISK_FULL).isTrue();
+            assertThat(waiting.answered || waiting.errorCode == ErrorCode.DISK_FULL).isTrue();
 
             empty(shard);
             shard.send("orders", "first");
@@ -149,7 +149,7 @@ class FullDiskTest {
             shard.advance(1_000);
             shard.maintain();
 
-            assertThat(shard.send("orders", "refused").refusal).isEqualTo(Refusal.DISK_FULL);
+            assertThat(shard.send("orders", "refused").errorCode).isEqualTo(ErrorCode.DISK_FULL);
             assertThat(Consuming.bodies(group.take(1))).containsExactly("first");
             shard.topic("bills", 1);
             shard.advance(4_000);
@@ -167,15 +167,15 @@ class FullDiskTest {
             disk.capacity(disk.usedBytes());
             ShardFixture.Sent second = shard.send("orders", "second".repeat(10_000));
             assertThat(second.stored).isFalse();
-            assertThat(second.refusal).isNull();
+            assertThat(second.errorCode).isNull();
             assertThat(shard.read("orders")).containsExactly("first");
 
             shard.advance(5_000);
             assertThat(second.stored).isFalse();
-            assertThat(shard.send("orders", "refused").refusal).isEqualTo(Refusal.DISK_FULL);
+            assertThat(shard.send("orders", "refused").errorCode).isEqualTo(ErrorCode.DISK_FULL);
             ShardFixture.Answer<Topic> topic =
                     shard.tell(outcome -> StateCommands.putTopic(TopicConfig.of("bills", 1), outcome));
-            assertThat(topic.refusal).isEqualTo(Refusal.DISK_FULL);
+            assertThat(topic.errorCode).isEqualTo(ErrorCode.DISK_FULL);
 
             disk.capacity(PLENTY);
             shard.advance(1_000);
@@ -197,7 +197,7 @@ class FullDiskTest {
             ShardFixture.Sent second = shard.send("orders", "second".repeat(10_000));
 
             shard.stopQuietly();
-            assertThat(second.refusal).isEqualTo(Refusal.OUTCOME_UNKNOWN);
+            assertThat(second.errorCode).isEqualTo(ErrorCode.OUTCOME_UNKNOWN);
 
             disk.capacity(PLENTY);
             shard.reopenAfterCrash();
@@ -221,7 +221,7 @@ class FullDiskTest {
 
             shard.topic("bills", 1);
             assertThat(shard.events).isEmpty();
-            assertThat(shard.send("orders", "refused").refusal).isEqualTo(Refusal.DISK_FULL);
+            assertThat(shard.send("orders", "refused").errorCode).isEqualTo(ErrorCode.DISK_FULL);
         }
     }
 

@@ -15,7 +15,7 @@ class GroupCommitTest {
         groupCommit.begin();
         nanos += FORCE_NANOS;
         groupCommit.end();
-        groupCommit.answered(writers);
+        groupCommit.onAcknowledged(writers);
     }
 
     @Test

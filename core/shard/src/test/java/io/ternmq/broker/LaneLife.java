@@ -6,7 +6,7 @@ import io.ternmq.broker.Consuming.Held;
 import io.ternmq.broker.catalog.GroupConfig;
 import io.ternmq.broker.catalog.RetryPolicy;
 import io.ternmq.broker.lease.ChangedLease;
-import io.ternmq.broker.lease.LeaseAnswer;
+import io.ternmq.broker.lease.LeaseStatus;
 import io.ternmq.log.LogSettings;
 import io.ternmq.log.storage.FaultyDisk;
 import io.ternmq.protocol.message.PropertyNames;
@@ -35,7 +35,7 @@ final class LaneLife {
 
     private static final LogSettings SETTINGS = LogSettings.defaults()
             .withSizes(65_536, 16_384, 4_096)
-            .withCheckpoint(new LogSettings.CheckpointEvery(30_000, 3_600_000));
+            .withCheckpoint(new LogSettings.CheckpointInterval(30_000, 3_600_000));
 
     /** A consumer, and until when its lane surely counts it as there. */
     private static final class Consumer {
@@ -158,7 +158,7 @@ final class LaneLife {
         for (String body : book.held()) {
             if (takenBy.get(body) == by
                     && random.nextBoolean()
-                    && by.consuming.acknowledge(book.held(body)) == LeaseAnswer.DONE) {
+                    && by.consuming.acknowledge(book.held(body)) == LeaseStatus.DONE) {
                 book.acknowledged(body);
             }
         }
@@ -171,7 +171,7 @@ final class LaneLife {
         }
         String body = bodies.get(random.nextInt(bodies.size()));
         ChangedLease changed = takenBy.get(body).consuming.change(book.held(body), 1L + random.nextInt(20_000));
-        if (changed.answer() == LeaseAnswer.DONE && changed.popTimeMs() > 0) {
+        if (changed.status() == LeaseStatus.DONE && changed.popTimeMs() > 0) {
             book.renewed(body, changed.popTimeMs());
         }
     }

@@ -6,8 +6,8 @@ import io.ternmq.broker.Consuming.Held;
 import io.ternmq.broker.catalog.GroupConfig;
 import io.ternmq.broker.catalog.Names;
 import io.ternmq.broker.catalog.RetryPolicy;
-import io.ternmq.broker.lease.LeaseAnswer;
-import io.ternmq.broker.lease.LeaseWait;
+import io.ternmq.broker.lease.LeaseStatus;
+import io.ternmq.broker.lease.LeasePoll;
 import io.ternmq.log.LogSettings;
 import io.ternmq.log.storage.FaultyDisk;
 import io.ternmq.protocol.message.PropertyNames;
@@ -106,7 +106,7 @@ class LaneTest {
         assertThat(taken(blue)).containsExactly("blue m1");
         shard.advance(Consuming.INVISIBLE_MS - 100);
         assertThat(taken(blue)).isEmpty();
-        assertThat(base.acknowledge(held.get(0))).isEqualTo(LeaseAnswer.DONE);
+        assertThat(base.acknowledge(held.get(0))).isEqualTo(LeaseStatus.DONE);
         shard.advance(LONG_MS);
         assertThat(taken(base)).containsExactly("blue m1");
     }
@@ -134,7 +134,7 @@ class LaneTest {
         assertThat(Consuming.bodies(waiting.held())).containsExactly("blue m1");
         assertThat(taken(base)).as("still held").isEmpty();
         shard.advance(Consuming.INVISIBLE_MS + 100);
-        assertThat(blue.acknowledge(held.get(0))).isEqualTo(LeaseAnswer.DONE);
+        assertThat(blue.acknowledge(held.get(0))).isEqualTo(LeaseStatus.DONE);
     }
 
     @Test
@@ -159,7 +159,7 @@ class LaneTest {
         List<Held> again = base.take(8);
         assertThat(Consuming.bodies(again)).containsExactly("blue m0");
         assertThat(again.get(0).attempts()).isEqualTo(2);
-        assertThat(blue.acknowledge(lost)).isEqualTo(LeaseAnswer.TOO_LATE);
+        assertThat(blue.acknowledge(lost)).isEqualTo(LeaseStatus.TOO_LATE);
     }
 
     @Test
@@ -371,7 +371,7 @@ class LaneTest {
         Consuming.Notice ofBlue = blue.notice(LONG_MS);
         send("blue m0");
         assertThat(ofBlue.answered).isTrue();
-        assertThat(ofBlue.result()).isEqualTo(LeaseWait.Result.FOUND);
+        assertThat(ofBlue.result()).isEqualTo(LeasePoll.Result.FOUND);
         assertThat(ofBase.answered).isFalse();
         blue.leave();
         assertThat(ofBase.answered).isTrue();
@@ -463,7 +463,7 @@ class LaneTest {
         send("m0");
         assertThat(Consuming.bodies(ofBase.held())).containsExactly("m0");
         assertThat(left.answered).isTrue();
-        assertThat(left.result()).isEqualTo(LeaseWait.Result.NOTHING);
+        assertThat(left.result()).isEqualTo(LeasePoll.Result.NOTHING);
     }
 
     @Test
@@ -472,7 +472,7 @@ class LaneTest {
             join(base.inLane("lane" + i, "member" + i));
         }
         Consuming.Take oneMore = blue.ask(8, Consuming.INVISIBLE_MS, LONG_MS);
-        assertThat(oneMore.result()).isEqualTo(LeaseWait.Result.TOO_MANY_WAIT);
+        assertThat(oneMore.result()).isEqualTo(LeasePoll.Result.TOO_MANY_WAIT);
         base.inLane("lane7", "member7").leave();
         join(blue);
     }

@@ -6,9 +6,9 @@ import io.ternmq.broker.Consuming.Held;
 import io.ternmq.broker.catalog.GroupConfig;
 import io.ternmq.broker.catalog.Names;
 import io.ternmq.broker.catalog.RetryPolicy;
-import io.ternmq.broker.lease.LeaseAnswer;
+import io.ternmq.broker.lease.LeaseStatus;
 import io.ternmq.broker.lease.Renewal;
-import io.ternmq.broker.lease.TakeMessages;
+import io.ternmq.broker.lease.AcquireLeases;
 import io.ternmq.log.LogSettings;
 import io.ternmq.log.storage.FaultyDisk;
 import io.ternmq.protocol.message.PropertyNames;
@@ -39,8 +39,8 @@ class LeaseHolderTest {
         shard.close();
     }
 
-    private static TakeMessages.Terms terms(@Nullable Renewal renewal, @Nullable String attemptId) {
-        return new TakeMessages.Terms(8, BYTES_MAX, Consuming.INVISIBLE_MS, renewal, attemptId, null);
+    private static AcquireLeases.Options terms(@Nullable Renewal renewal, @Nullable String attemptId) {
+        return new AcquireLeases.Options(8, BYTES_MAX, Consuming.INVISIBLE_MS, renewal, attemptId, null);
     }
 
     private void sendOfKey(String key, String body) {
@@ -59,7 +59,7 @@ class LeaseHolderTest {
             assertThat(billing.take(1)).isEmpty();
         }
 
-        assertThat(billing.acknowledge(held)).isEqualTo(LeaseAnswer.DONE);
+        assertThat(billing.acknowledge(held)).isEqualTo(LeaseStatus.DONE);
         shard.advance(1_000);
         assertThat(billing.committed(0)).isEqualTo(1);
     }
@@ -78,7 +78,7 @@ class LeaseHolderTest {
         assertThat(billing.take(1))
                 .hasSize(1)
                 .allSatisfy(again -> assertThat(again.attempts()).isEqualTo(2));
-        assertThat(billing.acknowledge(held)).isEqualTo(LeaseAnswer.TOO_LATE);
+        assertThat(billing.acknowledge(held)).isEqualTo(LeaseStatus.TOO_LATE);
     }
 
     @Test
@@ -115,7 +115,7 @@ class LeaseHolderTest {
 
         assertThat(Consuming.bodies(again)).containsExactly("m0", "m1", "m2");
         assertThat(again).allSatisfy(held -> assertThat(held.attempts()).isEqualTo(1));
-        assertThat(billing.acknowledge(lost.get(0))).isEqualTo(LeaseAnswer.TOO_LATE);
+        assertThat(billing.acknowledge(lost.get(0))).isEqualTo(LeaseStatus.TOO_LATE);
         billing.acknowledge(again);
         shard.advance(1_100);
         assertThat(billing.committed(0)).isEqualTo(3);
@@ -178,11 +178,11 @@ class LeaseHolderTest {
         shard.send("orders", "m0");
         Held held = billing.take(1).get(0);
 
-        assertThat(billing.bury(held)).isEqualTo(LeaseAnswer.DONE);
+        assertThat(billing.bury(held)).isEqualTo(LeaseStatus.DONE);
         shard.advance(10 * Consuming.INVISIBLE_MS);
 
         assertThat(billing.take(1)).isEmpty();
         assertThat(shard.read(Names.deadLetterTopic("billing"))).hasSize(1);
-        assertThat(billing.bury(held)).isEqualTo(LeaseAnswer.DONE);
+        assertThat(billing.bury(held)).isEqualTo(LeaseStatus.DONE);
     }
 }

@@ -4,7 +4,7 @@ import io.ternmq.broker.Consuming.Held;
 import io.ternmq.broker.catalog.GroupConfig;
 import io.ternmq.broker.catalog.RetryPolicy;
 import io.ternmq.broker.lease.ChangedLease;
-import io.ternmq.broker.lease.LeaseAnswer;
+import io.ternmq.broker.lease.LeaseStatus;
 import io.ternmq.log.LogSettings;
 import io.ternmq.log.storage.FaultyDisk;
 import io.ternmq.protocol.message.PropertyNames;
@@ -25,7 +25,7 @@ final class LeaseLife {
 
     private static final LogSettings SETTINGS = LogSettings.defaults()
             .withSizes(65_536, 16_384, 4_096)
-            .withCheckpoint(new LogSettings.CheckpointEvery(30_000, 3_600_000));
+            .withCheckpoint(new LogSettings.CheckpointInterval(30_000, 3_600_000));
 
     private final Random random;
     private final FaultyDisk disk;
@@ -113,9 +113,9 @@ final class LeaseLife {
         for (String body : book.held()) {
             if (random.nextBoolean()) {
                 Held held = book.held(body);
-                ShardFixture.Answer<LeaseAnswer> answer =
+                ShardFixture.Answer<LeaseStatus> answer =
                         shard.tell(outcome -> shard.shard().leases().acknowledge(group.handle(held), outcome));
-                if (answer.result == LeaseAnswer.DONE) {
+                if (answer.result == LeaseStatus.DONE) {
                     book.acknowledged(body);
                 } else if (answer.result == null) {
                     book.uncertain(body);
@@ -135,13 +135,13 @@ final class LeaseLife {
         if (random.nextBoolean()) {
             long delayMs = forMs * 5; // some wait on the disk
             shard.<ChangedLease>tell(
-                    outcome -> shard.shard().leases().tryAgain(group.handle(held), delayMs, 0, outcome));
+                    outcome -> shard.shard().leases().nack(group.handle(held), delayMs, 0, outcome));
             book.givenBack(body);
             return;
         }
         ShardFixture.Answer<ChangedLease> answer =
                 shard.tell(outcome -> shard.shard().leases().change(group.handle(held), forMs, outcome));
-        if (answer.result != null && answer.result.answer() == LeaseAnswer.DONE && answer.result.popTimeMs() > 0) {
+        if (answer.result != null && answer.result.status() == LeaseStatus.DONE && answer.result.popTimeMs() > 0) {
             book.renewed(body, answer.result.popTimeMs());
         }
     }

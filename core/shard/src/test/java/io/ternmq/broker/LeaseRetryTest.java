@@ -7,9 +7,9 @@ import io.ternmq.broker.Consuming.Held;
 import io.ternmq.broker.catalog.GroupConfig;
 import io.ternmq.broker.catalog.Names;
 import io.ternmq.broker.catalog.RetryPolicy;
-import io.ternmq.broker.command.Refusal;
+import io.ternmq.broker.command.ErrorCode;
 import io.ternmq.broker.command.StateCommands;
-import io.ternmq.broker.lease.LeaseWait;
+import io.ternmq.broker.lease.LeasePoll;
 import io.ternmq.log.LogSettings;
 import io.ternmq.log.storage.FaultyDisk;
 import io.ternmq.protocol.message.PropertyNames;
@@ -27,8 +27,8 @@ class LeaseRetryTest {
 
     private static final LogSettings SHORT_LIVED = LogSettings.defaults()
             .withSizes(65_536, 16_384, 4_096)
-            .withSpace(new LogSettings.Retain(36_000_000, 1 << 20), 1 << 20)
-            .withCheckpoint(new LogSettings.CheckpointEvery(32_768, 3_600_000));
+            .withSpace(new LogSettings.RetentionPolicy(36_000_000, 1 << 20), 1 << 20)
+            .withCheckpoint(new LogSettings.CheckpointInterval(32_768, 3_600_000));
 
     private final FaultyDisk disk = new FaultyDisk(1);
     private final ShardFixture shard = new ShardFixture(disk::root, SHORT_LIVED);
@@ -78,10 +78,10 @@ class LeaseRetryTest {
         assertThat(waiting.answered).isFalse();
         shard.send(RETRIES, "again");
         assertThat(waiting.answered).isTrue();
-        assertThat(waiting.result()).isEqualTo(LeaseWait.Result.FOUND);
-        assertThat(billing.notice(0).result()).isEqualTo(LeaseWait.Result.FOUND);
+        assertThat(waiting.result()).isEqualTo(LeasePoll.Result.FOUND);
+        assertThat(billing.notice(0).result()).isEqualTo(LeasePoll.Result.FOUND);
         billing.withRetries = false;
-        assertThat(billing.notice(0).result()).isEqualTo(LeaseWait.Result.NOTHING);
+        assertThat(billing.notice(0).result()).isEqualTo(LeasePoll.Result.NOTHING);
     }
 
     @Test
@@ -91,8 +91,8 @@ class LeaseRetryTest {
         Consuming.Notice waiting = new Consuming(shard, "billing", "others").notice(LONG_MS);
         handOver("of others", "others");
         assertThat(waiting.answered).isTrue();
-        assertThat(new Consuming(shard, "billing", "others").notice(0).result()).isEqualTo(LeaseWait.Result.FOUND);
-        assertThat(billing.notice(0).result()).isEqualTo(LeaseWait.Result.NOTHING);
+        assertThat(new Consuming(shard, "billing", "others").notice(0).result()).isEqualTo(LeasePoll.Result.FOUND);
+        assertThat(billing.notice(0).result()).isEqualTo(LeasePoll.Result.NOTHING);
     }
 
     @Test
@@ -101,8 +101,8 @@ class LeaseRetryTest {
         shard.send("orders", 0, "m0", Map.of());
         shard.<Boolean>ask(outcome -> StateCommands.deleteGroup("billing", true, outcome));
         Consuming.Take late = billing.ask(1, Consuming.INVISIBLE_MS, LONG_MS);
-        assertThat(waiting.refusal).isEqualTo(Refusal.UNKNOWN_GROUP);
-        assertThat(late.refusal).isEqualTo(Refusal.UNKNOWN_GROUP);
+        assertThat(waiting.errorCode).isEqualTo(ErrorCode.UNKNOWN_GROUP);
+        assertThat(late.errorCode).isEqualTo(ErrorCode.UNKNOWN_GROUP);
         assertThat(billing.committed(0)).isNegative();
     }
 
@@ -126,8 +126,8 @@ class LeaseRetryTest {
         shard.topic(RETRIES, 1);
         shard.topic("filler", 1);
         handOver("of others", "others");
-        long position = shard.shard().figures().committedPosition();
-        for (int rounds = 0; shard.shard().figures().startPosition() <= position; rounds++) {
+        long position = shard.shard().stats().committedPosition();
+        for (int rounds = 0; shard.shard().stats().startPosition() <= position; rounds++) {
             assertThat(rounds).as("rounds of filling").isLessThan(200);
             for (int sent = 0; sent < 16; sent++) {
                 shard.send("filler", "x".repeat(2_000));
@@ -175,7 +175,7 @@ class LeaseRetryTest {
             }
             return true;
         };
-        assertThat(failing.ask(8, Consuming.INVISIBLE_MS, 0).refusal).isEqualTo(Refusal.FAILED);
+        assertThat(failing.ask(8, Consuming.INVISIBLE_MS, 0).errorCode).isEqualTo(ErrorCode.FAILED);
         assertThat(billing.take(8))
                 .extracting(Held::body, Held::attempts)
                 .containsExactly(tuple("m0", 1), tuple("m1", 1));

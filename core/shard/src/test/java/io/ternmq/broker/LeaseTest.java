@@ -8,12 +8,12 @@ import io.ternmq.broker.catalog.Names;
 import io.ternmq.broker.catalog.RetryPolicy;
 import io.ternmq.broker.catalog.Topic;
 import io.ternmq.broker.catalog.TopicConfig;
-import io.ternmq.broker.command.Refusal;
+import io.ternmq.broker.command.ErrorCode;
 import io.ternmq.broker.command.StateCommands;
 import io.ternmq.broker.lease.ChangedLease;
-import io.ternmq.broker.lease.LeaseAnswer;
-import io.ternmq.broker.lease.LeaseWait;
-import io.ternmq.broker.lease.TakeMessages;
+import io.ternmq.broker.lease.LeaseStatus;
+import io.ternmq.broker.lease.LeasePoll;
+import io.ternmq.broker.lease.AcquireLeases;
 import io.ternmq.broker.record.CommittedOffset;
 import io.ternmq.log.LogSettings;
 import io.ternmq.log.storage.FaultyDisk;
@@ -99,9 +99,9 @@ class LeaseTest {
         Held first = billing.take(1).get(0);
         shard.advance(Consuming.INVISIBLE_MS + 100);
         Held second = billing.take(1).get(0);
-        assertThat(billing.acknowledge(first)).isEqualTo(LeaseAnswer.TOO_LATE);
-        assertThat(billing.acknowledge(second)).isEqualTo(LeaseAnswer.DONE);
-        assertThat(billing.acknowledge(second)).isEqualTo(LeaseAnswer.DONE);
+        assertThat(billing.acknowledge(first)).isEqualTo(LeaseStatus.TOO_LATE);
+        assertThat(billing.acknowledge(second)).isEqualTo(LeaseStatus.DONE);
+        assertThat(billing.acknowledge(second)).isEqualTo(LeaseStatus.DONE);
     }
 
     @Test
@@ -109,7 +109,7 @@ class LeaseTest {
         send(1);
         Held held = billing.take(1).get(0);
         shard.advance(Consuming.INVISIBLE_MS + 100);
-        assertThat(billing.acknowledge(held)).isEqualTo(LeaseAnswer.DONE);
+        assertThat(billing.acknowledge(held)).isEqualTo(LeaseStatus.DONE);
         assertThat(taken(1)).isEmpty();
     }
 
@@ -118,7 +118,7 @@ class LeaseTest {
         send(2);
         Held held = billing.take(1).get(0);
         assertThat(billing.acknowledge(new Held("orders", 0, 1, 1, held.popTimeMs(), "")))
-                .isEqualTo(LeaseAnswer.UNKNOWN);
+                .isEqualTo(LeaseStatus.UNKNOWN);
     }
 
     @Test
@@ -127,12 +127,12 @@ class LeaseTest {
         Held held = billing.take(1).get(0);
         shard.advance(Consuming.INVISIBLE_MS - 100);
         ChangedLease renewed = billing.change(held, Consuming.INVISIBLE_MS);
-        assertThat(renewed.answer()).isEqualTo(LeaseAnswer.DONE);
+        assertThat(renewed.status()).isEqualTo(LeaseStatus.DONE);
         shard.advance(Consuming.INVISIBLE_MS - 100);
         assertThat(taken(1)).isEmpty();
-        assertThat(billing.acknowledge(held)).isEqualTo(LeaseAnswer.TOO_LATE);
+        assertThat(billing.acknowledge(held)).isEqualTo(LeaseStatus.TOO_LATE);
         Held now = new Held("orders", 0, 0, 1, renewed.popTimeMs(), "");
-        assertThat(billing.acknowledge(now)).isEqualTo(LeaseAnswer.DONE);
+        assertThat(billing.acknowledge(now)).isEqualTo(LeaseStatus.DONE);
     }
 
     @Test
@@ -194,7 +194,7 @@ class LeaseTest {
         assertThat(second.answered).isFalse();
         shard.advance(10_100);
         assertThat(second.answered).isTrue();
-        assertThat(second.result()).isEqualTo(LeaseWait.Result.NOTHING);
+        assertThat(second.result()).isEqualTo(LeasePoll.Result.NOTHING);
     }
 
     @Test
@@ -213,7 +213,7 @@ class LeaseTest {
         Consuming.Take there = billing.ask(1, Consuming.INVISIBLE_MS, 10_000);
         gone.abandoned = true;
         send(1);
-        assertThat(gone.taken()).isEmpty();
+        assertThat(gone.leased()).isEmpty();
         assertThat(Consuming.bodies(there.held())).containsExactly("m0");
     }
 
@@ -247,7 +247,7 @@ class LeaseTest {
         shard.send(Names.retryTopic("billing"), "again");
         assertThat(Consuming.bodies(waiting.held())).containsExactly("again");
         assertThat(waiting.held().get(0).topic()).isEqualTo(Names.retryTopic("billing"));
-        assertThat(billing.acknowledge(waiting.held().get(0))).isEqualTo(LeaseAnswer.DONE);
+        assertThat(billing.acknowledge(waiting.held().get(0))).isEqualTo(LeaseStatus.DONE);
     }
 
     @Test
@@ -320,7 +320,7 @@ class LeaseTest {
         billing.acknowledge(held.get(1));
         shard.restart();
         assertThat(taken(8)).containsExactly("m3");
-        assertThat(billing.acknowledge(held.get(0))).isEqualTo(LeaseAnswer.DONE);
+        assertThat(billing.acknowledge(held.get(0))).isEqualTo(LeaseStatus.DONE);
         shard.advance(Consuming.INVISIBLE_MS + 100);
         List<Held> again = billing.take(8);
         assertThat(Consuming.bodies(again)).containsExactlyInAnyOrder("m2", "m3");
@@ -343,7 +343,7 @@ class LeaseTest {
     void beforeTheServerStopsNobodyIsGivenWhatCouldNotReachHim() {
         Consuming.Take waiting = billing.ask(8, Consuming.INVISIBLE_MS, 600_000);
         shard.work();
-        shard.<Boolean>ask(outcome -> shard.shard().leases().stopHandingOut(outcome));
+        shard.<Boolean>ask(outcome -> shard.shard().leases().stopDelivery(outcome));
         send(2);
         assertThat(waiting.held()).isEmpty();
         assertThat(taken(8)).isEmpty();
@@ -387,7 +387,7 @@ class LeaseTest {
         disk.crash();
         shard.reopenAfterCrash();
         assertThat(taken(8)).as("what nobody had").containsExactly("m3", "m4", "m5");
-        assertThat(billing.acknowledge(held.get(2))).isEqualTo(LeaseAnswer.DONE);
+        assertThat(billing.acknowledge(held.get(2))).isEqualTo(LeaseStatus.DONE);
         shard.advance(Consuming.INVISIBLE_MS + 100);
         assertThat(taken(1)).as("acknowledged within the last second").containsExactly("m1");
     }
@@ -401,7 +401,7 @@ class LeaseTest {
         disk.crash();
         shard.reopenAfterCrash();
         assertThat(taken(8)).isEmpty();
-        assertThat(billing.acknowledge(held.get(0))).isEqualTo(LeaseAnswer.DONE);
+        assertThat(billing.acknowledge(held.get(0))).isEqualTo(LeaseStatus.DONE);
         shard.advance(Consuming.INVISIBLE_MS + 100);
         assertThat(taken(8)).containsExactlyInAnyOrder("m0", "m2", "m3");
     }
@@ -424,7 +424,7 @@ class LeaseTest {
     @Test
     void aLongLeaseThatIsOverHidesNothingAfterACrash() {
         send(3);
-        List<Held> held = billing.take(new TakeMessages.Terms(1, 1 << 20, 100 * Consuming.INVISIBLE_MS));
+        List<Held> held = billing.take(new AcquireLeases.Options(1, 1 << 20, 100 * Consuming.INVISIBLE_MS));
         assertThat(taken(1)).containsExactly("m1");
         billing.acknowledge(held.get(0));
         shard.advance(1_000);
@@ -459,7 +459,7 @@ class LeaseTest {
         shard.<List<CommittedOffset>>ask(outcome ->
                 StateCommands.resetOffsets(List.of(new CommittedOffset("billing", "orders", 0, 1)), outcome));
         assertThat(taken(8)).containsExactly("m1", "m2", "m3");
-        assertThat(billing.acknowledge(held)).isEqualTo(LeaseAnswer.TOO_LATE);
+        assertThat(billing.acknowledge(held)).isEqualTo(LeaseStatus.TOO_LATE);
     }
 
     @Test
@@ -469,7 +469,7 @@ class LeaseTest {
         shard.<CommittedOffset>ask(
                 outcome -> StateCommands.commitOffset(new CommittedOffset("billing", "orders", 0, 3), outcome));
         assertThat(billing.committed(0)).isEqualTo(3);
-        assertThat(billing.acknowledge(held.get(0))).isEqualTo(LeaseAnswer.DONE);
+        assertThat(billing.acknowledge(held.get(0))).isEqualTo(LeaseStatus.DONE);
         assertThat(taken(8)).containsExactly("m3", "m4");
     }
 
@@ -483,7 +483,7 @@ class LeaseTest {
     @Test
     void aLateGroupBeginsAtTheLastMessageWhereTheFirstIsNotRecent() {
         send(3);
-        shard.shard().leases().recentBy(position -> false);
+        shard.shard().leases().setRecencyTest(position -> false);
         billing.fromLatest = true;
         assertThat(taken(8)).containsExactly("m2");
         send(1);
@@ -662,6 +662,6 @@ class LeaseTest {
         Consuming.Take waiting = billing.ask(1, Consuming.INVISIBLE_MS, 10_000);
         shard.<Boolean>ask(outcome -> StateCommands.deleteTopic("orders", outcome));
         shard.work();
-        assertThat(waiting.refusal).isEqualTo(Refusal.UNKNOWN_TOPIC);
+        assertThat(waiting.errorCode).isEqualTo(ErrorCode.UNKNOWN_TOPIC);
     }
 }

@@ -6,8 +6,8 @@ import io.ternmq.broker.Consuming.Held;
 import io.ternmq.broker.catalog.GroupConfig;
 import io.ternmq.broker.catalog.Names;
 import io.ternmq.broker.catalog.RetryPolicy;
-import io.ternmq.broker.lease.LeaseAnswer;
-import io.ternmq.broker.lease.TakeMessages;
+import io.ternmq.broker.lease.LeaseStatus;
+import io.ternmq.broker.lease.AcquireLeases;
 import io.ternmq.log.LogSettings;
 import io.ternmq.log.storage.FaultyDisk;
 import io.ternmq.protocol.message.PropertyNames;
@@ -60,15 +60,15 @@ class OpenMessagesTest {
 
     private static List<Held> takeAll(Consuming group, long leaseMs) {
         List<Held> all = new ArrayList<>();
-        TakeMessages.Terms terms = new TakeMessages.Terms(256, 1 << 20, leaseMs);
-        for (List<Held> some = group.take(terms); !some.isEmpty(); some = group.take(terms)) {
+        AcquireLeases.Options options = new AcquireLeases.Options(256, 1 << 20, leaseMs);
+        for (List<Held> some = group.take(options); !some.isEmpty(); some = group.take(options)) {
             all.addAll(some);
         }
         return all;
     }
 
     private int openCount() {
-        return this.shard.<Integer>ask(outcome -> shard.shard().leases().countOpen(outcome));
+        return this.shard.<Integer>ask(outcome -> shard.shard().leases().countInFlight(outcome));
     }
 
     @Test
@@ -93,13 +93,13 @@ class OpenMessagesTest {
         assertThat(takeAll(billing, HOUR_MS)).hasSize(2_000);
         shard.advance(1_000);
         shard.advance(1_000);
-        long begin = shard.shard().figures().committedPosition();
+        long begin = shard.shard().stats().committedPosition();
         for (int i = 0; i < 30; i++) {
             shard.send("orders", "x");
             billing.acknowledge(billing.take(1));
             shard.advance(1_000);
         }
-        long bytesEach = (shard.shard().figures().committedPosition() - begin) / 30;
+        long bytesEach = (shard.shard().stats().committedPosition() - begin) / 30;
         assertThat(bytesEach)
                 .as("bytes for a small message and what is said about it")
                 .isLessThan(2_000);
@@ -113,7 +113,7 @@ class OpenMessagesTest {
         shard.advance(1_000);
         assertThat(openCount()).isZero();
         assertThat(billing.committed(0)).isEqualTo(1);
-        assertThat(billing.acknowledge(first)).as("the old handle").isEqualTo(LeaseAnswer.DONE);
+        assertThat(billing.acknowledge(first)).as("the old handle").isEqualTo(LeaseStatus.DONE);
 
         shard.restart();
         shard.advance(HOUR_MS - 2_000);
@@ -178,7 +178,7 @@ class OpenMessagesTest {
     @Test
     void aLongLeaseHidesNoOtherMessageAfterACrash() {
         send(8);
-        List<Held> slow = billing.take(new TakeMessages.Terms(1, 1 << 20, 12 * HOUR_MS));
+        List<Held> slow = billing.take(new AcquireLeases.Options(1, 1 << 20, 12 * HOUR_MS));
         List<Held> quick = billing.take(2);
         disk.crash();
         shard.reopenAfterCrash();

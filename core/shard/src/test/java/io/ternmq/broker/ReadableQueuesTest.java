@@ -12,8 +12,8 @@ import org.junit.jupiter.api.Test;
 class ReadableQueuesTest {
     private static final LogSettings SHORT_LIVED = LogSettings.defaults()
             .withSizes(16_384, 4_096, 4_096)
-            .withSpace(new LogSettings.Retain(3_600_000, 65_536), 0)
-            .withCheckpoint(new LogSettings.CheckpointEvery(8_192, 3_600_000));
+            .withSpace(new LogSettings.RetentionPolicy(3_600_000, 65_536), 0)
+            .withCheckpoint(new LogSettings.CheckpointInterval(8_192, 3_600_000));
 
     private final FaultyDisk disk = new FaultyDisk(1);
     private final ShardFixture shard = new ShardFixture(disk::root, SHORT_LIVED);

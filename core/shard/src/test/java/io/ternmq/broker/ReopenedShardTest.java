@@ -7,7 +7,7 @@ import io.ternmq.broker.catalog.Topic;
 import io.ternmq.broker.catalog.TopicConfig;
 import io.ternmq.broker.command.EncodedMessage;
 import io.ternmq.broker.command.Outcome;
-import io.ternmq.broker.command.Refusal;
+import io.ternmq.broker.command.ErrorCode;
 import io.ternmq.broker.command.StateCommands;
 import io.ternmq.log.LogSettings;
 import io.ternmq.log.storage.DiskDirectory;
@@ -46,12 +46,12 @@ class ReopenedShardTest {
         }
 
         @Override
-        protected void committed() {
+        protected void onCommitted() {
             isStored.complete(true);
         }
 
         @Override
-        protected void refused(Refusal reason, String detail) {
+        protected void onRejected(ErrorCode reason, String detail) {
             isStored.complete(false);
         }
     }
@@ -60,9 +60,9 @@ class ReopenedShardTest {
         ShardSettings settings =
                 ShardSettings.of(LogSettings.defaults().withSizes(1 << 20, 1 << 16, 1 << 16), Flush.SYNC);
         ShardLog log =
-                ShardLog.open(settings, DiskDirectory.open(folder), SystemEpochClock.INSTANCE, ShardListener.SILENT);
+                ShardLog.open(settings, DiskDirectory.open(folder), SystemEpochClock.INSTANCE, ShardListener.NO_OP);
         Shard shard =
-                Shard.lead(settings, log, SystemEpochClock.INSTANCE, SystemNanoClock.INSTANCE, ShardListener.SILENT);
+                Shard.lead(settings, log, SystemEpochClock.INSTANCE, SystemNanoClock.INSTANCE, ShardListener.NO_OP);
         shard.start();
         return shard;
     }
@@ -98,7 +98,7 @@ class ReopenedShardTest {
         }
         for (int life = 0; life < LIVES; life++) {
             Shard shard = current.get();
-            while (shard.figures().appendedMessages() < STORED_IN_A_LIFE) {
+            while (shard.stats().appendedMessages() < STORED_IN_A_LIFE) {
                 Thread.onSpinWait();
             }
             shard.close();
@@ -122,12 +122,12 @@ class ReopenedShardTest {
     /** Hears of the topic. */
     private record Made(CompletableFuture<Topic> topic) implements Outcome<Topic> {
         @Override
-        public void committed(Topic result) {
+        public void onCommitted(Topic result) {
             topic.complete(result);
         }
 
         @Override
-        public void refused(Refusal refusal, String detail) {
+        public void onRejected(ErrorCode errorCode, String detail) {
             topic.completeExceptionally(new IllegalStateException(detail));
         }
     }

@@ -24,7 +24,7 @@ class SealedAnswerTest {
     void aSendIsAnsweredBeforeAndReadableAfterItsCommit() throws IOException {
         TurnedClock clock = new TurnedClock(1_700_000_000_000L);
         ShardSettings settings = ShardSettings.of(LogSettings.defaults().withoutBackgroundThread(7), Flush.SYNC);
-        ShardLog log = ShardLog.open(settings, new FaultyDisk(1).root(), clock, ShardListener.SILENT);
+        ShardLog log = ShardLog.open(settings, new FaultyDisk(1).root(), clock, ShardListener.NO_OP);
         Send[] send = {null};
         Shard[] shard = {null};
         log.commitBy(entries -> {
@@ -33,8 +33,8 @@ class SealedAnswerTest {
                 readableAtCommit.add(SteppedShard.bodies(shard[0], "orders", 0).size());
             }
         });
-        log.answerSealed();
-        shard[0] = Shard.lead(settings, log, clock, clock, ShardListener.SILENT);
+        log.enableEarlyAck();
+        shard[0] = Shard.lead(settings, log, clock, clock, ShardListener.NO_OP);
         assertThat(shard[0].submit(
                         StateCommands.putTopicIfAbsent(TopicConfig.of("orders", 1), new ShardFixture.Answer<>())))
                 .isTrue();

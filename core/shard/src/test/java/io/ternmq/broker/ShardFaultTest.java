@@ -2,7 +2,7 @@ package io.ternmq.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ternmq.broker.command.Refusal;
+import io.ternmq.broker.command.ErrorCode;
 import io.ternmq.log.LogSettings;
 import io.ternmq.log.storage.FaultyDisk;
 import java.util.Map;
@@ -29,8 +29,8 @@ class ShardFaultTest {
             ShardFixture.Sent failed = shard.send("orders", "unknown");
             ShardFixture.Sent late = shard.send("orders", "late");
 
-            assertThat(failed.refusal).isEqualTo(Refusal.OUTCOME_UNKNOWN);
-            assertThat(late.refusal).isEqualTo(Refusal.STOPPED);
+            assertThat(failed.errorCode).isEqualTo(ErrorCode.OUTCOME_UNKNOWN);
+            assertThat(late.errorCode).isEqualTo(ErrorCode.STOPPED);
             assertThat(shard.read("orders")).containsExactly("kept");
             assertThat(shard.events).anyMatch(event -> event.startsWith("stopped"));
 
@@ -50,7 +50,7 @@ class ShardFaultTest {
             shard.advance(1_000);
 
             ShardFixture.Sent refused = sendUntilRefused(shard);
-            assertThat(refused.refusal).isEqualTo(Refusal.DISK_FULL);
+            assertThat(refused.errorCode).isEqualTo(ErrorCode.DISK_FULL);
             assertThat(shard.read("orders")).contains("first");
 
             disk.capacity(disk.usedBytes() + SETTINGS.reserveBytes() * 2);

@@ -12,7 +12,7 @@ import io.ternmq.broker.command.AwaitMessages;
 import io.ternmq.broker.command.Command;
 import io.ternmq.broker.command.EncodedMessage;
 import io.ternmq.broker.command.Outcome;
-import io.ternmq.broker.command.Refusal;
+import io.ternmq.broker.command.ErrorCode;
 import io.ternmq.broker.command.StateCommands;
 import io.ternmq.broker.record.HalfMessage;
 import io.ternmq.broker.repeat.RecentSends;
@@ -115,7 +115,7 @@ final class ShardFixture implements AutoCloseable {
 
     /** From now on it tells repeated sends, as nodes of a cluster do; each restart is like a change of the leader. */
     ShardFixture inCluster() {
-        recentSends = RecentSends.inHeapOf(1 << 20);
+        recentSends = RecentSends.forHeap(1 << 20);
         restart();
         return this;
     }
@@ -127,7 +127,7 @@ final class ShardFixture implements AutoCloseable {
             Events listener = new Events();
             ShardLog log = ShardLog.open(shardSettings, directory.open(), clock, listener, recentSends);
             Shard opened = Shard.lead(shardSettings, log, clock, clock, listener);
-            opened.transactions().askThrough(questions::add);
+            opened.transactions().setCheckHook(questions::add);
             return opened;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -186,7 +186,7 @@ final class ShardFixture implements AutoCloseable {
     /** Whether the shard has nothing that it could not write or force, after {@link #maintain}. */
     boolean isForced() {
         Answer<Long> answer = tell(outcome -> StateCommands.locateHalfMessage(0, outcome));
-        return answer.refusal == null;
+        return answer.errorCode == null;
     }
 
     /** Lets the log do its background work, all there is. */
@@ -223,7 +223,7 @@ final class ShardFixture implements AutoCloseable {
     /** @return the command's answer; fails when it was refused */
     <T> T ask(Function<Outcome<T>, Command> command) {
         Answer<T> answer = tell(command);
-        assertThat(answer.refusal).as(answer.detail).isNull();
+        assertThat(answer.errorCode).as(answer.detail).isNull();
         return Objects.requireNonNull(answer.result);
     }
 
@@ -278,7 +278,7 @@ final class ShardFixture implements AutoCloseable {
         Topic known = Objects.requireNonNull(shard.catalog().topic(topic), topic);
         Map<String, String> properties = new HashMap<>(more);
         properties.put(PropertyNames.UNIQUE_KEY, body);
-        TimerRule.note(properties, topic, queueId, dueMs);
+        TimerRule.addDestination(properties, topic, queueId, dueMs);
         Sent sent = new Sent(
                 new PlaceTimer(new TimerKey(topic, body, dueMs)),
                 known.queueNo(queueId),
@@ -464,12 +464,12 @@ final class ShardFixture implements AutoCloseable {
         }
 
         @Override
-        public void timeUnseen(long unseenMs) {
+        public void clockJumped(long unseenMs) {
             events.add("unseen time: " + unseenMs);
         }
 
         @Override
-        public void retentionHeld(long bytes) {
+        public void retentionPaused(long bytes) {
             events.add("retention held");
         }
 
@@ -484,18 +484,18 @@ final class ShardFixture implements AutoCloseable {
         T result;
 
         @Nullable
-        Refusal refusal;
+        ErrorCode errorCode;
 
         String detail = "";
 
         @Override
-        public void committed(T committed) {
+        public void onCommitted(T committed) {
             result = committed;
         }
 
         @Override
-        public void refused(Refusal why, String what) {
-            refusal = why;
+        public void onRejected(ErrorCode why, String what) {
+            errorCode = why;
             detail = what;
         }
     }
@@ -504,7 +504,7 @@ final class ShardFixture implements AutoCloseable {
         boolean stored;
 
         @Nullable
-        Refusal refusal;
+        ErrorCode errorCode;
 
         Sent(int queueNo, EncodedMessage... messages) {
             super(queueNo, messages);
@@ -515,13 +515,13 @@ final class ShardFixture implements AutoCloseable {
         }
 
         @Override
-        protected void committed() {
+        protected void onCommitted() {
             stored = true;
         }
 
         @Override
-        protected void refused(Refusal reason, String detail) {
-            refusal = reason;
+        protected void onRejected(ErrorCode reason, String detail) {
+            errorCode = reason;
         }
     }
 
@@ -538,11 +538,11 @@ final class ShardFixture implements AutoCloseable {
         }
 
         @Override
-        protected void committed() {
+        protected void onCommitted() {
             wakeUps++;
         }
 
         @Override
-        protected void refused(Refusal reason, String detail) {}
+        protected void onRejected(ErrorCode reason, String detail) {}
     }
 }

@@ -6,7 +6,7 @@ import io.ternmq.broker.catalog.GroupConfig;
 import io.ternmq.broker.catalog.Names;
 import io.ternmq.broker.catalog.RetryPolicy;
 import io.ternmq.broker.catalog.Topic;
-import io.ternmq.broker.command.Refusal;
+import io.ternmq.broker.command.ErrorCode;
 import io.ternmq.broker.command.StateCommands;
 import io.ternmq.broker.delay.DelayLevels;
 import io.ternmq.broker.delay.DelayRule;
@@ -66,7 +66,7 @@ class ShardTest {
         shard.shard().submit(late);
         shard.work();
 
-        assertThat(late.refusal).isEqualTo(Refusal.UNKNOWN_TOPIC);
+        assertThat(late.errorCode).isEqualTo(ErrorCode.UNKNOWN_TOPIC);
         assertThat(shard.shard().catalog().topic("orders")).isNull();
     }
 
@@ -84,7 +84,7 @@ class ShardTest {
     void theBrokersOwnTopicsCannotBeDeleted() {
         ShardFixture.Answer<Boolean> answer =
                 shard.tell(outcome -> StateCommands.deleteTopic(Names.TEMPLATE_TOPIC, outcome));
-        assertThat(answer.refusal).isEqualTo(Refusal.ILLEGAL);
+        assertThat(answer.errorCode).isEqualTo(ErrorCode.ILLEGAL);
         assertThat(answer.detail).contains(Names.TEMPLATE_TOPIC);
     }
 
@@ -126,13 +126,13 @@ class ShardTest {
     void progressBecomesOneRecordASecond() {
         shard.topic("orders", 1);
         shard.advance(5_000);
-        long before = shard.shard().figures().committedPosition();
+        long before = shard.shard().stats().committedPosition();
         for (int i = 0; i < 10; i++) {
             CommittedOffset offset = new CommittedOffset("billing", "orders", 0, i + 1);
             shard.<CommittedOffset>ask(outcome -> StateCommands.commitOffset(offset, outcome));
         }
         shard.advance(1_000);
-        long after = shard.shard().figures().committedPosition();
+        long after = shard.shard().stats().committedPosition();
         assertThat(after - before).isBetween(1L, 500L);
     }
 
@@ -142,7 +142,7 @@ class ShardTest {
         CommittedOffset offset = new CommittedOffset("billing", "orders", 3, 7);
         ShardFixture.Answer<CommittedOffset> answer =
                 shard.tell(outcome -> StateCommands.commitOffset(offset, outcome));
-        assertThat(answer.refusal).isEqualTo(Refusal.ILLEGAL);
+        assertThat(answer.errorCode).isEqualTo(ErrorCode.ILLEGAL);
         assertThat(answer.detail).contains("queueId: 3").contains("0..0");
     }
 
@@ -245,14 +245,14 @@ class ShardTest {
         shard.clock.step(-5_000);
         shard.advance(1_000);
         assertThat(shard.events).isEmpty();
-        shard.clock.step(-2 * TimeWatch.AGAIN_MS);
+        shard.clock.step(-2 * ClockSkewMonitor.REPORT_INTERVAL_MS);
         shard.advance(1_000);
         shard.advance(1_000);
         assertThat(shard.events).hasSize(1).first().asString().startsWith("time is ahead by 72");
-        shard.clock.step(TimeWatch.AGAIN_MS / 2);
-        shard.advance(TimeWatch.AGAIN_MS * 8 / 7);
+        shard.clock.step(ClockSkewMonitor.REPORT_INTERVAL_MS / 2);
+        shard.advance(ClockSkewMonitor.REPORT_INTERVAL_MS * 8 / 7);
         assertThat(shard.events).hasSize(2);
-        shard.clock.step(TimeWatch.AGAIN_MS * 2);
+        shard.clock.step(ClockSkewMonitor.REPORT_INTERVAL_MS * 2);
         shard.advance(1_000);
         assertThat(shard.events).hasSize(3).last().isEqualTo("time is ahead by 0");
     }

@@ -2,7 +2,7 @@ package io.ternmq.broker;
 
 import io.ternmq.broker.catalog.Topic;
 import io.ternmq.broker.command.AppendCommand;
-import io.ternmq.broker.command.Refusal;
+import io.ternmq.broker.command.ErrorCode;
 import io.ternmq.broker.record.RecordOutput;
 import io.ternmq.broker.state.ShardState;
 import io.ternmq.log.ReadLimits;
@@ -45,17 +45,17 @@ public final class SteppedShard {
         }
 
         @Override
-        protected void committed() {
+        protected void onCommitted() {
             fate = Fate.STORED;
         }
 
         @Override
-        protected void refused(Refusal reason, String detail) {
+        protected void onRejected(ErrorCode reason, String detail) {
             fate = Fate.REFUSED;
         }
 
         @Override
-        protected void unknown(String detail) {
+        protected void onUnknown(String detail) {
             fate = Fate.UNKNOWN;
         }
     }
@@ -70,7 +70,7 @@ public final class SteppedShard {
         Topic known = Objects.requireNonNull(shard.catalog().topic(topic), topic);
         Send send = new Send(known.queueNo(queueId), topic, queueId, body);
         if (!shard.submit(send)) {
-            send.refused(Refusal.STOPPED, "not taken");
+            send.onRejected(ErrorCode.STOPPED, "not taken");
         }
         return send;
     }

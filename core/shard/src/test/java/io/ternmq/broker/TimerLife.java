@@ -26,8 +26,8 @@ final class TimerLife {
     };
     private static final LogSettings SETTINGS = LogSettings.defaults()
             .withSizes(16_384, 8_192, 4_096)
-            .withSpace(new LogSettings.Retain(60_000, Long.MAX_VALUE), 1 << 20)
-            .withCheckpoint(new LogSettings.CheckpointEvery(16_384, 600_000));
+            .withSpace(new LogSettings.RetentionPolicy(60_000, Long.MAX_VALUE), 1 << 20)
+            .withCheckpoint(new LogSettings.CheckpointInterval(16_384, 600_000));
 
     private final Random random;
     private final FaultyDisk disk;

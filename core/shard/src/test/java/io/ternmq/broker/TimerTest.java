@@ -230,8 +230,8 @@ class TimerTest {
         long hourMs = TimeUnit.HOURS.toMillis(1);
         LogSettings settings = LogSettings.defaults()
                 .withSizes(16_384, 4_096, 4_096)
-                .withSpace(new LogSettings.Retain(hourMs, Long.MAX_VALUE), 0)
-                .withCheckpoint(new LogSettings.CheckpointEvery(8_192, hourMs));
+                .withSpace(new LogSettings.RetentionPolicy(hourMs, Long.MAX_VALUE), 0)
+                .withCheckpoint(new LogSettings.CheckpointInterval(8_192, hourMs));
         shard = new ShardFixture(disk::root, settings);
         for (int i = 0; i < 400; i++) {
             send("m" + i + "x".repeat(4_000), 30 * DAY_MS);
@@ -251,8 +251,8 @@ class TimerTest {
         long hourMs = TimeUnit.HOURS.toMillis(1);
         LogSettings settings = LogSettings.defaults()
                 .withSizes(16_384, 4_096, 4_096)
-                .withSpace(new LogSettings.Retain(hourMs, Long.MAX_VALUE), 0)
-                .withCheckpoint(new LogSettings.CheckpointEvery(8_192, hourMs));
+                .withSpace(new LogSettings.RetentionPolicy(hourMs, Long.MAX_VALUE), 0)
+                .withCheckpoint(new LogSettings.CheckpointInterval(8_192, hourMs));
         shard = new ShardFixture(disk::root, settings);
         List<String> expected = new ArrayList<>();
         for (int i = 1; i <= 40; i++) {
@@ -265,7 +265,7 @@ class TimerTest {
                 .isEqualTo(1);
         expected.remove("m39");
         List<String> found = new ArrayList<>();
-        long startPosition = shard.shard().figures().startPosition();
+        long startPosition = shard.shard().stats().startPosition();
         for (long ms = 0; ms < 200 * hourMs; ms += hourMs / 4) {
             shard.send("orders", 1, "x".repeat(3_000), Map.of());
             goTo(ms);
@@ -276,7 +276,7 @@ class TimerTest {
                 shard.restart();
             }
         }
-        assertThat(shard.shard().figures().startPosition()).as("trimmed").isGreaterThan(startPosition + 1_000_000);
+        assertThat(shard.shard().stats().startPosition()).as("trimmed").isGreaterThan(startPosition + 1_000_000);
         assertThat(found).containsExactlyElementsOf(expected);
         assertThat(shard.pendingTimers()).isEqualTo(Map.of("orders", 1L));
         assertThat(shard.shard()

@@ -3,7 +3,7 @@ package io.ternmq.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ternmq.broker.catalog.Names;
-import io.ternmq.broker.command.Refusal;
+import io.ternmq.broker.command.ErrorCode;
 import io.ternmq.broker.transaction.TransactionEnd;
 import io.ternmq.broker.transaction.TransactionEnd.Verdict;
 import io.ternmq.log.LogSettings;
@@ -26,8 +26,8 @@ final class TransactionLife {
     private static final String TOPIC = "orders";
     private static final LogSettings SETTINGS = LogSettings.defaults()
             .withSizes(65_536, 16_384, 4_096)
-            .withSpace(new LogSettings.Retain(3_600_000, 200_000), 1 << 20)
-            .withCheckpoint(new LogSettings.CheckpointEvery(30_000, 3_600_000));
+            .withSpace(new LogSettings.RetentionPolicy(3_600_000, 200_000), 1 << 20)
+            .withCheckpoint(new LogSettings.CheckpointInterval(30_000, 3_600_000));
 
     private final Random random;
     private final FaultyDisk disk;
@@ -122,16 +122,16 @@ final class TransactionLife {
     }
 
     private void decide(String body, ShardFixture.Sent half, Verdict verdict) {
-        long position = shard.shard().figures().committedPosition();
+        long position = shard.shard().stats().committedPosition();
         ShardFixture.Answer<TransactionEnd> answer = shard.end(half, verdict);
-        if (answer.refusal == Refusal.STOPPED
-                || answer.refusal == Refusal.OUTCOME_UNKNOWN
-                || (answer.refusal == null && answer.result == null)) {
+        if (answer.errorCode == ErrorCode.STOPPED
+                || answer.errorCode == ErrorCode.OUTCOME_UNKNOWN
+                || (answer.errorCode == null && answer.result == null)) {
             uncertain.put(body, half);
-        } else if (answer.refusal == Refusal.DISK_FULL) {
+        } else if (answer.errorCode == ErrorCode.DISK_FULL) {
             undecided.put(body, half);
         } else {
-            assertThat(answer.refusal)
+            assertThat(answer.errorCode)
                     .as("%s of %s: %s", verdict, body, answer.detail)
                     .isNull();
             if (verdict == Verdict.COMMIT) {
@@ -144,7 +144,7 @@ final class TransactionLife {
 
     private void check() {
         List<String> seen = shard.read(TOPIC);
-        long start = shard.shard().figures().startPosition();
+        long start = shard.shard().stats().startPosition();
         firstPositionKept = start;
         assertThat(seen).as("seen").doesNotHaveDuplicates();
         assertThat(seen).as("seen").noneMatch(body -> neverSeen.contains(body) || undecided.containsKey(body));
@@ -160,21 +160,21 @@ final class TransactionLife {
         shard.advance(10_000);
         shard.maintain();
         Set<String> givenUp = new HashSet<>();
-        if (shard.shard().catalog().topic(Names.GIVEN_UP_TOPIC) != null) {
+        if (shard.shard().catalog().topic(Names.DISCARDED_HALF_TOPIC) != null) {
             givenUp.addAll(
-                    shard.read(Names.GIVEN_UP_TOPIC, 0, record -> new String(record.body(), StandardCharsets.UTF_8)));
+                    shard.read(Names.DISCARDED_HALF_TOPIC, 0, record -> new String(record.body(), StandardCharsets.UTF_8)));
         }
         Map<String, ShardFixture.Sent> left = new TreeMap<>(undecided);
         undecided.clear();
         left.forEach((body, half) -> {
             if (givenUp.contains(body)) {
-                assertThat(shard.end(half, Verdict.COMMIT).refusal).isEqualTo(Refusal.DECIDED_OTHERWISE);
+                assertThat(shard.end(half, Verdict.COMMIT).errorCode).isEqualTo(ErrorCode.DECIDED_OTHERWISE);
             } else {
                 decide(body, half, Verdict.COMMIT);
             }
         });
         assertThat(undecided).as("still undecided").isEmpty();
-        uncertain.forEach((body, half) -> assertThat(shard.end(half, Verdict.ROLL_BACK).refusal)
-                .isIn(null, Refusal.UNKNOWN_TRANSACTION, Refusal.DECIDED_OTHERWISE));
+        uncertain.forEach((body, half) -> assertThat(shard.end(half, Verdict.ROLL_BACK).errorCode)
+                .isIn(null, ErrorCode.UNKNOWN_TRANSACTION, ErrorCode.DECIDED_OTHERWISE));
     }
 }

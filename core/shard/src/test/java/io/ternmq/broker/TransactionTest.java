@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ternmq.broker.catalog.Names;
 import io.ternmq.broker.command.Command;
-import io.ternmq.broker.command.Refusal;
+import io.ternmq.broker.command.ErrorCode;
 import io.ternmq.broker.command.StateCommand;
 import io.ternmq.broker.command.StateCommands;
-import io.ternmq.broker.copy.Carrier;
+import io.ternmq.broker.copy.Relocator;
 import io.ternmq.broker.record.HalfMessage;
 import io.ternmq.broker.transaction.HalfMessageCopier;
 import io.ternmq.broker.transaction.TransactionEnd;
@@ -39,8 +39,8 @@ class TransactionTest {
     /** Small segments that retention takes soon. */
     private static final LogSettings SHORT_LIVED = LogSettings.defaults()
             .withSizes(65_536, 16_384, 4_096)
-            .withSpace(new LogSettings.Retain(3_600_000, 262_144), 1 << 20)
-            .withCheckpoint(new LogSettings.CheckpointEvery(32_768, 3_600_000));
+            .withSpace(new LogSettings.RetentionPolicy(3_600_000, 262_144), 1 << 20)
+            .withCheckpoint(new LogSettings.CheckpointInterval(32_768, 3_600_000));
 
     @TempDir
     private Path folder;
@@ -65,7 +65,7 @@ class TransactionTest {
         assertThat(half.stored).isTrue();
         assertThat(shard.read("orders", 1)).isEmpty();
 
-        assertThat(shard.end(half, Verdict.COMMIT).refusal).isNull();
+        assertThat(shard.end(half, Verdict.COMMIT).errorCode).isNull();
 
         assertThat(shard.read("orders", 1)).containsExactly("paid");
         List<String> seen = shard.read("orders", 1, record -> {
@@ -90,7 +90,7 @@ class TransactionTest {
     @Test
     void aMessageThatWasRolledBackIsNeverSeen() {
         ShardFixture.Sent half = shard.prepare("orders", "paid");
-        assertThat(shard.end(half, Verdict.ROLL_BACK).refusal).isNull();
+        assertThat(shard.end(half, Verdict.ROLL_BACK).errorCode).isNull();
 
         shard.advance(TIMEOUT_MS + INTERVAL_MS);
 
@@ -102,9 +102,9 @@ class TransactionTest {
     void whoMayNotSendToTheTopicDecidesNothing() {
         ShardFixture.Sent half = shard.prepare("orders", "paid");
         for (Verdict verdict : Verdict.values()) {
-            assertThat(shard.endAs("payments"::equals, half, verdict).refusal).isEqualTo(Refusal.NOT_PERMITTED);
+            assertThat(shard.endAs("payments"::equals, half, verdict).errorCode).isEqualTo(ErrorCode.NOT_PERMITTED);
         }
-        assertThat(shard.endAs("orders"::equals, half, Verdict.COMMIT).refusal).isNull();
+        assertThat(shard.endAs("orders"::equals, half, Verdict.COMMIT).errorCode).isNull();
         assertThat(shard.read("orders")).containsExactly("paid");
     }
 
@@ -116,9 +116,9 @@ class TransactionTest {
         shard.end(rolledBack, Verdict.ROLL_BACK);
 
         ShardFixture.Answer<TransactionEnd> contrary = shard.end(committed, Verdict.ROLL_BACK);
-        assertThat(contrary.refusal).isEqualTo(Refusal.DECIDED_OTHERWISE);
+        assertThat(contrary.errorCode).isEqualTo(ErrorCode.DECIDED_OTHERWISE);
         assertThat(contrary.detail).contains("committed before");
-        assertThat(shard.end(rolledBack, Verdict.COMMIT).refusal).isEqualTo(Refusal.DECIDED_OTHERWISE);
+        assertThat(shard.end(rolledBack, Verdict.COMMIT).errorCode).isEqualTo(ErrorCode.DECIDED_OTHERWISE);
         assertThat(shard.read("orders")).containsExactly("committed");
     }
 
@@ -127,8 +127,8 @@ class TransactionTest {
         ShardFixture.Sent committed = shard.prepare("orders", "committed");
         ShardFixture.Sent rolledBack = shard.prepare("orders", "rolled back");
         for (int i = 0; i < 3; i++) {
-            assertThat(shard.end(committed, Verdict.COMMIT).refusal).isNull();
-            assertThat(shard.end(rolledBack, Verdict.ROLL_BACK).refusal).isNull();
+            assertThat(shard.end(committed, Verdict.COMMIT).errorCode).isNull();
+            assertThat(shard.end(rolledBack, Verdict.ROLL_BACK).errorCode).isNull();
             shard.restart();
         }
         assertThat(shard.read("orders")).containsExactly("committed");
@@ -141,7 +141,7 @@ class TransactionTest {
         for (int i = 0; i < 2_000; i++) {
             shard.end(shard.prepare("orders", "later"), Verdict.ROLL_BACK);
         }
-        assertThat(shard.end(first, Verdict.ROLL_BACK).refusal).isIn(null, Refusal.UNKNOWN_TRANSACTION);
+        assertThat(shard.end(first, Verdict.ROLL_BACK).errorCode).isIn(null, ErrorCode.UNKNOWN_TRANSACTION);
         assertThat(shard.read("orders")).isEmpty();
     }
 
@@ -151,11 +151,11 @@ class TransactionTest {
         shard.advance(TIMEOUT_MS);
         for (int i = 0; i < 3 * CHECKS_MAX; i++) {
             assertThat(shard.questions).hasSize(i + 1);
-            assertThat(shard.end(half, Verdict.WORKING).refusal).isNull();
+            assertThat(shard.end(half, Verdict.WORKING).errorCode).isNull();
             shard.advance(INTERVAL_MS);
         }
-        assertThat(shard.end(half, Verdict.COMMIT).refusal).isNull();
-        assertThat(shard.end(half, Verdict.WORKING).refusal).isNull();
+        assertThat(shard.end(half, Verdict.COMMIT).errorCode).isNull();
+        assertThat(shard.end(half, Verdict.WORKING).errorCode).isNull();
         assertThat(shard.read("orders")).containsExactly("slow");
     }
 
@@ -165,11 +165,11 @@ class TransactionTest {
         long id = half.message(0).position();
         long offset = half.message(0).queueOffset();
 
-        assertThat(end(id, offset, "others").refusal).isEqualTo(Refusal.UNKNOWN_TRANSACTION);
-        assertThat(end(id, offset + 1, "producers").refusal).isEqualTo(Refusal.UNKNOWN_TRANSACTION);
-        assertThat(end(id + 1, offset, "producers").refusal).isEqualTo(Refusal.UNKNOWN_TRANSACTION);
+        assertThat(end(id, offset, "others").errorCode).isEqualTo(ErrorCode.UNKNOWN_TRANSACTION);
+        assertThat(end(id, offset + 1, "producers").errorCode).isEqualTo(ErrorCode.UNKNOWN_TRANSACTION);
+        assertThat(end(id + 1, offset, "producers").errorCode).isEqualTo(ErrorCode.UNKNOWN_TRANSACTION);
         assertThat(shard.read("orders")).isEmpty();
-        assertThat(end(id, offset, "producers").refusal).isNull();
+        assertThat(end(id, offset, "producers").errorCode).isNull();
     }
 
     @Test
@@ -233,15 +233,15 @@ class TransactionTest {
             shard.advance(INTERVAL_MS);
         }
         assertThat(shard.questions).hasSize(CHECKS_MAX);
-        assertThat(shard.shard().catalog().topic(Names.GIVEN_UP_TOPIC)).isNull();
+        assertThat(shard.shard().catalog().topic(Names.DISCARDED_HALF_TOPIC)).isNull();
 
         shard.advance(INTERVAL_MS);
 
         assertThat(shard.questions).hasSize(CHECKS_MAX);
-        assertThat(shard.read(Names.GIVEN_UP_TOPIC)).containsExactly("paid");
-        assertThat(shard.read(Names.GIVEN_UP_TOPIC, 0, record -> record.property(PropertyNames.REAL_TOPIC)))
+        assertThat(shard.read(Names.DISCARDED_HALF_TOPIC)).containsExactly("paid");
+        assertThat(shard.read(Names.DISCARDED_HALF_TOPIC, 0, record -> record.property(PropertyNames.REAL_TOPIC)))
                 .containsExactly("orders");
-        assertThat(shard.end(half, Verdict.COMMIT).refusal).isEqualTo(Refusal.DECIDED_OTHERWISE);
+        assertThat(shard.end(half, Verdict.COMMIT).errorCode).isEqualTo(ErrorCode.DECIDED_OTHERWISE);
         assertThat(shard.read("orders")).isEmpty();
     }
 
@@ -256,8 +256,8 @@ class TransactionTest {
         shard.advance(INTERVAL_MS);
 
         assertThat(shard.questions).extracting(HalfMessage::checks).containsExactly(1, 2);
-        assertThat(shard.end(decided, Verdict.COMMIT).refusal).isNull();
-        assertThat(shard.end(undecided, Verdict.COMMIT).refusal).isNull();
+        assertThat(shard.end(decided, Verdict.COMMIT).errorCode).isNull();
+        assertThat(shard.end(undecided, Verdict.COMMIT).errorCode).isNull();
         assertThat(shard.read("orders")).containsExactly("decided", "undecided");
     }
 
@@ -296,7 +296,7 @@ class TransactionTest {
 
         ShardFixture.Sent refused = shard.prepare("orders", "c");
 
-        assertThat(refused.refusal).isEqualTo(Refusal.BUSY);
+        assertThat(refused.errorCode).isEqualTo(ErrorCode.BUSY);
         shard.end(second, Verdict.ROLL_BACK);
         assertThat(shard.prepare("orders", "d").stored).isTrue();
     }
@@ -305,10 +305,10 @@ class TransactionTest {
     void whatCannotBeCommittedStaysUndecided() {
         ShardFixture.Sent half = shard.prepare("orders", "paid");
         shard.<Boolean>ask(outcome -> StateCommands.deleteTopic("orders", outcome));
-        assertThat(shard.end(half, Verdict.COMMIT).refusal).isEqualTo(Refusal.UNKNOWN_TOPIC);
+        assertThat(shard.end(half, Verdict.COMMIT).errorCode).isEqualTo(ErrorCode.UNKNOWN_TOPIC);
 
         shard.topic("orders", 2);
-        assertThat(shard.end(half, Verdict.COMMIT).refusal).isNull();
+        assertThat(shard.end(half, Verdict.COMMIT).errorCode).isNull();
         assertThat(shard.read("orders")).containsExactly("paid");
     }
 
@@ -320,11 +320,11 @@ class TransactionTest {
         shard.end(decided, Verdict.ROLL_BACK);
 
         outlive(first.message(0).position());
-        assertThat(shard.end(second, Verdict.COMMIT).refusal).isNull();
+        assertThat(shard.end(second, Verdict.COMMIT).errorCode).isNull();
         assertThat(shard.read("orders", 1)).containsExactly("second");
 
         shard.restart();
-        outlive(shard.shard().figures().committedPosition());
+        outlive(shard.shard().stats().committedPosition());
         shard.questions.clear();
         shard.advance(INTERVAL_MS);
         HalfMessage asked = shard.questions.get(0);
@@ -334,7 +334,7 @@ class TransactionTest {
                 .isEqualTo(asked.position())
                 .isNotEqualTo(asked.id());
 
-        assertThat(shard.end(first, Verdict.COMMIT).refusal).isNull();
+        assertThat(shard.end(first, Verdict.COMMIT).errorCode).isNull();
         assertThat(shard.read("orders", 0)).contains("first");
         assertThat(shard.events).isEmpty();
     }
@@ -342,7 +342,7 @@ class TransactionTest {
     /** Sends until retention has taken the position. */
     private void outlive(long position) {
         shard.topic("filler", 1);
-        for (int i = 0; shard.shard().figures().startPosition() <= position; i++) {
+        for (int i = 0; shard.shard().stats().startPosition() <= position; i++) {
             assertThat(i).as("rounds of filling").isLessThan(200);
             for (int sent = 0; sent < 16; sent++) {
                 shard.send("filler", "x".repeat(2_000));
@@ -359,21 +359,21 @@ class TransactionTest {
 
     private MessageRecord question(HalfMessage half) {
         try (ReadScratch scratch = new ReadScratch()) {
-            HalfMessageCopier.Question question =
-                    new HalfMessageCopier(shard.shard().reader(), scratch).question(half);
-            return Objects.requireNonNull(question).message();
+            HalfMessageCopier.CheckRequest checkRequest =
+                    new HalfMessageCopier(shard.shard().reader(), scratch).checkRequest(half);
+            return Objects.requireNonNull(checkRequest).message();
         }
     }
 
     @Test
     void whatACommandHadCarriedThatFailedIsCarriedAgain() {
         ShardFixture.Sent half = shard.prepare("orders", "paid");
-        long before = shard.shard().figures().committedPosition();
-        Carrier carrier = shard.shard().transactions().carrier();
+        long before = shard.shard().stats().committedPosition();
+        Relocator relocator = shard.shard().transactions().relocator();
 
-        assertThat(carrier.carry(before, this::executeAndFail)).isFalse();
-        assertThat(carrier.carry(before, this::execute)).isFalse();
-        assertThat(carrier.carry(before, this::execute)).isTrue();
+        assertThat(relocator.relocate(before, this::executeAndFail)).isFalse();
+        assertThat(relocator.relocate(before, this::execute)).isFalse();
+        assertThat(relocator.relocate(before, this::execute)).isTrue();
 
         long id = half.message(0).position();
         assertThat(shard.<Long>ask(outcome -> StateCommands.locateHalfMessage(id, outcome)))
@@ -398,6 +398,6 @@ class TransactionTest {
                     throw new IllegalStateException("a fault behind the last copy");
                 },
                 outcome));
-        command.refuse(Objects.requireNonNull(failed.refusal), failed.detail);
+        command.reject(Objects.requireNonNull(failed.errorCode), failed.detail);
     }
 }

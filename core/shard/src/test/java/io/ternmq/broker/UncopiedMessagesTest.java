@@ -8,7 +8,7 @@ import io.ternmq.broker.catalog.Names;
 import io.ternmq.broker.command.Command;
 import io.ternmq.broker.command.StateCommand;
 import io.ternmq.broker.command.StateCommands;
-import io.ternmq.broker.copy.Carrier;
+import io.ternmq.broker.copy.Relocator;
 import io.ternmq.broker.delay.DelayLevels;
 import io.ternmq.broker.delay.DelayRule;
 import io.ternmq.broker.transaction.TransactionEnd.Verdict;
@@ -57,7 +57,7 @@ class UncopiedMessagesTest {
         List<Held> held = billing.take(3);
         shard.events.clear();
         held.forEach(message -> assertThat(shard.shard()
-                        .submit(shard.shard().leases().bury(billing.handle(message), "", new ShardFixture.Answer<>())))
+                        .submit(shard.shard().leases().deadLetter(billing.handle(message), "", new ShardFixture.Answer<>())))
                 .isTrue());
         shard.advance(2_000);
 
@@ -129,16 +129,16 @@ class UncopiedMessagesTest {
     @Test
     void anUndecidedMessageThatTheDiskDoesNotGiveForAWhileIsCarriedLater() {
         long id = shard.prepare("orders", "paid").message(0).position();
-        long before = shard.shard().figures().committedPosition();
-        Carrier carrier = shard.shard().transactions().carrier();
+        long before = shard.shard().stats().committedPosition();
+        Relocator relocator = shard.shard().transactions().relocator();
         disk.failReads(SEGMENT, id, id + 1);
         for (int second = 0; second < 30; second++) {
-            assertThat(carrier.carry(before, this::execute)).isFalse();
+            assertThat(relocator.relocate(before, this::execute)).isFalse();
             shard.advance(1_000);
         }
         disk.failReads(SEGMENT, 0, 0);
-        assertThat(carrier.carry(before, this::execute)).isFalse();
-        assertThat(carrier.carry(before, this::execute)).isTrue();
+        assertThat(relocator.relocate(before, this::execute)).isFalse();
+        assertThat(relocator.relocate(before, this::execute)).isTrue();
 
         assertThat(shard.<Long>ask(outcome -> StateCommands.locateHalfMessage(id, outcome)))
                 .isGreaterThanOrEqualTo(before);
@@ -157,8 +157,8 @@ class UncopiedMessagesTest {
         }
 
         assertThat(shard.questions).hasSize(3 * checksMax);
-        assertThat(shard.read(Names.GIVEN_UP_TOPIC)).containsExactly("", "small");
-        assertThat(shard.end(large, Verdict.COMMIT).refusal).isNull();
+        assertThat(shard.read(Names.DISCARDED_HALF_TOPIC)).containsExactly("", "small");
+        assertThat(shard.end(large, Verdict.COMMIT).errorCode).isNull();
         assertThat(shard.read("orders")).hasSize(1);
     }
 

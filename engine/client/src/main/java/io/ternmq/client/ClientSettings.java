@@ -1,7 +1,7 @@
 package io.ternmq.client;
 
 import io.ternmq.client.wire.ConnectionLimits;
-import io.ternmq.engine.Measure;
+import io.ternmq.engine.Quantities;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -26,9 +26,9 @@ record ClientSettings(
         ConnectionLimits limits,
         Map<String, String> registry) {
 
-    private static final int IO_THREADS_USUAL = 2;
+    private static final int IO_THREADS_DEFAULT = 2;
     private static final int IO_THREADS_MAX = 64;
-    private static final int COMPRESSION_THRESHOLD_USUAL = 4 * 1024;
+    private static final int COMPRESSION_THRESHOLD_DEFAULT = 4 * 1024;
     private static final long TIMEOUT_MS_MAX = 600_000;
 
     private static final String REQUEST_TIMEOUT = "request.timeout";
@@ -43,24 +43,24 @@ record ClientSettings(
     /** @throws IllegalArgumentException if a setting is invalid or unknown */
     static ClientSettings read(Map<String, String> settings) {
         SettingsReader reader = new SettingsReader(settings);
-        ConnectionLimits usual = ConnectionLimits.DEFAULT;
+        ConnectionLimits defaults = ConnectionLimits.DEFAULT;
         ClientSettings read = new ClientSettings(
                 Duration.ofMillis(reader.milliseconds(REQUEST_TIMEOUT, 3_000, TIMEOUT_MS_MAX)),
-                (int) reader.number(COMPRESSION_THRESHOLD, COMPRESSION_THRESHOLD_USUAL, Integer.MAX_VALUE),
+                (int) reader.number(COMPRESSION_THRESHOLD, COMPRESSION_THRESHOLD_DEFAULT, Integer.MAX_VALUE),
                 reader.text(PRODUCER_GROUP, "TERN_PRODUCER"),
                 (int) reader.number(
                         IO_THREADS,
-                        Math.min(IO_THREADS_USUAL, Runtime.getRuntime().availableProcessors()),
+                        Math.min(IO_THREADS_DEFAULT, Runtime.getRuntime().availableProcessors()),
                         IO_THREADS_MAX),
                 new ConnectionLimits(
-                        (int) reader.number(REQUESTS_MAX, usual.requestsMax(), Integer.MAX_VALUE),
-                        reader.number(BYTES_MAX, usual.requestBytesMax(), Long.MAX_VALUE),
-                        usual.frames(),
-                        (int) reader.milliseconds(CONNECT_TIMEOUT, usual.connectTimeoutMs(), TIMEOUT_MS_MAX),
-                        usual.backOffMsMin(),
-                        usual.backOffMsMax()),
-                reader.beginningWith(REGISTRY));
-        reader.refuseOthers();
+                        (int) reader.number(REQUESTS_MAX, defaults.requestsMax(), Integer.MAX_VALUE),
+                        reader.number(BYTES_MAX, defaults.requestBytesMax(), Long.MAX_VALUE),
+                        defaults.frames(),
+                        (int) reader.milliseconds(CONNECT_TIMEOUT, defaults.connectTimeoutMs(), TIMEOUT_MS_MAX),
+                        defaults.backOffMsMin(),
+                        defaults.backOffMsMax()),
+                reader.withPrefix(REGISTRY));
+        reader.rejectUnknown();
         return read;
     }
 
@@ -74,53 +74,53 @@ record ClientSettings(
             this.settings = settings;
         }
 
-        String text(String name, String missing) {
+        String text(String name, String defaultValue) {
             known.add(name);
-            String value = settings.getOrDefault(name, missing);
+            String value = settings.getOrDefault(name, defaultValue);
             if (value.isBlank()) {
-                throw wrong(name, value, "not empty");
+                throw invalid(name, value, "not empty");
             }
             return value;
         }
 
-        long number(String name, long missing, long max) {
-            return inRange(name, missing, max, Measure::bytes, "a number, 1.." + max);
+        long number(String name, long defaultValue, long max) {
+            return inRange(name, defaultValue, max, Quantities::bytes, "a number, 1.." + max);
         }
 
-        long milliseconds(String name, long missing, long max) {
+        long milliseconds(String name, long defaultValue, long max) {
             return inRange(
                     name,
-                    missing,
+                    defaultValue,
                     max,
-                    value -> Measure.time(value).map(Duration::toMillis),
+                    value -> Quantities.time(value).map(Duration::toMillis),
                     "a time such as 500ms or 3s, 1ms.." + max + "ms");
         }
 
         private long inRange(
-                String name, long missing, long max, Function<String, Optional<Long>> reading, String expected) {
-            String value = text(name, Long.toString(missing));
-            return reading.apply(value)
+                String name, long defaultValue, long max, Function<String, Optional<Long>> parser, String expected) {
+            String value = text(name, Long.toString(defaultValue));
+            return parser.apply(value)
                     .filter(number -> number >= 1 && number <= max)
-                    .orElseThrow(() -> wrong(name, value, expected));
+                    .orElseThrow(() -> invalid(name, value, expected));
         }
 
         /** Returns the settings with a prefix, which their consumer validates. */
-        Map<String, String> beginningWith(String prefix) {
+        Map<String, String> withPrefix(String prefix) {
             Map<String, String> found = new HashMap<>(settings);
             found.keySet().removeIf(name -> !name.startsWith(prefix));
             known.addAll(found.keySet());
             return found;
         }
 
-        void refuseOthers() {
+        void rejectUnknown() {
             settings.forEach((name, value) -> {
                 if (!known.contains(name)) {
-                    throw wrong(name, value, "one of the settings " + known);
+                    throw invalid(name, value, "one of the settings " + known);
                 }
             });
         }
 
-        private static IllegalArgumentException wrong(String name, String value, String expected) {
+        private static IllegalArgumentException invalid(String name, String value, String expected) {
             return new IllegalArgumentException(name + ": '" + value + "' (expected: " + expected + ")");
         }
     }

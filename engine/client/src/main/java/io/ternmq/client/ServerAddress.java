@@ -61,18 +61,18 @@ public final class ServerAddress {
         String rest = address.rest();
         if (!rest.startsWith("//")
                 || rest.length() == 2
-                || rest.substring(2).chars().anyMatch(ServerAddress::isForeign)) {
-            throw wrong(address);
+                || rest.substring(2).chars().anyMatch(ServerAddress::isIllegal)) {
+            throw invalid(address);
         }
         List<HostPort> servers = new ArrayList<>();
         for (String part : rest.substring(2).split(",", -1)) {
-            servers.add(HostPort.parse(withPort(part)).orElseThrow(() -> wrong(address)));
+            servers.add(HostPort.parse(withPort(part)).orElseThrow(() -> invalid(address)));
         }
         return servers;
     }
 
     /** Detects a path, query or credentials, and the semicolon that RocketMQ clients use as a separator. */
-    private static boolean isForeign(int character) {
+    private static boolean isIllegal(int character) {
         return Character.isWhitespace(character) || "/?#@;".indexOf(character) >= 0;
     }
 
@@ -81,7 +81,7 @@ public final class ServerAddress {
         return hasPort ? part : part + ':' + PORT;
     }
 
-    private static IllegalArgumentException wrong(Address address) {
+    private static IllegalArgumentException invalid(Address address) {
         return new IllegalArgumentException("address: '" + address
                 + "' (expected: tern://HOST:PORT, or several with commas between; the port is " + PORT
                 + " where none is given)");

@@ -9,39 +9,39 @@ import io.ternmq.TernMQException;
 import io.ternmq.TransactionChecker.Decision;
 import io.ternmq.client.admin.ServerAdmin;
 import io.ternmq.client.lease.KnownServers;
-import io.ternmq.client.lease.LeaseTerms;
-import io.ternmq.client.lease.Leasing;
-import io.ternmq.client.member.Presence;
-import io.ternmq.client.member.Resets;
+import io.ternmq.client.lease.PopContext;
+import io.ternmq.client.lease.PopClient;
+import io.ternmq.client.member.ClientRegistration;
+import io.ternmq.client.member.OffsetResetListeners;
 import io.ternmq.client.message.Bodies;
 import io.ternmq.client.offset.Lags;
-import io.ternmq.client.offset.Offsets;
-import io.ternmq.client.offset.Reading;
+import io.ternmq.client.offset.OffsetClient;
+import io.ternmq.client.offset.PullClient;
 import io.ternmq.client.reply.Replies;
 import io.ternmq.client.route.NameServers;
-import io.ternmq.client.route.Routes;
+import io.ternmq.client.route.RouteCache;
 import io.ternmq.client.route.ServerList;
-import io.ternmq.client.send.Recalls;
-import io.ternmq.client.send.SendTerms;
-import io.ternmq.client.send.Sender;
-import io.ternmq.client.transaction.Decisions;
-import io.ternmq.client.transaction.Questions;
+import io.ternmq.client.send.RecallClient;
+import io.ternmq.client.send.SendContext;
+import io.ternmq.client.send.SendClient;
+import io.ternmq.client.transaction.EndTransactionClient;
+import io.ternmq.client.transaction.TransactionCheckResponder;
 import io.ternmq.client.wire.ConnectionSettings;
 import io.ternmq.client.wire.Connections;
 import io.ternmq.engine.Engine;
 import io.ternmq.engine.EngineAdmin;
 import io.ternmq.engine.GroupMember;
-import io.ternmq.engine.HalfMessage;
-import io.ternmq.engine.MemberTerms;
+import io.ternmq.engine.HalfMessageHandle;
+import io.ternmq.engine.MemberOptions;
 import io.ternmq.engine.OffsetRange;
 import io.ternmq.engine.OutgoingMessage;
-import io.ternmq.engine.ReadAnswer;
+import io.ternmq.engine.ReadResponse;
 import io.ternmq.engine.ReadRequest;
 import io.ternmq.engine.RequestState;
 import io.ternmq.engine.StoredMessage;
 import io.ternmq.engine.Wakeups;
 import io.ternmq.runtime.CallbackThread;
-import io.ternmq.runtime.message.Moments;
+import io.ternmq.runtime.message.EpochMillis;
 import io.ternmq.runtime.read.LatestStart;
 import io.ternmq.spi.OpenOptions;
 import java.time.Duration;
@@ -64,28 +64,28 @@ import org.jspecify.annotations.Nullable;
 final class ServerEngine implements Engine {
 
     /** Members poll for a missing topic every half second. */
-    private static final Duration OTHERS_BEGIN = Duration.ofSeconds(1);
+    private static final Duration PEER_START_GRACE = Duration.ofSeconds(1);
 
     private final EpochClock clock;
     private final NanoClock nanoClock;
     private final long timeoutMs;
     private final ServerList serverList;
     private final Connections connections;
-    private final Routes routes;
-    private final Presence presence;
-    private final Resets resets;
-    private final Sender sender;
-    private final Decisions decisions;
+    private final RouteCache routeCache;
+    private final ClientRegistration clientRegistration;
+    private final OffsetResetListeners offsetResetListeners;
+    private final SendClient sendClient;
+    private final EndTransactionClient endTransactionClient;
     private final Replies replies;
-    private final Recalls recalls;
-    private final Reading reading;
-    private final Offsets offsets;
+    private final RecallClient recallClient;
+    private final PullClient pullClient;
+    private final OffsetClient offsetClient;
     private final Lags lags;
     private final ServerAdmin admin;
     private final KnownServers servers;
     private final CallbackThread callbacks = new CallbackThread("tern-callbacks");
     private final String transactionGroup;
-    private @Nullable Questions questions;
+    private @Nullable TransactionCheckResponder transactionCheckResponder;
 
     ServerEngine(
             ServerList nameServers,
@@ -104,30 +104,30 @@ final class ServerEngine implements Engine {
                 nanoClock);
         this.serverList = nameServers;
         NameServers names = new NameServers(connections, nameServers);
-        this.routes = new Routes(names, connections, nanoClock, timeoutMs);
+        this.routeCache = new RouteCache(names, connections, nanoClock, timeoutMs);
         String clientId = options.instance().isEmpty() ? ClientIds.next() : options.instance();
-        this.presence = new Presence(new Presence.Parts(clientId, connections, routes, clock, timeoutMs));
-        this.resets = new Resets(connections);
-        this.sender = new Sender(
-                new SendTerms(settings.producerGroup(), timeoutMs, routes),
+        this.clientRegistration = new ClientRegistration(new ClientRegistration.Parts(clientId, connections, routeCache, clock, timeoutMs));
+        this.offsetResetListeners = new OffsetResetListeners(connections);
+        this.sendClient = new SendClient(
+                new SendContext(settings.producerGroup(), timeoutMs, routeCache),
                 new Bodies(settings.compressionThreshold()),
                 clock);
-        this.decisions = new Decisions(routes, timeoutMs);
+        this.endTransactionClient = new EndTransactionClient(routeCache, timeoutMs);
         this.replies = new Replies(
-                new Replies.Parts(sender, presence, connections, routes, clock, settings.producerGroup(), timeoutMs));
-        this.recalls = new Recalls(routes, settings.producerGroup(), timeoutMs);
-        this.reading = new Reading(routes, clock, nanoClock, timeoutMs);
-        this.offsets = new Offsets(routes, timeoutMs);
-        this.lags = new Lags(routes, offsets, reading, clock, timeoutMs);
-        this.admin = new ServerAdmin(names, connections, routes, offsets, timeoutMs);
+                new Replies.Parts(sendClient, clientRegistration, connections, routeCache, clock, settings.producerGroup(), timeoutMs));
+        this.recallClient = new RecallClient(routeCache, settings.producerGroup(), timeoutMs);
+        this.pullClient = new PullClient(routeCache, clock, nanoClock, timeoutMs);
+        this.offsetClient = new OffsetClient(routeCache, timeoutMs);
+        this.lags = new Lags(routeCache, offsetClient, pullClient, clock, timeoutMs);
+        this.admin = new ServerAdmin(names, connections, routeCache, offsetClient, timeoutMs);
         this.servers = new KnownServers(timeoutMs);
     }
 
     /** Enables transaction checks for the producer group. Must be called before any other operation. */
-    void answerQuestions(
+    void enableTransactionChecks(
             String producerGroup, Predicate<StoredMessage> isOpen, Function<StoredMessage, Decision> checker) {
-        questions = new Questions(producerGroup, isOpen, checker, decisions, connections);
-        CompletableFuture<Void> unused = presence.joinProducers(producerGroup); // the heartbeat retries on failure
+        transactionCheckResponder = new TransactionCheckResponder(producerGroup, isOpen, checker, endTransactionClient, connections);
+        CompletableFuture<Void> unused = clientRegistration.joinProducers(producerGroup); // the heartbeat retries on failure
     }
 
     @Override
@@ -163,34 +163,34 @@ final class ServerEngine implements Engine {
 
     @Override
     public CompletableFuture<List<Partition>> writable(String topic) {
-        return guarded(() -> routes.writable(topic));
+        return guarded(() -> routeCache.writable(topic));
     }
 
     @Override
     public CompletableFuture<List<Partition>> readable(String topic) {
-        return guarded(() -> routes.readable(topic));
+        return guarded(() -> routeCache.readable(topic));
     }
 
     @Override
     public CompletableFuture<SendReceipt> send(Partition partition, OutgoingMessage message) {
-        return callbacks.isFull() ? tooManyCallbacks() : sender.send(partition, message);
+        return callbacks.isFull() ? tooManyCallbacks() : sendClient.send(partition, message);
     }
 
     @Override
     public CompletableFuture<List<SendReceipt>> send(Partition partition, List<OutgoingMessage> messages) {
-        return callbacks.isFull() ? tooManyCallbacks() : sender.send(partition, messages);
+        return callbacks.isFull() ? tooManyCallbacks() : sendClient.send(partition, messages);
     }
 
     @Override
     public void sendOneWay(Partition partition, OutgoingMessage message) {
-        sender.sendOneWay(partition, message);
+        sendClient.sendOneWay(partition, message);
     }
 
     @Override
-    public CompletableFuture<HalfMessage> prepare(Partition partition, OutgoingMessage message) {
-        return guarded(() -> presence.joinProducers(transactionGroup)
-                .thenCompose(joined -> sender.prepare(partition, message, transactionGroup))
-                .thenApply(decisions::halfMessage));
+    public CompletableFuture<HalfMessageHandle> prepare(Partition partition, OutgoingMessage message) {
+        return guarded(() -> clientRegistration.joinProducers(transactionGroup)
+                .thenCompose(joined -> sendClient.prepare(partition, message, transactionGroup))
+                .thenApply(endTransactionClient::halfMessage));
     }
 
     @Override
@@ -215,52 +215,52 @@ final class ServerEngine implements Engine {
 
     @Override
     public Optional<String> recallHandle(String topic, String id, Instant deliverAt) {
-        return Optional.of(Recalls.reservedHandle(id, Moments.ms(deliverAt)));
+        return Optional.of(RecallClient.reservedHandle(id, EpochMillis.ms(deliverAt)));
     }
 
     @Override
     public CompletableFuture<RecallResult> recall(String topic, String handle) {
-        return guarded(() -> recalls.recall(topic, handle));
+        return guarded(() -> recallClient.recall(topic, handle));
     }
 
     @Override
-    public CompletableFuture<GroupMember> join(MemberTerms terms, Runnable events) {
-        Leasing leasing = new Leasing(new LeaseTerms(terms, routes, connections, servers, clock, nanoClock, timeoutMs));
-        return guarded(() -> presence.join(terms, events)
-                .thenCompose(seat -> LatestStart.passOver(this, terms, OTHERS_BEGIN)
-                        .thenCompose(begun -> leasing.enterLane())
+    public CompletableFuture<GroupMember> join(MemberOptions context, Runnable events) {
+        PopClient popClient = new PopClient(new PopContext(context, routeCache, connections, servers, clock, nanoClock, timeoutMs));
+        return guarded(() -> clientRegistration.join(context, events)
+                .thenCompose(membership -> LatestStart.skipExisting(this, context, PEER_START_GRACE)
+                        .thenCompose(begun -> popClient.enterLane())
                         .<GroupMember>thenApply(
-                                entered -> new ServerGroupMember(presence.clientId(), terms, seat, leasing, resets))
+                                entered -> new ServerGroupMember(clientRegistration.clientId(), context, membership, popClient, offsetResetListeners))
                         .whenComplete((member, failure) -> {
                             if (failure != null) {
-                                CompletableFuture<Void> unused = seat.leave();
+                                CompletableFuture<Void> unused = membership.leave();
                             }
                         })));
     }
 
     @Override
-    public CompletableFuture<ReadAnswer> read(ReadRequest request) {
-        return guarded(() -> reading.read(request));
+    public CompletableFuture<ReadResponse> read(ReadRequest request) {
+        return guarded(() -> pullClient.read(request));
     }
 
     @Override
     public CompletableFuture<OffsetRange> range(Partition partition) {
-        return guarded(() -> offsets.range(partition));
+        return guarded(() -> offsetClient.range(partition));
     }
 
     @Override
     public CompletableFuture<Long> offsetAt(Partition partition, Instant time) {
-        return guarded(() -> offsets.at(partition, time));
+        return guarded(() -> offsetClient.at(partition, time));
     }
 
     @Override
     public CompletableFuture<OptionalLong> committed(String group, Partition partition) {
-        return guarded(() -> offsets.committed(group, partition));
+        return guarded(() -> offsetClient.committed(group, partition));
     }
 
     @Override
     public CompletableFuture<Void> commit(String group, Map<Partition, Long> positions) {
-        return guarded(() -> offsets.commit(group, positions));
+        return guarded(() -> offsetClient.commit(group, positions));
     }
 
     @Override
@@ -275,11 +275,11 @@ final class ServerEngine implements Engine {
 
     @Override
     public void close() {
-        presence.close();
+        clientRegistration.close();
         replies.close();
-        Questions answering = questions;
-        if (answering != null) {
-            answering.close();
+        TransactionCheckResponder checks = transactionCheckResponder;
+        if (checks != null) {
+            checks.close();
         }
         connections.close();
         serverList.close();
@@ -290,8 +290,8 @@ final class ServerEngine implements Engine {
     private static <T> CompletableFuture<T> guarded(Supplier<CompletableFuture<T>> action) {
         try {
             return action.get();
-        } catch (TernMQException atOnce) {
-            return CompletableFuture.failedFuture(atOnce);
+        } catch (TernMQException e) {
+            return CompletableFuture.failedFuture(e);
         }
     }
 }

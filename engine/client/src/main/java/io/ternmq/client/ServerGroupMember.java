@@ -2,12 +2,12 @@ package io.ternmq.client;
 
 import io.ternmq.Partition;
 import io.ternmq.UnsupportedException;
-import io.ternmq.client.lease.Leasing;
-import io.ternmq.client.member.Presence;
-import io.ternmq.client.member.Resets;
+import io.ternmq.client.lease.PopClient;
+import io.ternmq.client.member.ClientRegistration;
+import io.ternmq.client.member.OffsetResetListeners;
 import io.ternmq.engine.GroupMember;
 import io.ternmq.engine.LeasedMessage;
-import io.ternmq.engine.MemberTerms;
+import io.ternmq.engine.MemberOptions;
 import io.ternmq.engine.StoredMessage;
 import java.time.Duration;
 import java.util.List;
@@ -21,18 +21,18 @@ import java.util.function.Consumer;
 final class ServerGroupMember implements GroupMember {
 
     private final String name;
-    private final MemberTerms terms;
-    private final Presence.Seat seat;
-    private final Leasing leasing;
-    private final Resets resets;
-    private final Queue<Runnable> listening = new ConcurrentLinkedQueue<>();
+    private final MemberOptions context;
+    private final ClientRegistration.Membership membership;
+    private final PopClient popClient;
+    private final OffsetResetListeners offsetResetListeners;
+    private final Queue<Runnable> unsubscribers = new ConcurrentLinkedQueue<>();
 
-    ServerGroupMember(String name, MemberTerms terms, Presence.Seat seat, Leasing leasing, Resets resets) {
+    ServerGroupMember(String name, MemberOptions context, ClientRegistration.Membership membership, PopClient popClient, OffsetResetListeners offsetResetListeners) {
         this.name = name;
-        this.terms = terms;
-        this.seat = seat;
-        this.leasing = leasing;
-        this.resets = resets;
+        this.context = context;
+        this.membership = membership;
+        this.popClient = popClient;
+        this.offsetResetListeners = offsetResetListeners;
     }
 
     @Override
@@ -42,55 +42,55 @@ final class ServerGroupMember implements GroupMember {
 
     @Override
     public List<String> members() {
-        return seat.clients();
+        return membership.clients();
     }
 
     @Override
-    public CompletableFuture<List<LeasedMessage>> take(TakeRequest request) {
-        return terms.mode() == MemberTerms.Mode.LEASED
-                ? leasing.take(request)
+    public CompletableFuture<List<LeasedMessage>> receive(LeaseRequest request) {
+        return context.mode() == MemberOptions.Mode.LEASED
+                ? popClient.receive(request)
                 : CompletableFuture.failedFuture(new UnsupportedException(
-                        "receive: by a member that is " + terms.mode() + " (expected: one that is LEASED)"));
+                        "receive: by a member that is " + context.mode() + " (expected: one that is LEASED)"));
     }
 
     @Override
     public CompletableFuture<Void> ack(LeasedMessage lease) {
-        return leasing.ack(lease);
+        return popClient.ack(lease);
     }
 
     @Override
     public CompletableFuture<LeasedMessage> extend(LeasedMessage lease, Duration invisible) {
-        return leasing.extend(lease, invisible);
+        return popClient.extend(lease, invisible);
     }
 
     @Override
     public CompletableFuture<Void> retry(LeasedMessage lease, Duration delay, int attemptsMax) {
-        return leasing.retry(lease, delay, attemptsMax);
+        return popClient.retry(lease, delay, attemptsMax);
     }
 
     @Override
-    public CompletableFuture<Void> putBack(LeasedMessage lease) {
-        return leasing.putBack(lease);
+    public CompletableFuture<Void> release(LeasedMessage lease) {
+        return popClient.release(lease);
     }
 
     @Override
     public CompletableFuture<Void> deadLetter(LeasedMessage lease) {
-        return leasing.deadLetter(lease, "");
+        return popClient.deadLetter(lease, "");
     }
 
     @Override
     public CompletableFuture<Void> deadLetter(LeasedMessage lease, String reason) {
-        return leasing.deadLetter(lease, reason);
+        return popClient.deadLetter(lease, reason);
     }
 
     @Override
     public CompletableFuture<Void> sendBack(StoredMessage message, Duration delay, int attemptsMax) {
-        return leasing.sendBack(message, delay, attemptsMax, "");
+        return popClient.sendBack(message, delay, attemptsMax, "");
     }
 
     @Override
     public CompletableFuture<Void> sendBack(StoredMessage message, Duration delay, int attemptsMax, String reason) {
-        return leasing.sendBack(message, delay, attemptsMax, reason);
+        return popClient.sendBack(message, delay, attemptsMax, reason);
     }
 
     /**
@@ -99,17 +99,17 @@ final class ServerGroupMember implements GroupMember {
      */
     @Override
     public void onReset(Consumer<Map<Partition, Long>> listener) {
-        if (terms.mode() == MemberTerms.Mode.PARTITIONED) {
-            listening.add(resets.listen(terms.group(), listener));
+        if (context.mode() == MemberOptions.Mode.PARTITIONED) {
+            unsubscribers.add(offsetResetListeners.listen(context.group(), listener));
         }
     }
 
     @Override
     public void close() {
-        for (Runnable end = listening.poll(); end != null; end = listening.poll()) {
+        for (Runnable end = unsubscribers.poll(); end != null; end = unsubscribers.poll()) {
             end.run();
         }
-        leasing.close();
-        CompletableFuture<Void> unused = seat.leave();
+        popClient.close();
+        CompletableFuture<Void> unused = membership.leave();
     }
 }

@@ -34,7 +34,7 @@ public final class TernProvider implements EngineProvider {
         ServerEngine engine =
                 new ServerEngine(nameServers, settings, options, SystemEpochClock.INSTANCE, SystemNanoClock.INSTANCE);
         options.transactions()
-                .ifPresent(participant -> engine.answerQuestions(
+                .ifPresent(participant -> engine.enableTransactionChecks(
                         participant.producerGroup(), EngineMQ::isOpen, prepared -> EngineMQ.check(prepared, options)));
         return EngineMQ.of(engine, options);
     }

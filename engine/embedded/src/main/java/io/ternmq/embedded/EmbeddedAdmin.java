@@ -3,15 +3,15 @@ package io.ternmq.embedded;
 import io.ternmq.Health;
 import io.ternmq.Lag;
 import io.ternmq.TopicDescription;
-import io.ternmq.broker.ShardFigures;
+import io.ternmq.broker.ShardStats;
 import io.ternmq.broker.access.Broker;
 import io.ternmq.broker.catalog.GroupConfig;
 import io.ternmq.broker.catalog.Topic;
 import io.ternmq.broker.catalog.TopicConfig;
 import io.ternmq.broker.manage.Consumption;
-import io.ternmq.broker.manage.Desk;
-import io.ternmq.broker.manage.Management;
-import io.ternmq.broker.manage.Resets;
+import io.ternmq.broker.manage.AdminService;
+import io.ternmq.broker.manage.AdminExecutor;
+import io.ternmq.broker.manage.OffsetResets;
 import io.ternmq.broker.manage.Topics.Change;
 import io.ternmq.broker.manage.Topics.Mode;
 import io.ternmq.broker.request.Client;
@@ -29,20 +29,20 @@ import org.jspecify.annotations.Nullable;
 
 /** The admin operations of the embedded engine. Thread-safe. */
 final class EmbeddedAdmin implements EngineAdmin, AutoCloseable {
-    private final ShardAccess access;
+    private final EmbeddedShardAccess access;
     private final BooleanSupplier isDiskFull;
     private final Broker broker;
     private final Client application;
-    private final Topics topics;
+    private final EmbeddedTopics embeddedTopics;
     private final EmbeddedSchedules schedules;
-    private @Nullable Management management;
+    private @Nullable AdminExecutor adminExecutor;
     private boolean closed;
 
     EmbeddedAdmin(
-            ShardAccess access,
+            EmbeddedShardAccess access,
             Broker broker,
             Client application,
-            Topics topics,
+            EmbeddedTopics embeddedTopics,
             BooleanSupplier isDiskFull,
             EmbeddedSchedules schedules) {
         this.schedules = schedules;
@@ -50,81 +50,81 @@ final class EmbeddedAdmin implements EngineAdmin, AutoCloseable {
         this.isDiskFull = isDiskFull;
         this.broker = broker;
         this.application = application;
-        this.topics = topics;
+        this.embeddedTopics = embeddedTopics;
     }
 
     /** Created lazily, since most applications make no admin requests. */
-    private synchronized Management management() {
-        if (management == null) {
-            management = new Management(broker, Sends.TERMS, Topics.BROKER);
+    private synchronized AdminExecutor management() {
+        if (adminExecutor == null) {
+            adminExecutor = new AdminExecutor(broker, Sends.TERMS, EmbeddedTopics.BROKER);
             if (closed) {
-                management.close();
+                adminExecutor.close();
             }
         }
-        return management;
+        return adminExecutor;
     }
 
-    private <T> CompletableFuture<T> ask(Function<Desk, T> request) {
-        Asked<T> asked = new Asked<>();
-        management().ask(application, request, asked);
-        return asked;
+    private <T> CompletableFuture<T> execute(Function<AdminService, T> request) {
+        CommandFuture<T> result = new CommandFuture<>();
+        management().submit(application, request, result);
+        return result;
     }
 
     @Override
     public CompletableFuture<List<Map<String, String>>> schedules(
             String action, String name, Map<String, String> fields) {
-        return schedules.ask(action, name, fields);
+        return schedules.execute(action, name, fields);
     }
 
     @Override
     public CompletableFuture<List<String>> topics() {
-        return ask(desk ->
-                desk.topics().ofApplications().stream().map(TopicConfig::name).toList());
+        return execute(adminService ->
+                adminService.topics().ofApplications().stream().map(TopicConfig::name).toList());
     }
 
     @Override
     public CompletableFuture<Optional<TopicDescription>> topic(String name) {
-        Topic topic = topics.find(name);
+        Topic topic = embeddedTopics.find(name);
         return topic == null
                 ? CompletableFuture.completedFuture(Optional.empty())
-                : ask(desk -> Optional.of(new TopicDescription(
+                : execute(adminService -> Optional.of(new TopicDescription(
                         name,
-                        Topics.partitions(topic, topic.queueCount()),
-                        desk.topics().get(name).messages(),
-                        desk.timedMessages().counts().getOrDefault(name, 0L))));
+                        EmbeddedTopics.partitions(topic, topic.queueCount()),
+                        adminService.topics().get(name).messages(),
+                        adminService.timedMessages().counts().getOrDefault(name, 0L))));
     }
 
     @Override
     public CompletableFuture<Void> putTopic(String name, int partitions, Map<String, String> attributes) {
         Change change = new Change(partitions, null, null, null, null, attributes);
-        return ask(desk -> desk.topics().put(name, change, Mode.PUT)).thenAccept(made -> {});
+        return execute(adminService -> adminService.topics().put(name, change, Mode.PUT)).thenAccept(created -> {});
     }
 
     @Override
     public CompletableFuture<Boolean> deleteTopic(String name) {
-        return ask(desk -> desk.topics().remove(name));
+        return execute(adminService -> adminService.topics().remove(name));
     }
 
     @Override
     public CompletableFuture<List<String>> groups() {
-        return ask(
-                desk -> desk.groups().configs().stream().map(GroupConfig::name).toList());
+        return execute(
+                adminService -> adminService.groups().configs().stream().map(GroupConfig::name).toList());
     }
 
     @Override
     public CompletableFuture<Boolean> deleteGroup(String name) {
-        return ask(desk -> desk.groups().remove(name, true));
+        return execute(adminService -> adminService.groups().remove(name, true));
     }
 
     /** Uses the same wording as the server's health endpoint. */
     @Override
     public CompletableFuture<Health> health() {
-        ShardFigures figures = access.shard().figures();
-        if (access.isClosed() || figures.stoppedReason() != null) {
+        ShardStats stats = access.shard().stats();
+        if (access.isClosed() || stats.stoppedReason() != null) {
             return CompletableFuture.completedFuture(Health.down(
                     access.isClosed()
                             ? "closed"
-                            : "stopped: " + figures.stoppedReason() + "; reopen the queue to recover"));
+                            : "stopped: " + stats.stoppedReason() + "; reopen the queue to recover"));
         }
         List<String> reasons = new ArrayList<>();
         String readOnly = access.shard().readOnlyReason();
@@ -134,8 +134,8 @@ final class EmbeddedAdmin implements EngineAdmin, AutoCloseable {
         if (isDiskFull.getAsBoolean()) {
             reasons.add("disk full: sends are rejected until space is freed");
         }
-        if (figures.damageCount() > 0) {
-            reasons.add("corruption: " + figures.damageCount()
+        if (stats.corruptionCount() > 0) {
+            reasons.add("corruption: " + stats.corruptionCount()
                     + " ranges of the log are unreadable; see the application log for their positions");
         }
         return CompletableFuture.completedFuture(Health.degradedBy(reasons));
@@ -143,19 +143,19 @@ final class EmbeddedAdmin implements EngineAdmin, AutoCloseable {
 
     @Override
     public CompletableFuture<Void> reset(String group, String topic, Instant time) {
-        Resets.Target target = new Resets.Target(topic, null, null, time, null);
-        return topics.madeGroup(group)
-                .thenCompose(made -> ask(desk -> desk.resets().resetReaders(group, target, true)))
+        OffsetResets.Target target = new OffsetResets.Target(topic, null, null, time, null);
+        return embeddedTopics.getOrCreateGroup(group)
+                .thenCompose(created -> execute(adminService -> adminService.resets().resetReaders(group, target, true)))
                 .thenAccept(done -> {});
     }
 
     /** Returns a group's lag in a topic; zero if either does not exist. */
     CompletableFuture<Lag> lag(String group, String topic) {
-        return ask(desk -> {
+        return execute(adminService -> {
             Lag sum = Lag.NONE;
-            if (desk.groups().exists(group)) {
-                for (Consumption.Standing partition : desk.consumption().of(group, List.of(topic))) {
-                    Duration age = Duration.ofMillis(desk.consumption().waitingMs(partition));
+            if (adminService.groups().exists(group)) {
+                for (Consumption.PartitionOffsets partition : adminService.consumption().of(group, List.of(topic))) {
+                    Duration age = Duration.ofMillis(adminService.consumption().waitingMs(partition));
                     sum = sum.plus(new Lag(partition.lag(), age));
                 }
             }
@@ -165,10 +165,10 @@ final class EmbeddedAdmin implements EngineAdmin, AutoCloseable {
 
     @Override
     public void close() {
-        Management open;
+        AdminExecutor open;
         synchronized (this) {
             closed = true;
-            open = management;
+            open = adminExecutor;
         }
         if (open != null) {
             open.close();

@@ -14,26 +14,26 @@ import io.ternmq.broker.access.CreationRules;
 import io.ternmq.broker.command.StateCommands;
 import io.ternmq.broker.member.Membership;
 import io.ternmq.broker.receive.Offsets;
-import io.ternmq.broker.receive.Receiving;
+import io.ternmq.broker.receive.ConsumeService;
 import io.ternmq.broker.record.CommittedOffset;
 import io.ternmq.broker.request.CommittedReplies;
-import io.ternmq.broker.send.Recalls;
+import io.ternmq.broker.send.RecallService;
 import io.ternmq.broker.timer.TimerKey;
-import io.ternmq.embedded.message.StoredMessages;
+import io.ternmq.embedded.message.EmbeddedMessageDecoder;
 import io.ternmq.engine.Engine;
 import io.ternmq.engine.EngineAdmin;
 import io.ternmq.engine.GroupMember;
-import io.ternmq.engine.HalfMessage;
-import io.ternmq.engine.MemberTerms;
+import io.ternmq.engine.HalfMessageHandle;
+import io.ternmq.engine.MemberOptions;
 import io.ternmq.engine.OffsetRange;
 import io.ternmq.engine.OutgoingMessage;
-import io.ternmq.engine.ReadAnswer;
+import io.ternmq.engine.ReadResponse;
 import io.ternmq.engine.ReadRequest;
 import io.ternmq.engine.RequestState;
 import io.ternmq.engine.StoredMessage;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.runtime.CallbackThread;
-import io.ternmq.runtime.message.Moments;
+import io.ternmq.runtime.message.EpochMillis;
 import io.ternmq.runtime.read.LatestStart;
 import io.ternmq.spi.OpenOptions;
 import java.time.Duration;
@@ -55,7 +55,7 @@ final class EmbeddedEngine implements Engine {
 
     private static final String FIRST_INSTANCE = "member";
 
-    private final ShardAccess access;
+    private final EmbeddedShardAccess access;
     private final EmbeddedTime time;
     private final OpenOptions options;
     private final ReaderThreads readers = new ReaderThreads();
@@ -65,17 +65,17 @@ final class EmbeddedEngine implements Engine {
      * Runs continuations after a topic or group is created. Separate from the callback thread, because a callback may
      * wait for a creation.
      */
-    private final CallbackThread made = new CallbackThread("ternmq-made");
+    private final CallbackThread creationThread = new CallbackThread("ternmq-made");
 
-    private final PresentMembers present = new PresentMembers();
-    private final StoredMessages stored = new StoredMessages(Topics.BROKER);
+    private final EmbeddedGroupMembers members = new EmbeddedGroupMembers();
+    private final EmbeddedMessageDecoder decoder = new EmbeddedMessageDecoder(EmbeddedTopics.BROKER);
     private final AtomicInteger memberNumber = new AtomicInteger();
-    private final Topics topics;
-    private final Application application;
-    private final Receiving receiving;
+    private final EmbeddedTopics embeddedTopics;
+    private final EmbeddedClient embeddedClient;
+    private final ConsumeService consumeService;
     private final EmbeddedAdmin admin;
     private final Sends sends;
-    private final Recalls recalls;
+    private final RecallService recallService;
     private final EmbeddedSchedules schedules;
     private final Reads reads;
     private final Requests requests;
@@ -83,7 +83,7 @@ final class EmbeddedEngine implements Engine {
     private final AtomicBoolean closed = new AtomicBoolean();
 
     EmbeddedEngine(
-            ShardAccess access,
+            EmbeddedShardAccess access,
             EmbeddedSettings settings,
             OpenOptions options,
             EmbeddedTime time,
@@ -93,33 +93,33 @@ final class EmbeddedEngine implements Engine {
         this.callbacks = access::callBack;
         this.time = time;
         this.options = options;
-        this.topics = new Topics(access, settings.partitions(), made);
-        this.application = new Application(options.instance(), access, time, replies);
-        this.sends = new Sends(access.shard(), application);
+        this.embeddedTopics = new EmbeddedTopics(access, settings.partitions(), creationThread);
+        this.embeddedClient = new EmbeddedClient(options.instance(), access, time, replies);
+        this.sends = new Sends(access.shard(), embeddedClient);
         Broker broker = new Broker(access.shard(), new Membership(time), replies, time.clock(), readers);
-        this.receiving = new Receiving(broker, new ConsumerRules(broker, new CreationRules(true, true)));
+        this.consumeService = new ConsumeService(broker, new ConsumerRules(broker, new CreationRules(true, true)));
         this.schedules = new EmbeddedSchedules(broker, time);
-        this.admin = new EmbeddedAdmin(access, broker, application, topics, isDiskFull, schedules);
-        this.recalls = new Recalls(broker, Topics.BROKER);
-        this.reads = new Reads(access, receiving, application, stored);
+        this.admin = new EmbeddedAdmin(access, broker, embeddedClient, embeddedTopics, isDiskFull, schedules);
+        this.recallService = new RecallService(broker, EmbeddedTopics.BROKER);
+        this.reads = new Reads(access, consumeService, embeddedClient, decoder);
         this.requests = new Requests(time);
-        this.transactions = new EmbeddedTransactions(access, sends, readers, stored, options);
+        this.transactions = new EmbeddedTransactions(access, sends, readers, decoder, options);
         access.shard().start();
-        access.tell(access.shard().leases().releaseHeld(new Asked<>())); // leases do not outlive the process, since neither do its consumers
-        time.attach(this::lookAtTheClock);
+        access.submitEventually(access.shard().leases().releaseHeld(new CommandFuture<>())); // leases do not outlive the process, since neither do its consumers
+        time.attach(this::processDue);
         schedules.start();
     }
 
     /** Blocks until the shard has processed everything that is due and the resulting deliveries have been read. */
-    private void lookAtTheClock() {
+    private void processDue() {
         schedules.settle();
         awaitRound(); // the first round may have started before the clock advanced
         awaitRound();
-        readers.settle();
+        readers.awaitIdle();
     }
 
     private void awaitRound() {
-        access.<Boolean>ask(outcome -> StateCommands.readProgress(progress -> true, outcome))
+        access.<Boolean>request(outcome -> StateCommands.readProgress(progress -> true, outcome))
                 .join();
     }
 
@@ -139,8 +139,8 @@ final class EmbeddedEngine implements Engine {
     }
 
     @Override
-    public Duration renewable(Duration usual) {
-        return time.renewable(usual);
+    public Duration renewable(Duration requested) {
+        return time.renewable(requested);
     }
 
     @Override
@@ -155,22 +155,22 @@ final class EmbeddedEngine implements Engine {
 
     @Override
     public CompletableFuture<List<Partition>> writable(String topic) {
-        return topics.writable(topic);
+        return embeddedTopics.writable(topic);
     }
 
     @Override
     public CompletableFuture<List<Partition>> readable(String topic) {
-        return Promised.of(() -> CompletableFuture.completedFuture(topics.readable(topic)));
+        return AsyncCalls.of(() -> CompletableFuture.completedFuture(embeddedTopics.readable(topic)));
     }
 
     @Override
     public CompletableFuture<SendReceipt> send(Partition partition, OutgoingMessage message) {
-        return Promised.of(() -> sends.send(partition, message));
+        return AsyncCalls.of(() -> sends.send(partition, message));
     }
 
     @Override
     public CompletableFuture<List<SendReceipt>> send(Partition partition, List<OutgoingMessage> messages) {
-        return Promised.of(() -> sends.send(partition, messages));
+        return AsyncCalls.of(() -> sends.send(partition, messages));
     }
 
     @Override
@@ -179,20 +179,20 @@ final class EmbeddedEngine implements Engine {
     }
 
     @Override
-    public CompletableFuture<HalfMessage> prepare(Partition partition, OutgoingMessage message) {
-        return Promised.of(() -> transactions.prepare(partition, message));
+    public CompletableFuture<HalfMessageHandle> prepare(Partition partition, OutgoingMessage message) {
+        return AsyncCalls.of(() -> transactions.prepare(partition, message));
     }
 
     @Override
     public CompletableFuture<StoredMessage> request(Partition partition, OutgoingMessage message, Duration timeout) {
-        return Promised.of(() -> requested(partition, message, timeout));
+        return AsyncCalls.of(() -> sendRequest(partition, message, timeout));
     }
 
-    private CompletableFuture<StoredMessage> requested(Partition partition, OutgoingMessage message, Duration timeout) {
+    private CompletableFuture<StoredMessage> sendRequest(Partition partition, OutgoingMessage message, Duration timeout) {
         if (message.message().isDelayed()) {
             throw new InvalidRequestException("message: delayed (expected: a request is sent at once)");
         }
-        CompletableFuture<StoredMessage> answer = requests.waitFor(message.id(), timeout);
+        CompletableFuture<StoredMessage> response = requests.waitFor(message.id(), timeout);
         Map<String, String> paired = Map.of(PropertyNames.CORRELATION_ID, message.id());
         CompletableFuture<Boolean> unused = sends.send(partition, message, paired, "", done -> true)
                 .whenComplete((done, failure) -> {
@@ -200,13 +200,13 @@ final class EmbeddedEngine implements Engine {
                         requests.fail(message.id(), failure);
                     }
                 });
-        return answer;
+        return response;
     }
 
     @Override
     public CompletableFuture<Void> reply(StoredMessage request, byte[] body) {
-        return Promised.of(() -> {
-            requests.answer(request, body, clock().instant());
+        return AsyncCalls.of(() -> {
+            requests.respond(request, body, clock().instant());
             return CompletableFuture.completedFuture(null);
         });
     }
@@ -224,28 +224,28 @@ final class EmbeddedEngine implements Engine {
 
     @Override
     public Optional<String> recallHandle(String topic, String id, Instant deliverAt) {
-        return Optional.of(RecallHandles.of(new TimerKey(topic, id, Moments.ms(deliverAt))));
+        return Optional.of(RecallHandles.of(new TimerKey(topic, id, EpochMillis.ms(deliverAt))));
     }
 
     @Override
     public CompletableFuture<RecallResult> recall(String topic, String handle) {
-        return Promised.of(() -> {
-            Recalled result = new Recalled();
-            recalls.recall(application, RecallHandles.parse(topic, handle), result);
+        return AsyncCalls.of(() -> {
+            RecallFuture result = new RecallFuture();
+            recallService.recall(embeddedClient, RecallHandles.parse(topic, handle), result);
             return result;
         });
     }
 
     @Override
-    public CompletableFuture<GroupMember> join(MemberTerms terms, Runnable events) {
-        return Promised.of(() -> joined(terms, events));
+    public CompletableFuture<GroupMember> join(MemberOptions terms, Runnable events) {
+        return AsyncCalls.of(() -> joinGroup(terms, events));
     }
 
-    private CompletableFuture<GroupMember> joined(MemberTerms terms, Runnable events) {
+    private CompletableFuture<GroupMember> joinGroup(MemberOptions terms, Runnable events) {
         if (closed.get()) {
             throw new ClosedException("cannot join '" + terms.group() + "': the queue is closed");
         }
-        if (terms.mode() == MemberTerms.Mode.PARTITIONED) {
+        if (terms.mode() == MemberOptions.Mode.PARTITIONED) {
             throw new UnsupportedException(
                     "group '" + terms.group() + "': partition assignment is not supported (expected: leased messages, so no allocate(); " + "use ordered() if messages depend on one another)");
         }
@@ -253,45 +253,45 @@ final class EmbeddedEngine implements Engine {
         EmbeddedMember member = new EmbeddedMember(
                 instance + '-' + memberNumber.incrementAndGet(),
                 terms,
-                new EmbeddedMember.Parts(access, receiving, application, present, stored));
-        List<CompletableFuture<?>> making = new ArrayList<>();
-        making.add(topics.madeGroup(terms.group()));
-        terms.topics().keySet().forEach(topic -> making.add(topics.made(topic)));
-        return CompletableFuture.allOf(making.toArray(CompletableFuture<?>[]::new))
-                .thenCompose(made -> LatestStart.passOver(this, terms, Duration.ZERO))
+                new EmbeddedMember.Dependencies(access, consumeService, embeddedClient, members, decoder));
+        List<CompletableFuture<?>> creations = new ArrayList<>();
+        creations.add(embeddedTopics.getOrCreateGroup(terms.group()));
+        terms.topics().keySet().forEach(topic -> creations.add(embeddedTopics.getOrCreate(topic)));
+        return CompletableFuture.allOf(creations.toArray(CompletableFuture<?>[]::new))
+                .thenCompose(creationThread -> LatestStart.skipExisting(this, terms, Duration.ZERO))
                 .thenApply(begun -> {
-                    present.joined(terms.group(), member, events);
+                    members.add(terms.group(), member, events);
                     return member;
                 });
     }
 
     @Override
-    public CompletableFuture<ReadAnswer> read(ReadRequest request) {
-        return Promised.of(() -> reads.read(request));
+    public CompletableFuture<ReadResponse> read(ReadRequest request) {
+        return AsyncCalls.of(() -> reads.read(request));
     }
 
     @Override
     public CompletableFuture<OffsetRange> range(Partition partition) {
-        return Promised.of(() -> {
-            Offsets.Range range = receiving.offsets().range(application, partition.topic(), partition.id());
+        return AsyncCalls.of(() -> {
+            Offsets.Range range = consumeService.offsets().range(embeddedClient, partition.topic(), partition.id());
             return CompletableFuture.completedFuture(new OffsetRange(range.begin(), range.end()));
         });
     }
 
     @Override
     public CompletableFuture<Long> offsetAt(Partition partition, Instant at) {
-        return Promised.of(() -> {
-            Asked<Long> offset = new Asked<>();
-            receiving.offsets().ofTime(application, partition.topic(), partition.id(), Moments.ms(at), offset);
+        return AsyncCalls.of(() -> {
+            CommandFuture<Long> offset = new CommandFuture<>();
+            consumeService.offsets().ofTime(embeddedClient, partition.topic(), partition.id(), EpochMillis.ms(at), offset);
             return offset;
         });
     }
 
     @Override
     public CompletableFuture<OptionalLong> committed(String group, Partition partition) {
-        return Promised.of(() -> {
-                    Asked<Long> offset = new Asked<>();
-                    receiving.offsets().committed(application, group, partition.topic(), partition.id(), offset);
+        return AsyncCalls.of(() -> {
+                    CommandFuture<Long> offset = new CommandFuture<>();
+                    consumeService.offsets().committed(embeddedClient, group, partition.topic(), partition.id(), offset);
                     return offset;
                 })
                 .thenApply(offset -> offset == Offsets.NONE ? OptionalLong.empty() : OptionalLong.of(offset));
@@ -300,13 +300,13 @@ final class EmbeddedEngine implements Engine {
     @Override
     public CompletableFuture<Void> commit(String group, Map<Partition, Long> offsets) {
         List<CompletableFuture<?>> all = new ArrayList<>();
-        all.add(topics.madeGroup(group));
-        offsets.forEach((partition, offset) -> all.add(Promised.of(() -> {
-            Asked<CommittedOffset> noted = new Asked<>();
-            receiving
+        all.add(embeddedTopics.getOrCreateGroup(group));
+        offsets.forEach((partition, offset) -> all.add(AsyncCalls.of(() -> {
+            CommandFuture<CommittedOffset> commit = new CommandFuture<>();
+            consumeService
                     .offsets()
-                    .commit(application, new CommittedOffset(group, partition.topic(), partition.id(), offset), noted);
-            return noted;
+                    .commit(embeddedClient, new CommittedOffset(group, partition.topic(), partition.id(), offset), commit);
+            return commit;
         })));
         return CompletableFuture.allOf(all.toArray(CompletableFuture<?>[]::new));
     }
@@ -336,7 +336,7 @@ final class EmbeddedEngine implements Engine {
 
     /** Closes in reverse order, continuing after failures. */
     private void closeAll() {
-        try (made;
+        try (creationThread;
                 access;
                 readers;
                 admin;

@@ -31,8 +31,8 @@ final class EmbeddedEvents implements ShardListener {
     }
 
     @Override
-    public void batchAnswered() {
-        replies.handOver();
+    public void batchCompleted() {
+        replies.flush();
         callbacks.wake();
     }
 
@@ -42,22 +42,22 @@ final class EmbeddedEvents implements ShardListener {
     }
 
     @Override
-    public void failed(Throwable cause) {
+    public void onFailure(Throwable cause) {
         LOG.error("The log of '{}' failed and accepts no more writes.", address, cause);
     }
 
     @Override
-    public void opening(long readBytes, long totalBytes) {
+    public void onRecoveryProgress(long readBytes, long totalBytes) {
         LOG.info("Opening the log of '{}': {} of {} bytes read", address, readBytes, totalBytes);
     }
 
     @Override
-    public void damaged(long position, long bytes, String reason) {
+    public void onCorruption(long position, long bytes, String reason) {
         LOG.error("Corrupt data in the log of '{}' at position {}, {} bytes: {}", address, position, bytes, reason);
     }
 
     @Override
-    public void tornTailCut(long position, long bytes) {
+    public void onTornTailTruncated(long position, long bytes) {
         LOG.warn("Truncated {} bytes at position {} of '{}' after an unclean shutdown", bytes, position, address);
     }
 
@@ -72,7 +72,7 @@ final class EmbeddedEvents implements ShardListener {
     }
 
     @Override
-    public void timeUnseen(long unseenMs) {
+    public void clockJumped(long unseenMs) {
         LOG.info(
                 "The system clock has jumped {} ahead since '{}' last observed it; retention of existing " + "data is extended by the same amount",
                 Duration.ofMillis(unseenMs),
@@ -85,7 +85,7 @@ final class EmbeddedEvents implements ShardListener {
     }
 
     @Override
-    public void checkpointFailed(Throwable cause) {
+    public void onCheckpointFailed(Throwable cause) {
         LOG.warn(
                 "Failed to write a checkpoint of '{}', retrying later: {}",
                 address,
@@ -93,7 +93,7 @@ final class EmbeddedEvents implements ShardListener {
     }
 
     @Override
-    public void segmentNotDeleted(String name, Throwable cause) {
+    public void onSegmentDeletionFailed(String name, Throwable cause) {
         LOG.warn(
                 "Failed to delete or truncate segment {} of '{}', retrying later: {}",
                 name,
@@ -122,7 +122,7 @@ final class EmbeddedEvents implements ShardListener {
     }
 
     @Override
-    public void diskFull(boolean full) {
+    public void onDiskFull(boolean full) {
         isDiskFull = full;
         if (full) {
             LOG.error("No space left for '{}': sends are rejected until space is freed", address);

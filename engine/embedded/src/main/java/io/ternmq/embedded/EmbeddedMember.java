@@ -7,22 +7,21 @@ import io.ternmq.LeaseLostException;
 import io.ternmq.UnsupportedException;
 import io.ternmq.broker.lease.ChangedLease;
 import io.ternmq.broker.lease.LaneMember;
-import io.ternmq.broker.lease.LeaseAnswer;
+import io.ternmq.broker.lease.LeaseStatus;
 import io.ternmq.broker.lease.LeaseHandle;
 import io.ternmq.broker.lease.Leases;
 import io.ternmq.broker.lease.QueueRef;
-import io.ternmq.broker.lease.TakenSink;
-import io.ternmq.broker.member.Subscription;
-import io.ternmq.broker.receive.Receiving;
+import io.ternmq.broker.lease.LeasedMessageSink;
+import io.ternmq.broker.member.TopicSubscription;
+import io.ternmq.broker.receive.ConsumeService;
 import io.ternmq.broker.receive.Settlement;
-import io.ternmq.broker.receive.Take;
-import io.ternmq.broker.receive.TakeEnd;
-import io.ternmq.broker.receive.TakeGathering;
+import io.ternmq.broker.receive.ReceiveOutcome;
+import io.ternmq.broker.receive.ReceiveCollector;
 import io.ternmq.broker.request.Client;
-import io.ternmq.embedded.message.StoredMessages;
+import io.ternmq.embedded.message.EmbeddedMessageDecoder;
 import io.ternmq.engine.GroupMember;
 import io.ternmq.engine.LeasedMessage;
-import io.ternmq.engine.MemberTerms;
+import io.ternmq.engine.MemberOptions;
 import io.ternmq.engine.StoredMessage;
 import java.time.Duration;
 import java.time.Instant;
@@ -38,25 +37,25 @@ final class EmbeddedMember implements GroupMember {
     private static final int BYTES_MAX = 4 << 20;
 
     private final String name;
-    private final MemberTerms terms;
-    private final Parts parts;
+    private final MemberOptions terms;
+    private final Dependencies dependencies;
     private final LaneMember lane;
-    private final Map<String, Subscription> subscriptions = new HashMap<>();
+    private final Map<String, TopicSubscription> subscriptions = new HashMap<>();
     private volatile boolean closed;
 
     /** The dependencies that all members share. */
-    record Parts(
-            ShardAccess access,
-            Receiving receiving,
+    record Dependencies(
+            EmbeddedShardAccess access,
+            ConsumeService receiving,
             Client application,
-            PresentMembers present,
-            StoredMessages stored) {}
+            EmbeddedGroupMembers members,
+            EmbeddedMessageDecoder decoder) {}
 
     /** @throws InvalidRequestException if a filter is invalid */
-    EmbeddedMember(String name, MemberTerms terms, Parts parts) {
+    EmbeddedMember(String name, MemberOptions terms, Dependencies dependencies) {
         this.name = name;
         this.terms = terms;
-        this.parts = parts;
+        this.dependencies = dependencies;
         this.lane = terms.lane().map(each -> new LaneMember(each, name)).orElse(LaneMember.BASE);
         terms.topics().forEach((topic, filter) -> subscriptions.put(topic, Filters.subscription(topic, filter)));
     }
@@ -72,7 +71,7 @@ final class EmbeddedMember implements GroupMember {
             return;
         }
         subscriptions.forEach((topic, filter) -> {
-            Subscription others = other.subscriptions.get(topic);
+            TopicSubscription others = other.subscriptions.get(topic);
             if (others != null && !isSame(filter, others)) {
                 throw new InvalidRequestException("filter of topic '" + topic + "' in group '" + terms.group() + "': "
                         + filter.expression() + " (expected: " + others.expression()
@@ -81,7 +80,7 @@ final class EmbeddedMember implements GroupMember {
         });
     }
 
-    private static boolean isSame(Subscription one, Subscription other) {
+    private static boolean isSame(TopicSubscription one, TopicSubscription other) {
         boolean isByTag = one.filter() == null && other.filter() == null;
         return one.expression().equals(other.expression())
                 || (isByTag && one.tags().equals(other.tags()));
@@ -94,27 +93,27 @@ final class EmbeddedMember implements GroupMember {
 
     @Override
     public List<String> members() {
-        return parts.present().of(terms.group());
+        return dependencies.members().of(terms.group());
     }
 
     @Override
-    public CompletableFuture<List<LeasedMessage>> take(TakeRequest request) {
-        return Promised.of(() -> {
+    public CompletableFuture<List<LeasedMessage>> receive(LeaseRequest request) {
+        return AsyncCalls.of(() -> {
             if (closed) {
                 throw new ClosedException("the member of '" + terms.group() + "' has left");
             }
-            Taking answer = new Taking(request.invisible());
-            parts.access().limit(answer.result(), List.of(), request.waitAtMost());
-            parts.receiving().take(parts.application(), wanted(request), answer);
-            return answer.result();
+            PendingReceive pending = new PendingReceive(request.invisible());
+            dependencies.access().limit(pending.result(), List.of(), request.waitAtMost());
+            dependencies.receiving().receive(dependencies.application(), toBrokerRequest(request), pending);
+            return pending.result();
         });
     }
 
-    private Take wanted(TakeRequest request) {
-        return new Take(
+    private io.ternmq.broker.receive.LeaseRequest toBrokerRequest(LeaseRequest request) {
+        return new io.ternmq.broker.receive.LeaseRequest(
                 terms.group(),
                 request.topic(),
-                Take.ANY_QUEUE,
+                io.ternmq.broker.receive.LeaseRequest.ANY_QUEUE,
                 subscriptionTo(request.topic()),
                 true,
                 terms.ordered(),
@@ -130,25 +129,25 @@ final class EmbeddedMember implements GroupMember {
     }
 
     /** A receive request in progress. */
-    private final class Taking extends PromisedAnswer<TakenSink, TakeEnd, LeasedMessage, List<LeasedMessage>>
-            implements TakeGathering {
+    private final class PendingReceive extends FutureResponseBuilder<LeasedMessageSink, ReceiveOutcome, LeasedMessage, List<LeasedMessage>>
+            implements ReceiveCollector {
 
         private final Duration invisible;
         private long popTimeMs;
 
-        Taking(Duration invisible) {
+        PendingReceive(Duration invisible) {
             super(new CompletableFuture<>());
             this.invisible = invisible;
         }
 
         @Override
-        public void taken(long newPopTimeMs) {
+        public void setPopTime(long newPopTimeMs) {
             popTimeMs = newPopTimeMs;
         }
 
         @Override
-        public TakenSink begin(int bytesExpected, boolean isQuick) {
-            drop();
+        public LeasedMessageSink begin(int bytesExpected, boolean isQuick) {
+            discard();
             Instant deadline = Instant.ofEpochMilli(popTimeMs).plus(invisible);
             return (record, lease) -> {
                 LeaseHandle handle = new LeaseHandle(
@@ -158,9 +157,9 @@ final class EmbeddedMember implements GroupMember {
                                 lease.from().queueId()),
                         new long[] {lease.offset()},
                         popTimeMs);
-                StoredMessage message = parts.stored().of(record, lease.reconsumeTimes() + 1);
+                StoredMessage message = dependencies.decoder().of(record, lease.reconsumeTimes() + 1);
                 messages().add(new LeasedMessage(message, deadline, handle));
-                return TakenSink.Answer.TAKEN;
+                return LeasedMessageSink.Result.TAKEN;
             };
         }
 
@@ -172,8 +171,8 @@ final class EmbeddedMember implements GroupMember {
         }
 
         @Override
-        public void done(TakeEnd end) {
-            if (end.kind() == TakeEnd.Kind.TOO_MANY_WAIT) {
+        public void onSuccess(ReceiveOutcome end) {
+            if (end.kind() == ReceiveOutcome.Kind.TOO_MANY_WAIT) {
                 result().completeExceptionally(new BusyException(
                         "too many consumers or lanes are waiting for messages (expected: fewer, or retry later)"));
             } else if (!result().complete(messages())) {
@@ -183,43 +182,43 @@ final class EmbeddedMember implements GroupMember {
     }
 
     private void putBackQuietly(LeasedMessage message) {
-        CompletableFuture<Void> unused = putBack(message); // if this fails, the message is redelivered when its lease expires
+        CompletableFuture<Void> unused = release(message); // if this fails, the message is redelivered when its lease expires
     }
 
     @Override
     public CompletableFuture<Void> ack(LeasedMessage lease) {
-        return ended(lease, Settlement.DONE);
+        return finish(lease, Settlement.ACKNOWLEDGED);
     }
 
     @Override
     public CompletableFuture<LeasedMessage> extend(LeasedMessage lease, Duration invisible) {
-        return settled(lease, new Settlement.Extended(invisible.toMillis())).thenApply(changed -> {
+        return settle(lease, new Settlement.Extended(invisible.toMillis())).thenApply(changed -> {
             LeaseHandle old = handle(lease);
             return new LeasedMessage(
                     lease.message(),
-                    Instant.ofEpochMilli(parts.access().shard().timeMs()).plus(invisible),
+                    Instant.ofEpochMilli(dependencies.access().shard().timeMs()).plus(invisible),
                     new LeaseHandle(old.queue(), old.offsets(), changed.popTimeMs()));
         });
     }
 
     @Override
     public CompletableFuture<Void> retry(LeasedMessage lease, Duration delay, int attemptsMax) {
-        return ended(lease, new Settlement.Retried(Math.max(1, delay.toMillis()), Math.max(0, attemptsMax - 1)));
+        return finish(lease, new Settlement.Retried(Math.max(1, delay.toMillis()), Math.max(0, attemptsMax - 1)));
     }
 
     @Override
-    public CompletableFuture<Void> putBack(LeasedMessage lease) {
-        return ended(lease, new Settlement.PutBack(0));
+    public CompletableFuture<Void> release(LeasedMessage lease) {
+        return finish(lease, new Settlement.Released(0));
     }
 
     @Override
     public CompletableFuture<Void> deadLetter(LeasedMessage lease) {
-        return ended(lease, Settlement.BURIED);
+        return finish(lease, Settlement.DEAD_LETTERED);
     }
 
     @Override
     public CompletableFuture<Void> deadLetter(LeasedMessage lease, String reason) {
-        return ended(lease, new Settlement.Buried(reason));
+        return finish(lease, new Settlement.DeadLettered(reason));
     }
 
     @Override
@@ -231,27 +230,27 @@ final class EmbeddedMember implements GroupMember {
     @Override
     public void close() {
         closed = true;
-        parts.present().left(terms.group(), this);
+        dependencies.members().remove(terms.group(), this);
         if (!lane.isBase()) {
-            parts.access().tell(leases().leave(terms.group(), name, new Asked<>()));
+            dependencies.access().submitEventually(leases().leave(terms.group(), name, new CommandFuture<>()));
         }
     }
 
-    private CompletableFuture<Void> ended(LeasedMessage lease, Settlement how) {
-        return settled(lease, how).thenAccept(done -> {});
+    private CompletableFuture<Void> finish(LeasedMessage lease, Settlement settlement) {
+        return settle(lease, settlement).thenAccept(done -> {});
     }
 
-    private CompletableFuture<ChangedLease> settled(LeasedMessage lease, Settlement how) {
-        CompletableFuture<ChangedLease> answer = Promised.of(() -> {
-            Asked<ChangedLease> asked = new Asked<>();
-            parts.receiving().settling().settle(parts.application(), handle(lease), how, asked);
-            return asked;
+    private CompletableFuture<ChangedLease> settle(LeasedMessage lease, Settlement settlement) {
+        CompletableFuture<ChangedLease> pending = AsyncCalls.of(() -> {
+            CommandFuture<ChangedLease> future = new CommandFuture<>();
+            dependencies.receiving().settlements().settle(dependencies.application(), handle(lease), settlement, future);
+            return future;
         });
-        return answer.thenApply(changed -> {
-            if (changed.answer() != LeaseAnswer.DONE) {
+        return pending.thenApply(changed -> {
+            if (changed.status() != LeaseStatus.DONE) {
                 throw new CompletionException(
                         new LeaseLostException("message " + lease.message().id()
-                                + (changed.answer() == LeaseAnswer.TOO_LATE
+                                + (changed.status() == LeaseStatus.TOO_LATE
                                         ? ": its lease has expired, and it was redelivered"
                                         : ": it is already acknowledged, or was never delivered")));
             }
@@ -259,17 +258,17 @@ final class EmbeddedMember implements GroupMember {
         });
     }
 
-    private Subscription subscriptionTo(String topic) {
-        Subscription known = subscriptions.get(topic);
-        if (known == null) {
+    private TopicSubscription subscriptionTo(String topic) {
+        TopicSubscription subscription = subscriptions.get(topic);
+        if (subscription == null) {
             throw new InvalidRequestException(
                     "topic: '" + topic + "' (expected: one of " + subscriptions.keySet() + ")");
         }
-        return known;
+        return subscription;
     }
 
     private Leases leases() {
-        return parts.access().shard().leases();
+        return dependencies.access().shard().leases();
     }
 
     private static LeaseHandle handle(LeasedMessage lease) {

@@ -5,7 +5,7 @@ import io.ternmq.UnavailableException;
 import io.ternmq.broker.Shard;
 import io.ternmq.broker.request.CommittedReplies;
 import io.ternmq.embedded.memory.MemoryDirectory;
-import io.ternmq.log.LogRefusedException;
+import io.ternmq.log.LogOpenException;
 import io.ternmq.log.storage.DirectoryLockedException;
 import io.ternmq.log.storage.DiskDirectory;
 import io.ternmq.log.storage.LogDirectory;
@@ -77,8 +77,8 @@ public final class EmbeddedProvider implements EngineProvider {
         try {
             EmbeddedEvents events = new EmbeddedEvents(address, callbacks, replies);
             Shard shard = openShard(address, settings, time, events);
-            lookForDamage(shard, address, settings);
-            ShardAccess access = new ShardAccess(shard, time, callbacks);
+            handleCorruption(shard, address, settings);
+            EmbeddedShardAccess access = new EmbeddedShardAccess(shard, time, callbacks);
             return EngineMQ.of(
                     new EmbeddedEngine(access, settings, options, time, replies, events::isDiskFull), options);
         } catch (RuntimeException e) {
@@ -93,21 +93,21 @@ public final class EmbeddedProvider implements EngineProvider {
             return Shard.open(settings.shard(), directory(address, settings), time.clock(), time, events);
         } catch (DirectoryLockedException e) {
             throw new UnavailableException("the directory of '" + address + "' is in use: " + e.getMessage(), e);
-        } catch (LogRefusedException e) {
+        } catch (LogOpenException e) {
             throw new UnavailableException("'" + address + "' cannot be opened: " + e.getMessage(), e);
         } catch (IOException e) {
             throw new UnavailableException("'" + address + "' could not be opened: " + e, e);
         }
     }
 
-    private static void lookForDamage(Shard shard, Address address, EmbeddedSettings settings) {
+    private static void handleCorruption(Shard shard, Address address, EmbeddedSettings settings) {
         String reason = shard.readOnlyReason();
         if (reason == null) {
             return;
         }
-        if (settings.acceptDamage()) {
+        if (settings.acceptCorruption()) {
             LOG.warn("Accepted the corruption in the log of '{}'; writes are enabled again: {}", address, reason);
-            shard.acceptDamage();
+            shard.acceptCorruption();
         } else {
             LOG.warn(
                     "The log of '{}' is read-only and sends are rejected: {}. Open it once with the setting " + "accept-damage=true to allow writes again; state changes in the corrupt ranges may be " + "lost",

@@ -2,10 +2,10 @@ package io.ternmq.embedded;
 
 import io.ternmq.broker.access.Broker;
 import io.ternmq.broker.catalog.SettingKey;
-import io.ternmq.broker.command.RefusedException;
+import io.ternmq.broker.command.RejectedException;
 import io.ternmq.broker.schedule.ScheduleRequests;
-import io.ternmq.broker.schedule.Schedules;
-import io.ternmq.broker.send.SendTerms;
+import io.ternmq.broker.schedule.ScheduleService;
+import io.ternmq.broker.send.ProduceOptions;
 import io.ternmq.engine.Engine.Scheduled;
 import java.time.Duration;
 import java.util.List;
@@ -19,7 +19,7 @@ final class EmbeddedSchedules implements AutoCloseable {
 
     private final Broker broker;
     private final EmbeddedTime time;
-    private @Nullable Schedules schedules;
+    private @Nullable ScheduleService scheduleService;
     private boolean closed;
 
     EmbeddedSchedules(Broker broker, EmbeddedTime time) {
@@ -31,50 +31,50 @@ final class EmbeddedSchedules implements AutoCloseable {
     void start() {
         if (broker.shard().catalog().settings().keySet().stream()
                 .anyMatch(key -> key.namespace().equals(SettingKey.SCHEDULES))) {
-            opened().start();
+            getOrCreate().start();
         }
     }
 
-    private synchronized Schedules opened() {
-        if (schedules == null) {
-            schedules = new Schedules(broker, new SendTerms(Application.HOST, "", true), (delayMs, call) -> {
+    private synchronized ScheduleService getOrCreate() {
+        if (scheduleService == null) {
+            scheduleService = new ScheduleService(broker, new ProduceOptions(EmbeddedClient.HOST, "", true), (delayMs, call) -> {
                 Scheduled alarm = time.schedule(Duration.ofMillis(delayMs), call);
                 return alarm::cancel;
             });
             if (closed) {
-                schedules.close();
+                scheduleService.close();
             }
         }
-        return schedules;
+        return scheduleService;
     }
 
-    CompletableFuture<List<Map<String, String>>> ask(String action, String name, Map<String, String> fields) {
-        return new ScheduleRequests(opened()).answer(action, name, fields).exceptionally(failure -> {
+    CompletableFuture<List<Map<String, String>>> execute(String action, String name, Map<String, String> fields) {
+        return new ScheduleRequests(getOrCreate()).handle(action, name, fields).exceptionally(failure -> {
             Throwable cause =
                     failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
-            throw cause instanceof RefusedException refused
-                    ? Refused.of(refused.refusal(), refused.detail())
+            throw cause instanceof RejectedException rejected
+                    ? ApiExceptions.of(rejected.errorCode(), rejected.detail())
                     : new CompletionException(cause);
         });
     }
 
     /** Blocks until all due messages have been sent. */
     void settle() {
-        Schedules open;
+        ScheduleService open;
         synchronized (this) {
-            open = schedules;
+            open = scheduleService;
         }
         if (open != null) {
-            open.settle();
+            open.awaitIdle();
         }
     }
 
     @Override
     public void close() {
-        Schedules open;
+        ScheduleService open;
         synchronized (this) {
             closed = true;
-            open = schedules;
+            open = scheduleService;
         }
         if (open != null) {
             open.close();

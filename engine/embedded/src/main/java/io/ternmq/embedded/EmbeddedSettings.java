@@ -2,7 +2,7 @@ package io.ternmq.embedded;
 
 import io.ternmq.broker.ShardSettings;
 import io.ternmq.broker.ShardSettings.Flush;
-import io.ternmq.engine.Measure;
+import io.ternmq.engine.Quantities;
 import io.ternmq.log.LogSettings;
 import java.time.Duration;
 import java.util.Locale;
@@ -25,7 +25,7 @@ import java.util.TreeSet;
  * @param memoryBytes {@code memory}: the capacity of a {@code mem:} queue, 16 MiB to 1 TiB
  * @param transactionTimeout {@code transaction.timeout}: the delay before a prepared message's first transaction
  *     check, unless its transaction is still open, such as {@code 6s}
- * @param acceptDamage {@code accept-damage}: whether a log with corruption may be written again
+ * @param acceptCorruption {@code accept-damage}: whether a log with corruption may be written again
  */
 record EmbeddedSettings(
         Flush flush,
@@ -37,7 +37,7 @@ record EmbeddedSettings(
         long checkpointBytes,
         long memoryBytes,
         Duration transactionTimeout,
-        boolean acceptDamage) {
+        boolean acceptCorruption) {
 
     private static final Set<String> NAMES = Set.of(
             "flush",
@@ -62,7 +62,7 @@ record EmbeddedSettings(
 
     private static final int CHECKPOINTS_PER_PART = 4;
 
-    private static final int FORCE_INTERVAL_MS = 500;
+    private static final int FSYNC_INTERVAL_MS = 500;
 
     /**
      * @throws IllegalArgumentException if a setting is unknown or invalid; the message names the setting, its value
@@ -93,24 +93,24 @@ record EmbeddedSettings(
                 inMemory ? memoryPart / CHECKPOINTS_PER_PART : log.checkpoint().bytes(),
                 memoryBytes,
                 duration(settings, "transaction.timeout", TRANSACTION_TIMEOUT),
-                yesOrNo(settings.getOrDefault("accept-damage", "false")));
+                parseBoolean(settings.getOrDefault("accept-damage", "false")));
     }
 
     ShardSettings shard() {
         LogSettings log = LogSettings.defaults();
         boolean isSync = flush == Flush.SYNC;
-        LogSettings.Retain retain =
-                new LogSettings.Retain(retention.toMillis(), retentionBytes == 0 ? Long.MAX_VALUE : retentionBytes);
+        LogSettings.RetentionPolicy retentionPolicy =
+                new LogSettings.RetentionPolicy(retention.toMillis(), retentionBytes == 0 ? Long.MAX_VALUE : retentionBytes);
         LogSettings sized = log.withSizes(
                         segmentBytes, isSync ? Math.min(log.zeroFillAheadBytes(), segmentBytes) : 0, log.entryBytes())
-                .withSpace(retain, reserveBytes)
-                .withCheckpoint(new LogSettings.CheckpointEvery(
+                .withSpace(retentionPolicy, reserveBytes)
+                .withCheckpoint(new LogSettings.CheckpointInterval(
                         checkpointBytes, log.checkpoint().ms()));
         ShardSettings shard = ShardSettings.of(sized, flush);
         return new ShardSettings(
                 shard.log(),
                 flush,
-                FORCE_INTERVAL_MS,
+                FSYNC_INTERVAL_MS,
                 shard.mailboxCountMax(),
                 shard.mailboxBytesMax(),
                 shard.transactions().withTimeout(transactionTimeout.toMillis()),
@@ -125,7 +125,7 @@ record EmbeddedSettings(
         };
     }
 
-    private static boolean yesOrNo(String value) {
+    private static boolean parseBoolean(String value) {
         return switch (value.toLowerCase(Locale.ROOT)) {
             case "true" -> true;
             case "false" -> false;
@@ -133,22 +133,22 @@ record EmbeddedSettings(
         };
     }
 
-    private static Duration duration(Map<String, String> settings, String name, Duration otherwise) {
+    private static Duration duration(Map<String, String> settings, String name, Duration defaultValue) {
         String value = settings.get(name);
         if (value == null) {
-            return otherwise;
+            return defaultValue;
         }
-        return Measure.time(value)
+        return Quantities.time(value)
                 .filter(time -> time.compareTo(DURATION_MIN) >= 0 && time.compareTo(DURATION_MAX) <= 0)
                 .orElseThrow(() -> new IllegalArgumentException(
                         name + ": '" + value + "' (expected: a duration above 0, such as 6s, 7d or PT72H)"));
     }
 
-    private static long number(Map<String, String> settings, String name, long otherwise, long min, long max) {
+    private static long number(Map<String, String> settings, String name, long defaultValue, long min, long max) {
         String value = settings.get(name);
         return value == null
-                ? otherwise
-                : Measure.bytes(value)
+                ? defaultValue
+                : Quantities.bytes(value)
                         .filter(number -> number >= min && number <= max)
                         .orElseThrow(() -> new IllegalArgumentException(
                                 name + ": '" + value + "' (expected: " + min + " to " + max + ")"));

@@ -7,8 +7,8 @@ import io.ternmq.broker.command.EncodedMessage;
 import io.ternmq.broker.transaction.HalfMessageCopier;
 import io.ternmq.broker.transaction.TransactionEnd;
 import io.ternmq.broker.transaction.TransactionEnd.Verdict;
-import io.ternmq.embedded.message.StoredMessages;
-import io.ternmq.engine.HalfMessage;
+import io.ternmq.embedded.message.EmbeddedMessageDecoder;
+import io.ternmq.engine.HalfMessageHandle;
 import io.ternmq.engine.OutgoingMessage;
 import io.ternmq.engine.StoredMessage;
 import io.ternmq.log.ReadScratch;
@@ -30,10 +30,10 @@ final class EmbeddedTransactions implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(EmbeddedTransactions.class);
 
-    private final ShardAccess access;
+    private final EmbeddedShardAccess access;
     private final Sends sends;
     private final ReaderThreads readers;
-    private final StoredMessages stored;
+    private final EmbeddedMessageDecoder stored;
     private final OpenOptions options;
     private final ExecutorService checks = Executors.newSingleThreadExecutor(task -> {
         Thread thread = new Thread(task, "ternmq-transactions");
@@ -42,18 +42,18 @@ final class EmbeddedTransactions implements AutoCloseable {
     });
 
     EmbeddedTransactions(
-            ShardAccess access, Sends sends, ReaderThreads readers, StoredMessages stored, OpenOptions options) {
+            EmbeddedShardAccess access, Sends sends, ReaderThreads readers, EmbeddedMessageDecoder stored, OpenOptions options) {
         this.access = access;
         this.sends = sends;
         this.readers = readers;
         this.stored = stored;
         this.options = options;
         if (options.transactions().isPresent()) {
-            access.shard().transactions().askThrough(this::ask);
+            access.shard().transactions().setCheckHook(this::requestCheck);
         }
     }
 
-    CompletableFuture<HalfMessage> prepare(Partition partition, OutgoingMessage message) {
+    CompletableFuture<HalfMessageHandle> prepare(Partition partition, OutgoingMessage message) {
         String group = options.transactions().orElseThrow().producerGroup();
         return sends.send(partition, message, Map.of(PropertyNames.TRANSACTION_PREPARED, "true"), group, half -> {
             EncodedMessage stored = half.message(0);
@@ -62,7 +62,7 @@ final class EmbeddedTransactions implements AutoCloseable {
     }
 
     /** A half message that this process prepared. */
-    private final class Half implements HalfMessage {
+    private final class Half implements HalfMessageHandle {
 
         private final SendReceipt receipt;
         private final long id;
@@ -82,8 +82,8 @@ final class EmbeddedTransactions implements AutoCloseable {
         }
 
         @Override
-        public CompletableFuture<Void> decide(Decision decision) {
-            return end(id, offset, group, verdict(decision));
+        public CompletableFuture<Void> end(Decision decision) {
+            return endTransaction(id, offset, group, verdict(decision));
         }
     }
 
@@ -91,17 +91,17 @@ final class EmbeddedTransactions implements AutoCloseable {
         return decision == Decision.COMMIT ? Verdict.COMMIT : Verdict.ROLL_BACK;
     }
 
-    private CompletableFuture<Void> end(long id, long offset, String group, Verdict verdict) {
+    private CompletableFuture<Void> endTransaction(long id, long offset, String group, Verdict verdict) {
         TransactionEnd end = new TransactionEnd(id, offset, group, verdict);
-        return access.<TransactionEnd>ask(
+        return access.<TransactionEnd>request(
                         outcome -> access.shard().transactions().end(end, outcome))
                 .thenAccept(ended -> {});
     }
 
     /** Called on the shard thread; hands the transaction check to a reader thread. */
-    private void ask(io.ternmq.broker.record.HalfMessage half) {
+    private void requestCheck(io.ternmq.broker.record.HalfMessage half) {
         CompletableFuture<StoredMessage> question = new CompletableFuture<>();
-        CompletableFuture<Void> unused = question.thenAccept(message -> checkSoon(half, message))
+        CompletableFuture<Void> unused = question.thenAccept(message -> scheduleCheck(half, message))
                 .exceptionally(failure -> {
                     LOG.warn("Failed to check the pending transactional message at position {}", half.position(), failure);
                     return null;
@@ -110,15 +110,15 @@ final class EmbeddedTransactions implements AutoCloseable {
     }
 
     private StoredMessage read(io.ternmq.broker.record.HalfMessage half, ReadScratch scratch) {
-        HalfMessageCopier.Question question =
-                new HalfMessageCopier(access.shard().reader(), scratch).question(half);
-        if (question == null) {
+        HalfMessageCopier.CheckRequest checkRequest =
+                new HalfMessageCopier(access.shard().reader(), scratch).checkRequest(half);
+        if (checkRequest == null) {
             throw new IllegalStateException("the half message is unreadable");
         }
-        return stored.of(question.message(), 1);
+        return stored.of(checkRequest.message(), 1);
     }
 
-    private void checkSoon(io.ternmq.broker.record.HalfMessage half, StoredMessage message) {
+    private void scheduleCheck(io.ternmq.broker.record.HalfMessage half, StoredMessage message) {
         try {
             checks.execute(() -> check(half, message));
         } catch (RejectedExecutionException closed) {
@@ -132,12 +132,12 @@ final class EmbeddedTransactions implements AutoCloseable {
             return; // belongs to another application that used this directory earlier
         }
         if (EngineMQ.isOpen(message)) {
-            CompletableFuture<Void> unused = end(half.id(), half.offset(), half.producerGroup(), Verdict.WORKING);
+            CompletableFuture<Void> unused = endTransaction(half.id(), half.offset(), half.producerGroup(), Verdict.WORKING);
             return;
         }
         Decision decision = EngineMQ.check(message, options);
         if (decision != Decision.UNKNOWN) {
-            CompletableFuture<Void> unused = end(half.id(), half.offset(), half.producerGroup(), verdict(decision));
+            CompletableFuture<Void> unused = endTransaction(half.id(), half.offset(), half.producerGroup(), verdict(decision));
         }
     }
 

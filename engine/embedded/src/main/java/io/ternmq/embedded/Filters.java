@@ -2,7 +2,7 @@ package io.ternmq.embedded;
 
 import io.ternmq.Filter;
 import io.ternmq.InvalidRequestException;
-import io.ternmq.broker.member.Subscription;
+import io.ternmq.broker.member.TopicSubscription;
 
 /** Converts API filters to broker subscriptions. */
 final class Filters {
@@ -10,13 +10,13 @@ final class Filters {
     private Filters() {}
 
     /** @throws InvalidRequestException if the filter is invalid */
-    static Subscription subscription(String topic, Filter filter) {
-        String type = filter.kind() == Filter.Kind.SQL ? Subscription.TYPE_SQL : Subscription.TYPE_TAG;
-        Subscription subscription = Subscription.parse(topic, type, filter.expression(), 0);
-        String problem = subscription.problem();
+    static TopicSubscription subscription(String topic, Filter filter) {
+        String type = filter.kind() == Filter.Kind.SQL ? TopicSubscription.TYPE_SQL : TopicSubscription.TYPE_TAG;
+        TopicSubscription topicSubscription = TopicSubscription.parse(topic, type, filter.expression(), 0);
+        String problem = topicSubscription.problem();
         if (problem != null) {
             throw new InvalidRequestException("filter: " + problem);
         }
-        return subscription;
+        return topicSubscription;
     }
 }

@@ -42,9 +42,9 @@ final class ReaderThreads implements Readers {
 
     @Override
     public boolean submit(ReadTask task) {
-        CompletableFuture<Void> unheard = new CompletableFuture<>();
-        run(unheard, task::run);
-        return !unheard.isCompletedExceptionally();
+        CompletableFuture<Void> submission = new CompletableFuture<>();
+        run(submission, task::run);
+        return !submission.isCompletedExceptionally();
     }
 
     /** Runs a read and always completes the future. */
@@ -71,20 +71,20 @@ final class ReaderThreads implements Readers {
     }
 
     /** Waits, with a timeout, until previously submitted reads have finished. */
-    synchronized void settle() {
-        CountDownLatch met = new CountDownLatch(THREADS);
+    synchronized void awaitIdle() {
+        CountDownLatch barrier = new CountDownLatch(THREADS);
         for (int i = 0; i < THREADS; i++) {
             run(new CompletableFuture<>(), scratch -> {
-                met.countDown();
-                await(met);
+                barrier.countDown();
+                await(barrier);
             });
         }
-        await(met);
+        await(barrier);
     }
 
-    private static void await(CountDownLatch met) {
+    private static void await(CountDownLatch barrier) {
         try {
-            boolean unused = met.await(SETTLE_MS, TimeUnit.MILLISECONDS);
+            boolean unused = barrier.await(SETTLE_MS, TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

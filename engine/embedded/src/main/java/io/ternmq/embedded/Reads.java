@@ -1,12 +1,12 @@
 package io.ternmq.embedded;
 
-import io.ternmq.broker.member.Subscription;
-import io.ternmq.broker.receive.Read;
-import io.ternmq.broker.receive.ReadEnd;
-import io.ternmq.broker.receive.Receiving;
+import io.ternmq.broker.member.TopicSubscription;
+import io.ternmq.broker.receive.OffsetReadRequest;
+import io.ternmq.broker.receive.OffsetReadResult;
+import io.ternmq.broker.receive.ConsumeService;
 import io.ternmq.broker.request.Client;
-import io.ternmq.embedded.message.StoredMessages;
-import io.ternmq.engine.ReadAnswer;
+import io.ternmq.embedded.message.EmbeddedMessageDecoder;
+import io.ternmq.engine.ReadResponse;
 import io.ternmq.engine.ReadRequest;
 import io.ternmq.engine.StoredMessage;
 import io.ternmq.log.RecordSink;
@@ -19,77 +19,77 @@ final class Reads {
 
     private static final int BYTES_MAX = 4 << 20;
 
-    private final ShardAccess access;
-    private final Receiving receiving;
+    private final EmbeddedShardAccess access;
+    private final ConsumeService consumeService;
     private final Client application;
-    private final StoredMessages stored;
+    private final EmbeddedMessageDecoder decoder;
 
-    Reads(ShardAccess access, Receiving receiving, Client application, StoredMessages stored) {
+    Reads(EmbeddedShardAccess access, ConsumeService consumeService, Client application, EmbeddedMessageDecoder decoder) {
         this.access = access;
-        this.receiving = receiving;
+        this.consumeService = consumeService;
         this.application = application;
-        this.stored = stored;
+        this.decoder = decoder;
     }
 
-    CompletableFuture<ReadAnswer> read(ReadRequest request) {
-        CompletableFuture<ReadAnswer> answer = new CompletableFuture<>();
-        access.limit(answer, new ReadAnswer(List.of(), request.offset()), request.waitAtMost());
-        Subscription wanted = Filters.subscription(request.partition().topic(), request.filter());
+    CompletableFuture<ReadResponse> read(ReadRequest request) {
+        CompletableFuture<ReadResponse> response = new CompletableFuture<>();
+        access.limit(response, new ReadResponse(List.of(), request.offset()), request.waitAtMost());
+        TopicSubscription subscription = Filters.subscription(request.partition().topic(), request.filter());
         long untilMs = access.shard().timeMs() + request.waitAtMost().toMillis();
-        new Reading(request, wanted, untilMs, answer).from(request.offset());
-        return answer;
+        new PendingRead(request, subscription, untilMs, response).from(request.offset());
+        return response;
     }
 
     /** A read request in progress. */
-    private final class Reading extends PromisedAnswer<RecordSink, ReadEnd, StoredMessage, ReadAnswer> {
+    private final class PendingRead extends FutureResponseBuilder<RecordSink, OffsetReadResult, StoredMessage, ReadResponse> {
 
         private final ReadRequest request;
-        private final Subscription wanted;
+        private final TopicSubscription subscription;
         private final long untilMs;
 
-        Reading(ReadRequest request, Subscription wanted, long untilMs, CompletableFuture<ReadAnswer> answer) {
-            super(answer);
+        PendingRead(ReadRequest request, TopicSubscription subscription, long untilMs, CompletableFuture<ReadResponse> response) {
+            super(response);
             this.request = request;
-            this.wanted = wanted;
+            this.subscription = subscription;
             this.untilMs = untilMs;
         }
 
         void from(long offset) {
-            receiving.read(
+            consumeService.read(
                     application,
-                    new Read(
+                    new OffsetReadRequest(
                             request.group(),
                             request.partition().topic(),
                             request.partition().id(),
-                            wanted,
+                            subscription,
                             true,
                             offset,
                             request.countMax(),
                             BYTES_MAX,
                             Math.max(0, untilMs - access.shard().timeMs()),
-                            Read.NOTHING_COMMITTED),
+                            OffsetReadRequest.NOTHING_COMMITTED),
                     this);
         }
 
         @Override
         public RecordSink begin(int bytesExpected, boolean isQuick) {
-            drop();
+            discard();
             MessageRecord record = new MessageRecord();
             return (buffer, index, length, offset) -> {
                 record.wrap(buffer, index, length);
-                return messages().add(stored.of(record, record.reconsumeTimes() + 1));
+                return messages().add(decoder.of(record, record.reconsumeTimes() + 1));
             };
         }
 
         /** Continues from the next offset if all messages were filtered out or the requested ones have expired. */
         @Override
-        public void done(ReadEnd end) {
-            boolean isToGoOn = end.kind() == ReadEnd.Kind.PASSED_OVER
-                    || (end.kind() == ReadEnd.Kind.OUT_OF_RANGE && end.nextOffset() < end.maxOffset());
-            if (isToGoOn && !isAbandoned() && access.shard().timeMs() < untilMs) {
+        public void onSuccess(OffsetReadResult end) {
+            boolean shouldContinue = end.kind() == OffsetReadResult.Kind.PASSED_OVER
+                    || (end.kind() == OffsetReadResult.Kind.OUT_OF_RANGE && end.nextOffset() < end.maxOffset());
+            if (shouldContinue && !isAbandoned() && access.shard().timeMs() < untilMs) {
                 from(end.nextOffset());
             } else {
-                result().complete(new ReadAnswer(messages(), end.nextOffset()));
+                result().complete(new ReadResponse(messages(), end.nextOffset()));
             }
         }
     }

@@ -28,26 +28,26 @@ final class Requests implements AutoCloseable {
     }
 
     CompletableFuture<StoredMessage> waitFor(String correlationId, Duration timeout) {
-        CompletableFuture<StoredMessage> answer = new CompletableFuture<>();
+        CompletableFuture<StoredMessage> response = new CompletableFuture<>();
         if (waiting.size() >= WAITING_MAX) {
-            answer.completeExceptionally(
+            response.completeExceptionally(
                     new BusyException("requests: " + WAITING_MAX + " are waiting for a response (expected: fewer)"));
-            return answer;
+            return response;
         }
-        waiting.put(correlationId, answer);
+        waiting.put(correlationId, response);
         Scheduled end = time.schedule(
                 timeout,
-                () -> answer.completeExceptionally(new OutcomeUnknownException("no response within " + timeout)));
-        return answer.whenComplete((message, failure) -> {
+                () -> response.completeExceptionally(new OutcomeUnknownException("no response within " + timeout)));
+        return response.whenComplete((message, failure) -> {
             end.cancel();
             waiting.remove(correlationId);
         });
     }
 
     void fail(String correlationId, Throwable failure) {
-        CompletableFuture<StoredMessage> answer = waiting.get(correlationId);
-        if (answer != null) {
-            answer.completeExceptionally(failure);
+        CompletableFuture<StoredMessage> response = waiting.get(correlationId);
+        if (response != null) {
+            response.completeExceptionally(failure);
         }
     }
 
@@ -58,18 +58,18 @@ final class Requests implements AutoCloseable {
         return waiting.containsKey(message.id()) ? RequestState.PENDING : RequestState.EXPIRED;
     }
 
-    void answer(StoredMessage request, byte[] body, Instant now) {
-        CompletableFuture<StoredMessage> answer = waiting.get(request.id());
-        if (answer == null) {
+    void respond(StoredMessage request, byte[] body, Instant now) {
+        CompletableFuture<StoredMessage> response = waiting.get(request.id());
+        if (response == null) {
             LOG.info("Dropped the response to request {}: its timeout has passed", request.id());
             return;
         }
-        answer.complete(new StoredMessage(
-                request.partition(), request.offset(), request.id(), body, request.marks(), Map.of(), 1, now, now, ""));
+        response.complete(new StoredMessage(
+                request.partition(), request.offset(), request.id(), body, request.headers(), Map.of(), 1, now, now, ""));
     }
 
     @Override
     public void close() {
-        waiting.values().forEach(answer -> answer.completeExceptionally(new ClosedException("the queue is closed")));
+        waiting.values().forEach(response -> response.completeExceptionally(new ClosedException("the queue is closed")));
     }
 }

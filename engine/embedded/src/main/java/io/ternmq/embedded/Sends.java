@@ -3,8 +3,8 @@ package io.ternmq.embedded;
 import io.ternmq.Partition;
 import io.ternmq.SendReceipt;
 import io.ternmq.broker.Shard;
-import io.ternmq.broker.send.SendTerms;
-import io.ternmq.broker.send.Sending;
+import io.ternmq.broker.send.ProduceOptions;
+import io.ternmq.broker.send.ProduceService;
 import io.ternmq.broker.send.StoredMessages;
 import io.ternmq.broker.timer.TimerKey;
 import io.ternmq.engine.OutgoingMessage;
@@ -17,16 +17,16 @@ import java.util.function.Function;
 
 /** Sends the application's messages. An invalid message throws on the sender's thread. Thread-safe. */
 final class Sends {
-    static final SendTerms TERMS = new SendTerms(Application.HOST, "", false);
+    static final ProduceOptions TERMS = new ProduceOptions(EmbeddedClient.HOST, "", false);
 
     private final Shard shard;
-    private final Application application;
-    private final Sending sending;
+    private final EmbeddedClient embeddedClient;
+    private final ProduceService produceService;
 
-    Sends(Shard shard, Application application) {
+    Sends(Shard shard, EmbeddedClient embeddedClient) {
         this.shard = shard;
-        this.application = application;
-        this.sending = new Sending(shard, TERMS, group -> false, (topic, kind, messages, bytes, sentMs) -> {});
+        this.embeddedClient = embeddedClient;
+        this.produceService = new ProduceService(shard, TERMS, group -> false, (topic, kind, messages, bytes, sentMs) -> {});
     }
 
     CompletableFuture<SendReceipt> send(Partition partition, OutgoingMessage message) {
@@ -64,9 +64,9 @@ final class Sends {
             Map<String, String> added,
             String producerGroup,
             Function<StoredMessages, T> result) {
-        Stored<T> stored = new Stored<>(result);
-        sending.send(application, new OutgoingDraft(partition, messages, added, producerGroup, shard.timeMs()), stored);
-        return stored;
+        EmbeddedSendFuture<T> embeddedSendFuture = new EmbeddedSendFuture<>(result);
+        produceService.send(embeddedClient, new EmbeddedProduceRequest(partition, messages, added, producerGroup, shard.timeMs()), embeddedSendFuture);
+        return embeddedSendFuture;
     }
 
     static SendReceipt receipt(Partition partition, OutgoingMessage message, StoredMessages stored, int i) {

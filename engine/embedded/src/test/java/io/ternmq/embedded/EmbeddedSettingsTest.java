@@ -44,8 +44,8 @@ class EmbeddedSettingsTest {
 
     @Test
     void damageIsAcceptedOrNot() {
-        assertThat(EmbeddedSettings.of(Map.of(), false).acceptDamage()).isFalse();
-        assertThat(EmbeddedSettings.of(Map.of("accept-damage", "true"), false).acceptDamage())
+        assertThat(EmbeddedSettings.of(Map.of(), false).acceptCorruption()).isFalse();
+        assertThat(EmbeddedSettings.of(Map.of("accept-damage", "true"), false).acceptCorruption())
                 .isTrue();
         assertThatThrownBy(() -> EmbeddedSettings.of(Map.of("accept-damage", "maybe"), false))
                 .isInstanceOf(IllegalArgumentException.class)

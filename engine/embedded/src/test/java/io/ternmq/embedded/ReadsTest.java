@@ -9,7 +9,7 @@ import io.ternmq.broker.Shard;
 import io.ternmq.broker.request.CommittedReplies;
 import io.ternmq.embedded.memory.MemoryDirectory;
 import io.ternmq.engine.OutgoingMessage;
-import io.ternmq.engine.ReadAnswer;
+import io.ternmq.engine.ReadResponse;
 import io.ternmq.engine.ReadRequest;
 import io.ternmq.runtime.CallbackThread;
 import io.ternmq.spi.Address;
@@ -38,7 +38,7 @@ class ReadsTest {
                     engine.writable("orders").get(10, TimeUnit.SECONDS).get(0);
             fill(engine, partition);
 
-            ReadAnswer answer = read(engine, partition, 0);
+            ReadResponse answer = read(engine, partition, 0);
             assertThat(answer.messages()).isEmpty();
             assertThat(answer.nextOffset()).isGreaterThan(0).isLessThan(COUNT);
             while (answer.nextOffset() < COUNT) {
@@ -46,13 +46,13 @@ class ReadsTest {
                 answer = read(engine, partition, before);
                 assertThat(answer.nextOffset()).isGreaterThan(before);
             }
-            assertThat(read(engine, partition, COUNT)).isEqualTo(new ReadAnswer(List.of(), COUNT));
+            assertThat(read(engine, partition, COUNT)).isEqualTo(new ReadResponse(List.of(), COUNT));
         } finally {
             engine.close();
         }
     }
 
-    private static ReadAnswer read(EmbeddedEngine engine, Partition partition, long offset) throws Exception {
+    private static ReadResponse read(EmbeddedEngine engine, Partition partition, long offset) throws Exception {
         return engine.read(new ReadRequest("g", partition, offset, Filter.sql("a = 1"), 10, Duration.ZERO))
                 .get(10, TimeUnit.SECONDS);
     }
@@ -82,6 +82,6 @@ class ReadsTest {
                 time,
                 new EmbeddedEvents(Address.parse("mem:"), callbacks, replies));
         return new EmbeddedEngine(
-                new ShardAccess(shard, time, callbacks), settings, OpenOptions.NONE, time, replies, () -> false);
+                new EmbeddedShardAccess(shard, time, callbacks), settings, OpenOptions.NONE, time, replies, () -> false);
     }
 }

@@ -4,7 +4,7 @@ import io.ternmq.UnavailableException;
 import io.ternmq.jdbc.schema.Schema;
 import io.ternmq.jdbc.sql.ConnectionSource;
 import io.ternmq.jdbc.sql.Dialect;
-import io.ternmq.jdbc.sql.Loan;
+import io.ternmq.jdbc.sql.BorrowedConnection;
 import io.ternmq.jdbc.sql.MySqlDialect;
 import io.ternmq.jdbc.sql.PostgresDialect;
 import io.ternmq.jdbc.sql.PostgresDriver;
@@ -24,7 +24,7 @@ import java.util.concurrent.FutureTask;
  * @param dialect  for its product and schema version
  * @param timeMs   its clock at startup
  */
-record Database(Loan.Source source, boolean isPooled, Dialect dialect, long timeMs) {
+record Database(BorrowedConnection.Source source, boolean isPooled, Dialect dialect, long timeMs) {
 
     private static final int NEWEST = Integer.MAX_VALUE;
 
@@ -58,8 +58,8 @@ record Database(Loan.Source source, boolean isPooled, Dialect dialect, long time
         boolean isPooled;
         boolean isUnnamed;
         boolean needsMultiQueries;
-        try (Loan loan = Loan.of(address.connect(false)).withUnnamedStatements()) {
-            Connection connection = loan.connection();
+        try (BorrowedConnection borrowedConnection = BorrowedConnection.of(address.connect(false)).withUnnamedStatements()) {
+            Connection connection = borrowedConnection.connection();
             isPooled = address.checkPool(connection);
             String product = connection.getMetaData().getDatabaseProductName();
             Dialect newest = dialect(product, settings.prefix(), NEWEST);
@@ -69,18 +69,18 @@ record Database(Loan.Source source, boolean isPooled, Dialect dialect, long time
                 requireReadCommitted(connection);
             }
             isUnnamed = isBehindPooler && !connection.getMetaData().getURL().contains("prepareThreshold=");
-            loan.with(newest);
+            borrowedConnection.with(newest);
             ConnectionSource plain = () -> address.connect(false);
-            int version = new Schema(plain, newest, settings.prefix()).prepare(connection, settings.makesSchema());
+            int version = new Schema(plain, newest, settings.prefix()).prepare(connection, settings.createsSchema());
             dialect = dialect(product, settings.prefix(), version);
             needsMultiQueries = dialect.family().equals("mysql") && version == 1;
         }
-        Loan.Source source = () -> {
-            Loan loan = Loan.of(address.connect(needsMultiQueries));
-            return (isUnnamed ? loan.withUnnamedStatements() : loan).with(dialect);
+        BorrowedConnection.Source source = () -> {
+            BorrowedConnection borrowedConnection = BorrowedConnection.of(address.connect(needsMultiQueries));
+            return (isUnnamed ? borrowedConnection.withUnnamedStatements() : borrowedConnection).with(dialect);
         };
-        try (Loan loan = source.open()) {
-            return new Database(source, isPooled, dialect, timeMs(loan.connection(), dialect));
+        try (BorrowedConnection borrowedConnection = source.open()) {
+            return new Database(source, isPooled, dialect, timeMs(borrowedConnection.connection(), dialect));
         }
     }
 

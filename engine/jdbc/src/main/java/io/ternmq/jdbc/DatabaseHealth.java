@@ -20,28 +20,28 @@ final class DatabaseHealth {
     private static final Duration LATE = Duration.ofMinutes(1);
 
     /** Truncating a table may have to wait for a backup that reads it. */
-    private static final Duration KEPT_LONGER = Duration.ofHours(1);
+    private static final Duration RETENTION_GRACE = Duration.ofHours(1);
 
     private final Session writing;
-    private final Session asking;
+    private final Session querying;
     private final Dialect dialect;
     private final BackgroundFailures failures;
 
     /**
      * @param writing the session that stores messages
-     * @param asking the session that checkpoints group progress
+     * @param querying the session that checkpoints group progress
      */
-    DatabaseHealth(Session writing, Session asking, Dialect dialect, BackgroundFailures failures) {
+    DatabaseHealth(Session writing, Session querying, Dialect dialect, BackgroundFailures failures) {
         this.failures = failures;
         this.writing = writing;
-        this.asking = asking;
+        this.querying = querying;
         this.dialect = dialect;
     }
 
     /** The future fails if the database is unreachable or read-only; the queue is then down. */
-    CompletableFuture<Health> ask() {
-        return writing.ask("storing messages", this::write)
-                .thenCompose(written -> asking.ask("checking the queue's health", this::look));
+    CompletableFuture<Health> check() {
+        return writing.submit("storing messages", this::write)
+                .thenCompose(written -> querying.submit("checking the queue's health", this::inspect));
     }
 
     /** A no-op update, which a read-only database still rejects. */
@@ -52,7 +52,7 @@ final class DatabaseHealth {
         }
     }
 
-    private Health look(Connection connection) throws SQLException {
+    private Health inspect(Connection connection) throws SQLException {
         List<String> reasons = new ArrayList<>();
         failures.recent().ifPresent(reasons::add);
         long lateMs = number(
@@ -65,7 +65,7 @@ final class DatabaseHealth {
         }
         long fullMs =
                 number(connection, "SELECT $now - max(began) FROM tern_logs HAVING count(*) >= " + Dialect.LOG_TABLES);
-        if (fullMs > KEPT_LONGER.toMillis()) {
+        if (fullMs > RETENTION_GRACE.toMillis()) {
             reasons.add(
                     "old messages: not deleted although all log tables are in use; see the logs of the " + "processes that have the queue open");
         }

@@ -8,15 +8,15 @@ import io.ternmq.TernMQ;
 import io.ternmq.engine.Engine;
 import io.ternmq.engine.OutgoingMessage;
 import io.ternmq.engine.StoredMessage;
-import io.ternmq.jdbc.consume.Consuming;
+import io.ternmq.jdbc.consume.JdbcConsumers;
 import io.ternmq.jdbc.consume.GroupPosition;
-import io.ternmq.jdbc.message.Drafts;
-import io.ternmq.jdbc.message.Origin;
+import io.ternmq.jdbc.message.MessageRows;
+import io.ternmq.jdbc.message.RowOrigin;
 import io.ternmq.jdbc.send.WaitingMessages;
 import io.ternmq.jdbc.sql.Dialect;
 import io.ternmq.jdbc.sql.NewMessage;
 import io.ternmq.jdbc.sql.Session;
-import io.ternmq.jdbc.topic.Topics;
+import io.ternmq.jdbc.topic.JdbcTopics;
 import io.ternmq.runtime.EngineMQ;
 import io.ternmq.spi.Address;
 import io.ternmq.spi.OpenOptions;
@@ -42,22 +42,22 @@ public final class DatabaseTools implements AutoCloseable {
 
     private final JdbcEngine engine;
     private final TernMQ queue;
-    private final Parts parts;
+    private final Components components;
     private final QueueSelector selector = QueueSelectors.byKeyOrInTurn();
 
     /** The engine's components that the tools use. */
-    record Parts(
+    record Components(
             Session session,
             Dialect dialect,
-            Topics topics,
-            Consuming consuming,
+            JdbcTopics topics,
+            JdbcConsumers consuming,
             WaitingMessages waiting,
             DelayedMessages delayed) {}
 
     private DatabaseTools(JdbcEngine engine) {
         this.engine = engine;
         this.queue = EngineMQ.of(engine, OpenOptions.NONE);
-        this.parts = engine.parts();
+        this.components = engine.parts();
     }
 
     /**
@@ -84,26 +84,26 @@ public final class DatabaseTools implements AutoCloseable {
 
     /** Lists all topic names in order, including retry, dead-letter and reply topics. */
     public CompletableFuture<List<String>> allTopics() {
-        return parts.topics().allNames();
+        return components.topics().allNames();
     }
 
     /** Returns a group's committed offset for each partition that it has consumed. */
     public CompletableFuture<Map<Partition, Long>> progress(String group) {
-        return parts.consuming().committed(group);
+        return components.consuming().committed(group);
     }
 
     /** Like {@link #progress}, but with the unacknowledged offsets needed to compute the lag. */
     public CompletableFuture<Map<Partition, GroupPosition>> positions(String group) {
-        return parts.consuming().positions(group);
+        return components.consuming().positions(group);
     }
 
     public DelayedMessages delayed() {
-        return parts.delayed();
+        return components.delayed();
     }
 
     /** Returns the sorted names of a group's members. */
     public CompletableFuture<List<String>> members(String group) {
-        return parts.consuming().members(group);
+        return components.consuming().members(group);
     }
 
     /**
@@ -113,10 +113,10 @@ public final class DatabaseTools implements AutoCloseable {
      * @param to the last offset, exclusive
      */
     public CompletableFuture<Set<Long>> redriven(Partition partition, long from, long to) {
-        int part = parts.topics().part(partition).id();
-        return parts.session().ask("listing redriven messages", connection -> {
+        int part = components.topics().part(partition).id();
+        return components.session().submit("listing redriven messages", connection -> {
             Set<Long> offsets = new HashSet<>();
-            try (PreparedStatement statement = connection.prepareStatement(parts.dialect()
+            try (PreparedStatement statement = connection.prepareStatement(components.dialect()
                     .sql("SELECT pos FROM tern_once WHERE grp = ? AND part = ? AND pos >= ? AND pos < ?"))) {
                 statement.setInt(1, NO_GROUP);
                 statement.setInt(2, part);
@@ -141,16 +141,16 @@ public final class DatabaseTools implements AutoCloseable {
      */
     public CompletableFuture<Boolean> redrive(StoredMessage dead, Message message, boolean onlyOnce) {
         OutgoingMessage outgoing = new OutgoingMessage(dead.id(), message, (byte[]) message.body());
-        NewMessage row = Drafts.of(outgoing, engine.clock().millis());
-        Origin origin = (Origin) dead.origin();
+        NewMessage row = MessageRows.of(outgoing, engine.clock().millis());
+        RowOrigin rowOrigin = (RowOrigin) dead.origin();
         return engine.writable(message.topic()).thenCompose(writable -> {
-            int part = parts.topics().part(selector.select(message, writable)).id();
-            return parts.session().ask("redriving a dead letter", connection -> {
+            int part = components.topics().part(selector.select(message, writable)).id();
+            return components.session().submit("redriving a dead letter", connection -> {
                 connection.setAutoCommit(false);
                 try {
-                    boolean isSent = mark(connection, origin) || !onlyOnce;
+                    boolean isSent = mark(connection, rowOrigin) || !onlyOnce;
                     if (isSent) {
-                        parts.waiting().join(connection, part, Duration.ZERO.toMillis(), row);
+                        components.waiting().join(connection, part, Duration.ZERO.toMillis(), row);
                     }
                     connection.commit();
                     return isSent;
@@ -164,9 +164,9 @@ public final class DatabaseTools implements AutoCloseable {
         });
     }
 
-    private boolean mark(Connection connection, Origin dead) throws SQLException {
+    private boolean mark(Connection connection, RowOrigin dead) throws SQLException {
         try (PreparedStatement statement = connection.prepareStatement(
-                parts.dialect().insertNew("INSERT INTO tern_once (grp, part, pos, since) VALUES (?, ?, ?, $now)"))) {
+                components.dialect().insertIgnore("INSERT INTO tern_once (grp, part, pos, since) VALUES (?, ?, ?, $now)"))) {
             statement.setInt(1, NO_GROUP);
             statement.setInt(2, dead.part());
             statement.setLong(3, dead.pos());

@@ -16,7 +16,7 @@ import java.util.concurrent.CompletableFuture;
 public final class DelayedMessages {
 
     /** Markers of messages rescheduled to an earlier time are stored in {@code tern_once} under this pseudo group. */
-    private static final int SOONER = -1;
+    private static final int ADVANCED_GROUP = -1;
 
     private final Session session;
     private final Dialect dialect;
@@ -49,7 +49,7 @@ public final class DelayedMessages {
                 + " JOIN tern_part p ON p.id = w.part JOIN tern_topic t ON t.id = p.topic"
                 + " WHERE w.half IS NULL AND w.due > $now" + (topic.isPresent() ? " AND t.name = ?" : "")
                 + (id.isPresent() ? " AND w.id = ?" : "") + " ORDER BY w.due, w.seq LIMIT " + countMax);
-        return session.ask("listing delayed messages", connection -> {
+        return session.submit("listing delayed messages", connection -> {
             try (PreparedStatement statement = connection.prepareStatement(select)) {
                 int index = 1;
                 for (Optional<String> each : List.of(topic, id)) {
@@ -62,7 +62,7 @@ public final class DelayedMessages {
                     while (rows.next()) {
                         long dueMs = rows.getLong(3);
                         String name = rows.getString(4);
-                        String handle = new RecallHandle(rows.getLong(1), 0, rows.getInt(2), dueMs, name).toString();
+                        String handle = new JdbcRecallHandle(rows.getLong(1), 0, rows.getInt(2), dueMs, name).toString();
                         found.add(new Delayed(rows.getString(5), name, dueMs, handle));
                     }
                 }
@@ -78,10 +78,10 @@ public final class DelayedMessages {
      * @return false if it was already delivered or recalled
      */
     public CompletableFuture<Boolean> move(Delayed message, long dueMs) {
-        RecallHandle handle = RecallHandle.parse(message.handle());
-        return session.ask("moving message " + message.id(), connection -> {
+        JdbcRecallHandle handle = JdbcRecallHandle.parse(message.handle());
+        return session.submit("moving message " + message.id(), connection -> {
             if (dueMs < message.dueMs()) {
-                markSooner(connection, handle.seq());
+                markAdvanced(connection, handle.seq());
             }
             String update = dialect.sql("UPDATE tern_waiting SET due = ? WHERE seq = ? AND id = ? AND half IS NULL");
             try (PreparedStatement statement = connection.prepareStatement(update)) {
@@ -94,9 +94,9 @@ public final class DelayedMessages {
     }
 
     /** Written before the update, so that a recall does not mistake an early delivery for a cancellation. */
-    private void markSooner(Connection connection, long seq) throws SQLException {
+    private void markAdvanced(Connection connection, long seq) throws SQLException {
         String insert =
-                dialect.insertNew("INSERT INTO tern_once (grp, part, pos, since) VALUES (" + SOONER + ", 0, ?, $now)");
+                dialect.insertIgnore("INSERT INTO tern_once (grp, part, pos, since) VALUES (" + ADVANCED_GROUP + ", 0, ?, $now)");
         try (PreparedStatement statement = connection.prepareStatement(insert)) {
             statement.setLong(1, seq);
             int unused = statement.executeUpdate();
@@ -107,8 +107,8 @@ public final class DelayedMessages {
      * Returns the earliest database time at which a message that is no longer pending may have been delivered; empty
      * if it was recalled before it was due.
      */
-    Optional<Long> deliveredSince(Connection connection, RecallHandle handle) throws SQLException {
-        String select = dialect.sql("SELECT since FROM tern_once WHERE grp = " + SOONER + " AND part = 0 AND pos = ?");
+    Optional<Long> deliveredSince(Connection connection, JdbcRecallHandle handle) throws SQLException {
+        String select = dialect.sql("SELECT since FROM tern_once WHERE grp = " + ADVANCED_GROUP + " AND part = 0 AND pos = ?");
         try (PreparedStatement statement = connection.prepareStatement(select)) {
             statement.setLong(1, handle.seq());
             try (ResultSet row = statement.executeQuery()) {

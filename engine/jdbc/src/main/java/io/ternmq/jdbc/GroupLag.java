@@ -2,14 +2,14 @@ package io.ternmq.jdbc;
 
 import io.ternmq.Lag;
 import io.ternmq.Partition;
-import io.ternmq.jdbc.consume.Consuming;
+import io.ternmq.jdbc.consume.JdbcConsumers;
 import io.ternmq.jdbc.consume.GroupPosition;
-import io.ternmq.jdbc.read.LogReader;
+import io.ternmq.jdbc.read.LogTableReader;
 import io.ternmq.jdbc.sql.DatabaseClock;
 import io.ternmq.jdbc.sql.Session;
-import io.ternmq.jdbc.topic.Part;
-import io.ternmq.jdbc.topic.Topic;
-import io.ternmq.jdbc.topic.Topics;
+import io.ternmq.jdbc.topic.JdbcPartition;
+import io.ternmq.jdbc.topic.JdbcTopic;
+import io.ternmq.jdbc.topic.JdbcTopics;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -20,39 +20,39 @@ import java.util.concurrent.CompletableFuture;
 final class GroupLag {
 
     private final Session session;
-    private final Topics topics;
-    private final LogReader log;
-    private final Consuming consuming;
+    private final JdbcTopics jdbcTopics;
+    private final LogTableReader log;
+    private final JdbcConsumers jdbcConsumers;
     private final DatabaseClock clock;
 
-    GroupLag(Session session, Topics topics, LogReader log, Consuming consuming, DatabaseClock clock) {
+    GroupLag(Session session, JdbcTopics jdbcTopics, LogTableReader log, JdbcConsumers jdbcConsumers, DatabaseClock clock) {
         this.session = session;
-        this.topics = topics;
+        this.jdbcTopics = jdbcTopics;
         this.log = log;
-        this.consuming = consuming;
+        this.jdbcConsumers = jdbcConsumers;
         this.clock = clock;
     }
 
     CompletableFuture<Lag> of(String group, String topicName) {
-        return topics.find(topicName)
-                .thenCombine(topics.findGroup(group), (topic, found) -> found.flatMap(any -> topic))
+        return jdbcTopics.find(topicName)
+                .thenCombine(jdbcTopics.findGroup(group), (topic, found) -> found.flatMap(any -> topic))
                 .thenCompose(topic -> topic.isEmpty()
                         ? CompletableFuture.completedFuture(Lag.NONE)
-                        : consuming
+                        : jdbcConsumers
                                 .positions(group)
-                                .thenCompose(done -> session.ask(
+                                .thenCompose(positions -> session.submit(
                                         "computing the lag of '" + group + "'",
-                                        connection -> behind(connection, topic.get(), done))));
+                                        connection -> lag(connection, topic.get(), positions))));
     }
 
-    /** @param done the group's position in each partition that it has consumed */
-    private Lag behind(Connection connection, Topic topic, Map<Partition, GroupPosition> done) throws SQLException {
+    /** @param positions the group's position in each partition that it has consumed */
+    private Lag lag(Connection connection, JdbcTopic jdbcTopic, Map<Partition, GroupPosition> positions) throws SQLException {
         Lag lag = Lag.NONE;
-        for (Part part : topic.parts()) {
-            GroupPosition position = done.getOrDefault(part.partition(), GroupPosition.START);
-            long left = position.lag(part.begin(), log.range(connection, part).end());
+        for (JdbcPartition jdbcPartition : jdbcTopic.parts()) {
+            GroupPosition position = positions.getOrDefault(jdbcPartition.partition(), GroupPosition.START);
+            long left = position.lag(jdbcPartition.begin(), log.range(connection, jdbcPartition).end());
             if (left > 0) {
-                long sinceMs = log.storedMs(connection, part, position.oldest(part.begin()));
+                long sinceMs = log.storedMs(connection, jdbcPartition, position.oldest(jdbcPartition.begin()));
                 long ageMs = sinceMs == Long.MIN_VALUE ? 0 : Math.max(0, clock.nowMs() - sinceMs);
                 lag = lag.plus(new Lag(left, Duration.ofMillis(ageMs)));
             }

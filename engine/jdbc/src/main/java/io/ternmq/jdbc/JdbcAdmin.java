@@ -7,14 +7,14 @@ import io.ternmq.TopicDescription;
 import io.ternmq.UnsupportedException;
 import io.ternmq.engine.EngineAdmin;
 import io.ternmq.engine.OffsetRange;
-import io.ternmq.jdbc.consume.Consuming;
-import io.ternmq.jdbc.read.LogReader;
+import io.ternmq.jdbc.consume.JdbcConsumers;
+import io.ternmq.jdbc.read.LogTableReader;
 import io.ternmq.jdbc.sql.Dialect;
 import io.ternmq.jdbc.sql.Session;
-import io.ternmq.jdbc.topic.Part;
-import io.ternmq.jdbc.topic.Topic;
-import io.ternmq.jdbc.topic.Topics;
-import io.ternmq.runtime.message.Moments;
+import io.ternmq.jdbc.topic.JdbcPartition;
+import io.ternmq.jdbc.topic.JdbcTopic;
+import io.ternmq.jdbc.topic.JdbcTopics;
+import io.ternmq.runtime.message.EpochMillis;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -31,53 +31,53 @@ final class JdbcAdmin implements EngineAdmin {
 
     private final Session session;
     private final Dialect dialect;
-    private final Topics topics;
-    private final LogReader log;
-    private final Consuming consuming;
+    private final JdbcTopics jdbcTopics;
+    private final LogTableReader log;
+    private final JdbcConsumers jdbcConsumers;
     private final DatabaseHealth health;
 
     JdbcAdmin(
             Session session,
             Dialect dialect,
-            Topics topics,
-            LogReader log,
-            Consuming consuming,
+            JdbcTopics jdbcTopics,
+            LogTableReader log,
+            JdbcConsumers jdbcConsumers,
             DatabaseHealth health) {
         this.session = session;
         this.dialect = dialect;
-        this.topics = topics;
+        this.jdbcTopics = jdbcTopics;
         this.log = log;
-        this.consuming = consuming;
+        this.jdbcConsumers = jdbcConsumers;
         this.health = health;
     }
 
     @Override
     public CompletableFuture<List<String>> topics() {
-        return topics.names();
+        return jdbcTopics.names();
     }
 
     @Override
     public CompletableFuture<Optional<TopicDescription>> topic(String name) {
-        return topics.find(name)
+        return jdbcTopics.find(name)
                 .thenCompose(found -> found.isEmpty()
                         ? CompletableFuture.completedFuture(Optional.empty())
-                        : session.ask(
+                        : session.submit(
                                 "describing topic '" + name + "'", connection -> describe(connection, found.get())));
     }
 
-    private Optional<TopicDescription> describe(Connection connection, Topic topic) throws SQLException {
+    private Optional<TopicDescription> describe(Connection connection, JdbcTopic jdbcTopic) throws SQLException {
         long messages = 0;
-        for (Part part : topic.parts()) {
-            OffsetRange range = log.range(connection, part);
+        for (JdbcPartition jdbcPartition : jdbcTopic.parts()) {
+            OffsetRange range = log.range(connection, jdbcPartition);
             messages += range.end() - range.begin();
         }
         String select = dialect.sql("SELECT count(*) FROM tern_waiting w JOIN tern_part p ON p.id = w.part"
                 + " WHERE p.topic = ? AND w.half IS NULL AND w.due > $now");
         try (PreparedStatement statement = connection.prepareStatement(select)) {
-            statement.setInt(1, topic.id());
+            statement.setInt(1, jdbcTopic.id());
             try (ResultSet row = statement.executeQuery()) {
                 row.next();
-                return Optional.of(new TopicDescription(topic.name(), topic.partitions(), messages, row.getLong(1)));
+                return Optional.of(new TopicDescription(jdbcTopic.name(), jdbcTopic.partitions(), messages, row.getLong(1)));
             }
         }
     }
@@ -88,42 +88,42 @@ final class JdbcAdmin implements EngineAdmin {
             return CompletableFuture.failedFuture(new UnsupportedException(
                     "attributes: " + attributes + " (expected: none, topics in a database have no attributes)"));
         }
-        return topics.put(name, partitions).thenAccept(topic -> {});
+        return jdbcTopics.put(name, partitions).thenAccept(jdbcTopic -> {});
     }
 
     @Override
     public CompletableFuture<Boolean> deleteTopic(String name) {
-        return topics.delete(name);
+        return jdbcTopics.delete(name);
     }
 
     @Override
     public CompletableFuture<List<String>> groups() {
-        return topics.groupNames();
+        return jdbcTopics.groupNames();
     }
 
     @Override
     public CompletableFuture<Boolean> deleteGroup(String name) {
-        return topics.deleteGroup(name);
+        return jdbcTopics.deleteGroup(name);
     }
 
     @Override
     public CompletableFuture<Health> health() {
-        return health.ask();
+        return health.check();
     }
 
     @Override
     public CompletableFuture<Void> reset(String group, String topicName, Instant time) {
-        return topics.find(topicName).thenCompose(found -> {
-            Topic topic = found.orElseThrow(
+        return jdbcTopics.find(topicName).thenCompose(found -> {
+            JdbcTopic jdbcTopic = found.orElseThrow(
                     () -> new InvalidRequestException("topic: '" + topicName + "' (expected: one that exists)"));
-            return session.ask("finding offsets by time in topic '" + topicName + "'", connection -> {
+            return session.submit("finding offsets by time in topic '" + topicName + "'", connection -> {
                         Map<Partition, Long> offsets = new LinkedHashMap<>();
-                        for (Part part : topic.parts()) {
-                            offsets.put(part.partition(), log.positionAt(connection, part, Moments.ms(time)));
+                        for (JdbcPartition jdbcPartition : jdbcTopic.parts()) {
+                            offsets.put(jdbcPartition.partition(), log.positionAt(connection, jdbcPartition, EpochMillis.ms(time)));
                         }
                         return offsets;
                     })
-                    .thenCompose(offsets -> consuming.reset(group, offsets));
+                    .thenCompose(offsets -> jdbcConsumers.reset(group, offsets));
         });
     }
 }

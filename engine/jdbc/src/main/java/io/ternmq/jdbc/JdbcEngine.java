@@ -11,22 +11,22 @@ import io.ternmq.UnsupportedException;
 import io.ternmq.engine.Engine;
 import io.ternmq.engine.EngineAdmin;
 import io.ternmq.engine.GroupMember;
-import io.ternmq.engine.HalfMessage;
-import io.ternmq.engine.MemberTerms;
+import io.ternmq.engine.HalfMessageHandle;
+import io.ternmq.engine.MemberOptions;
 import io.ternmq.engine.OffsetRange;
 import io.ternmq.engine.OutgoingMessage;
-import io.ternmq.engine.ReadAnswer;
+import io.ternmq.engine.ReadResponse;
 import io.ternmq.engine.ReadRequest;
 import io.ternmq.engine.RequestState;
 import io.ternmq.engine.StoredMessage;
 import io.ternmq.engine.Wakeups;
-import io.ternmq.jdbc.consume.Consuming;
-import io.ternmq.jdbc.message.Drafts;
-import io.ternmq.jdbc.message.Origin;
-import io.ternmq.jdbc.read.LogReader;
-import io.ternmq.jdbc.read.LogTail;
+import io.ternmq.jdbc.consume.JdbcConsumers;
+import io.ternmq.jdbc.message.MessageRows;
+import io.ternmq.jdbc.message.RowOrigin;
+import io.ternmq.jdbc.read.LogTableReader;
+import io.ternmq.jdbc.read.LogPoller;
 import io.ternmq.jdbc.send.Appender;
-import io.ternmq.jdbc.send.Mover;
+import io.ternmq.jdbc.send.OutboxRelay;
 import io.ternmq.jdbc.send.PreparedMessages;
 import io.ternmq.jdbc.send.WaitingMessages;
 import io.ternmq.jdbc.sql.BackgroundFailures;
@@ -34,16 +34,16 @@ import io.ternmq.jdbc.sql.DatabaseClock;
 import io.ternmq.jdbc.sql.DedicatedConnection;
 import io.ternmq.jdbc.sql.Dialect;
 import io.ternmq.jdbc.sql.NewMessage;
-import io.ternmq.jdbc.sql.Placed;
+import io.ternmq.jdbc.sql.AppendPosition;
 import io.ternmq.jdbc.sql.PooledConnections;
 import io.ternmq.jdbc.sql.Session;
-import io.ternmq.jdbc.topic.Part;
-import io.ternmq.jdbc.topic.Topic;
-import io.ternmq.jdbc.topic.Topics;
+import io.ternmq.jdbc.topic.JdbcPartition;
+import io.ternmq.jdbc.topic.JdbcTopic;
+import io.ternmq.jdbc.topic.JdbcTopics;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.runtime.CallbackThread;
 import io.ternmq.runtime.EngineMQ;
-import io.ternmq.runtime.message.Moments;
+import io.ternmq.runtime.message.EpochMillis;
 import io.ternmq.spi.OpenOptions;
 import java.time.Duration;
 import java.time.Instant;
@@ -77,27 +77,27 @@ final class JdbcEngine implements Engine {
     private final Wakeups wakeups = new Wakeups();
     private final Session appending;
     private final Session reading;
-    private final Session noting;
+    private final Session checkpointing;
 
     /** For slow work and for application callbacks. */
-    private final Session aside;
+    private final Session background;
 
     private final Session recalling;
-    private final Topics topics;
-    private final LogReader log;
-    private final LogTail tail;
+    private final JdbcTopics jdbcTopics;
+    private final LogTableReader log;
+    private final LogPoller tail;
     private final Appender appender;
     private final WaitingMessages waiting;
-    private final Mover mover;
+    private final OutboxRelay outboxRelay;
     private final PreparedMessages prepared;
-    private final Reads reads;
-    private final Requests requests;
-    private final Consuming consuming;
+    private final OffsetReads offsetReads;
+    private final JdbcRequestReply jdbcRequestReply;
+    private final JdbcConsumers jdbcConsumers;
     private final GroupLag lag;
     private final EngineAdmin admin;
     private final OnceRows once;
-    private final Recalls recalls;
-    private final DatabaseTools.Parts tools;
+    private final JdbcRecalls jdbcRecalls;
+    private final DatabaseTools.Components tools;
     private final AtomicBoolean closed = new AtomicBoolean();
 
     /** @param process a unique id of this process; never reused */
@@ -125,25 +125,25 @@ final class JdbcEngine implements Engine {
                 nanoTime);
         this.appending = session.apply("ternmq-append");
         this.reading = session.apply("ternmq-read");
-        this.noting = session.apply("ternmq-note");
-        this.aside = session.apply("ternmq-aside");
+        this.checkpointing = session.apply("ternmq-note");
+        this.background = session.apply("ternmq-aside");
         this.recalling = session.apply("ternmq-recall");
-        this.topics = new Topics(noting, dialect, settings.partitions());
-        this.log = new LogReader(dialect);
-        this.tail = new LogTail(reading, log, topics, this::schedule, nanoTime, settings.poll());
-        this.appender = new Appender(appending, dialect, topics, log, wakeups, parts -> tail.wake(), nanoTime);
+        this.jdbcTopics = new JdbcTopics(checkpointing, dialect, settings.partitions());
+        this.log = new LogTableReader(dialect);
+        this.tail = new LogPoller(reading, log, jdbcTopics, this::schedule, nanoTime, settings.poll());
+        this.appender = new Appender(appending, dialect, jdbcTopics, log, wakeups, parts -> tail.wake(), nanoTime);
         this.waiting = new WaitingMessages(appending, dialect);
-        this.mover = new Mover(
+        this.outboxRelay = new OutboxRelay(
                 appending, dialect, databaseClock, parts -> tail.wake(), this::schedule, nanoTime, settings.poll());
-        this.prepared = new PreparedMessages(waiting, mover, databaseClock, dialect);
-        this.reads = new Reads(reading, log, tail, topics, this::schedule);
-        this.requests = new Requests(topics, reading, log, tail, appender, this::schedule, process.hashCode());
-        this.consuming = new Consuming(
-                new Consuming.Parts(
+        this.prepared = new PreparedMessages(waiting, outboxRelay, databaseClock, dialect);
+        this.offsetReads = new OffsetReads(reading, log, tail, jdbcTopics, this::schedule);
+        this.jdbcRequestReply = new JdbcRequestReply(jdbcTopics, reading, log, tail, appender, this::schedule, process.hashCode());
+        this.jdbcConsumers = new JdbcConsumers(
+                new JdbcConsumers.Dependencies(
                         reading,
-                        noting,
+                        checkpointing,
                         dialect,
-                        topics,
+                        jdbcTopics,
                         log,
                         tail,
                         appender,
@@ -152,32 +152,32 @@ final class JdbcEngine implements Engine {
                         clock,
                         this::schedule),
                 process,
-                settings.beat());
-        this.lag = new GroupLag(noting, topics, log, consuming, databaseClock);
+                settings.heartbeat());
+        this.lag = new GroupLag(checkpointing, jdbcTopics, log, jdbcConsumers, databaseClock);
         this.admin = new JdbcAdmin(
-                noting, dialect, topics, log, consuming, new DatabaseHealth(appending, noting, dialect, failures));
+                checkpointing, dialect, jdbcTopics, log, jdbcConsumers, new DatabaseHealth(appending, checkpointing, dialect, failures));
         this.once = new OnceRows(dialect);
-        DelayedMessages delayed = new DelayedMessages(noting, dialect, databaseClock);
-        this.recalls = new Recalls(recalling, dialect, delayed, log, topics, this::schedule);
-        mover.start();
-        this.tools = new DatabaseTools.Parts(noting, dialect, topics, consuming, waiting, delayed);
+        DelayedMessages delayed = new DelayedMessages(checkpointing, dialect, databaseClock);
+        this.jdbcRecalls = new JdbcRecalls(recalling, dialect, delayed, log, jdbcTopics, this::schedule);
+        outboxRelay.start();
+        this.tools = new DatabaseTools.Components(checkpointing, dialect, jdbcTopics, jdbcConsumers, waiting, delayed);
         if (settings.deletes()) {
-            Retention retention =
-                    new Retention(dialect, process, settings.retention(), settings.truncates(dialect), nanoTime);
+            JdbcRetention jdbcRetention =
+                    new JdbcRetention(dialect, process, settings.retention(), settings.truncates(dialect), nanoTime);
             every(
                     RETENTION_EVERY,
-                    () -> aside.execute(() -> {
-                        retention.keep(noting, aside);
-                        aside.disconnect();
+                    () -> background.execute(() -> {
+                        jdbcRetention.enforce(checkpointing, background);
+                        background.disconnect();
                     }));
         }
         if (options.transactions().isPresent()) {
             String group = options.transactions().get().producerGroup();
-            every(CHECKS_EVERY, () -> prepared.ask(noting, aside, group, message -> EngineMQ.check(message, options)));
+            every(CHECKS_EVERY, () -> prepared.check(checkpointing, background, group, message -> EngineMQ.check(message, options)));
         }
     }
 
-    DatabaseTools.Parts parts() {
+    DatabaseTools.Components parts() {
         return tools;
     }
 
@@ -217,48 +217,48 @@ final class JdbcEngine implements Engine {
 
     @Override
     public CompletableFuture<List<Partition>> writable(String topic) {
-        return topics.writable(topic);
+        return jdbcTopics.writable(topic);
     }
 
     @Override
     public CompletableFuture<List<Partition>> readable(String topic) {
-        return topics.find(topic)
-                .thenApply(found -> found.map(Topic::partitions).orElseGet(List::of));
+        return jdbcTopics.find(topic)
+                .thenApply(found -> found.map(JdbcTopic::partitions).orElseGet(List::of));
     }
 
     @Override
     public CompletableFuture<SendReceipt> send(Partition partition, OutgoingMessage message) {
-        return promised(() -> {
+        return async(() -> {
             long delayMs = delayMs(message.message());
-            NewMessage row = Drafts.of(message, clock.millis());
+            NewMessage row = MessageRows.of(message, clock.millis());
             return delayMs > 0
                     ? sendLater(partition, row, delayMs)
-                    : appender.append(partition, List.of(row)).thenApply(placed -> receipt(row, partition, placed, 0));
+                    : appender.append(partition, List.of(row)).thenApply(appendPosition -> receipt(row, partition, appendPosition, 0));
         });
     }
 
     private CompletableFuture<SendReceipt> sendLater(Partition partition, NewMessage row, long delayMs) {
-        Part part = topics.part(partition);
+        JdbcPartition jdbcPartition = jdbcTopics.part(partition);
         long dueMs = databaseClock.nowMs() + delayMs;
-        return waiting.put(part.id(), dueMs, Optional.empty(), row).thenApply(seq -> {
-            mover.expect(dueMs);
+        return waiting.put(jdbcPartition.id(), dueMs, Optional.empty(), row).thenApply(seq -> {
+            outboxRelay.expect(dueMs);
             return new SendReceipt(
                     row.id(),
                     partition,
                     seq,
-                    Optional.of(new RecallHandle(seq, 0, partition.id(), dueMs, row.id()).toString()));
+                    Optional.of(new JdbcRecallHandle(seq, 0, partition.id(), dueMs, row.id()).toString()));
         });
     }
 
-    private static SendReceipt receipt(NewMessage row, Partition partition, Placed placed, int index) {
-        return new SendReceipt(row.id(), partition, placed.first() + index, Optional.empty());
+    private static SendReceipt receipt(NewMessage row, Partition partition, AppendPosition appendPosition, int index) {
+        return new SendReceipt(row.id(), partition, appendPosition.first() + index, Optional.empty());
     }
 
     /** Returns 0 or less for immediate delivery. */
     private long delayMs(Message message) {
         long delayMs = message.delay()
                 .map(Duration::toMillis)
-                .or(() -> message.deliverAt().map(time -> Moments.ms(time) - clock.millis()))
+                .or(() -> message.deliverAt().map(time -> EpochMillis.ms(time) - clock.millis()))
                 .orElse(0L);
         if (delayMs > Message.DELAY_MAX.toMillis()) {
             throw new InvalidRequestException(
@@ -269,13 +269,13 @@ final class JdbcEngine implements Engine {
 
     @Override
     public CompletableFuture<List<SendReceipt>> send(Partition partition, List<OutgoingMessage> messages) {
-        return promised(() -> {
+        return async(() -> {
             List<NewMessage> rows = new ArrayList<>();
-            messages.forEach(each -> rows.add(Drafts.of(each, clock.millis())));
-            return appender.append(partition, rows).thenApply(placed -> {
+            messages.forEach(each -> rows.add(MessageRows.of(each, clock.millis())));
+            return appender.append(partition, rows).thenApply(appendPosition -> {
                 List<SendReceipt> receipts = new ArrayList<>();
                 for (int i = 0; i < rows.size(); i++) {
-                    receipts.add(receipt(rows.get(i), partition, placed, i));
+                    receipts.add(receipt(rows.get(i), partition, appendPosition, i));
                 }
                 return receipts;
             });
@@ -285,30 +285,30 @@ final class JdbcEngine implements Engine {
     /** Runs on the caller's thread and connection. */
     @Override
     public CompletableFuture<SendReceipt> send(Partition partition, OutgoingMessage message, Object resource) {
-        return promised(() -> {
-            Part part = topics.part(partition);
-            NewMessage row = Drafts.of(message, clock.millis());
+        return async(() -> {
+            JdbcPartition jdbcPartition = jdbcTopics.part(partition);
+            NewMessage row = MessageRows.of(message, clock.millis());
             long delayMs = delayMs(message.message());
-            SendReceipt receipt = Joined.with(resource, connection -> {
+            SendReceipt receipt = TransactionBinding.with(resource, connection -> {
                 if (delayMs <= 0) {
-                    waiting.join(connection, part.id(), 0, row);
+                    waiting.join(connection, jdbcPartition.id(), 0, row);
                     return new SendReceipt(row.id(), partition, -1, Optional.empty());
                 }
                 long dueMs = databaseClock.nowMs() + delayMs;
-                WaitingMessages.JoinedRow stored = waiting.joinDelayed(connection, part.id(), dueMs, row);
-                RecallHandle handle =
-                        new RecallHandle(stored.seq(), stored.transaction(), partition.id(), dueMs, row.id());
+                WaitingMessages.JoinedRow stored = waiting.joinDelayed(connection, jdbcPartition.id(), dueMs, row);
+                JdbcRecallHandle handle =
+                        new JdbcRecallHandle(stored.seq(), stored.transaction(), partition.id(), dueMs, row.id());
                 return new SendReceipt(row.id(), partition, -1, Optional.of(handle.toString()));
             });
-            mover.expect();
+            outboxRelay.expect();
             return CompletableFuture.completedFuture(receipt);
         });
     }
 
     @Override
     public boolean once(StoredMessage message, Object resource) {
-        Origin origin = (Origin) message.origin();
-        return Joined.with(resource, connection -> once.add(connection, origin));
+        RowOrigin rowOrigin = (RowOrigin) message.origin();
+        return TransactionBinding.with(resource, connection -> once.add(connection, rowOrigin));
     }
 
     @Override
@@ -317,21 +317,21 @@ final class JdbcEngine implements Engine {
     }
 
     @Override
-    public CompletableFuture<HalfMessage> prepare(Partition partition, OutgoingMessage message) {
-        return promised(() -> prepared.prepare(
-                topics.part(partition),
+    public CompletableFuture<HalfMessageHandle> prepare(Partition partition, OutgoingMessage message) {
+        return async(() -> prepared.prepare(
+                jdbcTopics.part(partition),
                 options.transactions().orElseThrow().producerGroup(),
-                Drafts.of(message, clock.millis())));
+                MessageRows.of(message, clock.millis())));
     }
 
     @Override
     public CompletableFuture<StoredMessage> request(Partition partition, OutgoingMessage message, Duration timeout) {
-        return promised(() -> {
+        return async(() -> {
             if (message.message().isDelayed()) {
                 throw new InvalidRequestException("message: delayed (expected: a request is sent at once)");
             }
-            return requests.ready().thenCompose(place -> {
-                NewMessage row = Drafts.of(
+            return jdbcRequestReply.ready().thenCompose(place -> {
+                NewMessage row = MessageRows.of(
                         message,
                         clock.millis(),
                         Map.of(
@@ -341,52 +341,52 @@ final class JdbcEngine implements Engine {
                                 Integer.toString(place),
                                 PropertyNames.TTL,
                                 Long.toString(timeout.toMillis())));
-                CompletableFuture<StoredMessage> answer = requests.waitFor(message.id(), timeout);
-                CompletableFuture<Placed> unused = appender.append(partition, List.of(row))
-                        .whenComplete((placed, failure) -> {
+                CompletableFuture<StoredMessage> response = jdbcRequestReply.waitFor(message.id(), timeout);
+                CompletableFuture<AppendPosition> unused = appender.append(partition, List.of(row))
+                        .whenComplete((appendPosition, failure) -> {
                             if (failure != null) {
-                                requests.fail(message.id(), failure);
+                                jdbcRequestReply.fail(message.id(), failure);
                             }
                         });
-                return answer;
+                return response;
             });
         });
     }
 
     @Override
     public CompletableFuture<Void> reply(StoredMessage request, byte[] body) {
-        return promised(() -> requests.reply(request, body, clock.millis()));
+        return async(() -> jdbcRequestReply.reply(request, body, clock.millis()));
     }
 
     @Override
     public RequestState requestState(StoredMessage message) {
-        return Requests.state(message, clock.instant());
+        return JdbcRequestReply.state(message, clock.instant());
     }
 
     @Override
     public CompletableFuture<Void> replyFailure(StoredMessage request, String reason) {
-        return promised(() -> requests.replyFailure(request, reason, clock.millis()));
+        return async(() -> jdbcRequestReply.replyFailure(request, reason, clock.millis()));
     }
 
     @Override
     public Optional<String> recallHandle(String topic, String id, Instant deliverAt) {
-        long dueMs = databaseClock.nowMs() + Moments.ms(deliverAt) - clock.millis();
-        return Optional.of(RecallHandle.reserved(dueMs, id).toString());
+        long dueMs = databaseClock.nowMs() + EpochMillis.ms(deliverAt) - clock.millis();
+        return Optional.of(JdbcRecallHandle.reserved(dueMs, id).toString());
     }
 
     @Override
     public CompletableFuture<RecallResult> recall(String topic, String handle) {
-        return promised(() -> recalls.recall(topic, handle));
+        return async(() -> jdbcRecalls.recall(topic, handle));
     }
 
     @Override
     public CompletableFuture<RecallResult> recall(String topic, String handle, Object resource) {
-        return promised(() -> Joined.with(resource, connection -> recalls.recall(connection, topic, handle)));
+        return async(() -> TransactionBinding.with(resource, connection -> jdbcRecalls.recall(connection, topic, handle)));
     }
 
     @Override
-    public CompletableFuture<GroupMember> join(MemberTerms terms, Runnable events) {
-        return promised(() -> {
+    public CompletableFuture<GroupMember> join(MemberOptions terms, Runnable events) {
+        return async(() -> {
             if (closed.get()) {
                 throw new ClosedException("cannot join '" + terms.group() + "': the queue is closed");
             }
@@ -394,39 +394,39 @@ final class JdbcEngine implements Engine {
                 throw new UnsupportedException("lane '" + terms.lane().get()
                         + "': a queue in a database has no lanes yet (expected: a consumer without a lane)");
             }
-            return consuming.join(this, terms, events);
+            return jdbcConsumers.join(this, terms, events);
         });
     }
 
     @Override
-    public CompletableFuture<ReadAnswer> read(ReadRequest request) {
-        return promised(() -> reads.read(request, topics.rememberedGroup(request.group())));
+    public CompletableFuture<ReadResponse> read(ReadRequest request) {
+        return async(() -> offsetReads.read(request, jdbcTopics.cachedGroupId(request.group())));
     }
 
     @Override
     public CompletableFuture<OffsetRange> range(Partition partition) {
-        return reading.ask("reading the offset range of " + partition, connection -> {
-            topics.refresh(connection, partition.topic());
-            return log.range(connection, topics.part(partition));
+        return reading.submit("reading the offset range of " + partition, connection -> {
+            jdbcTopics.refresh(connection, partition.topic());
+            return log.range(connection, jdbcTopics.part(partition));
         });
     }
 
     @Override
     public CompletableFuture<Long> offsetAt(Partition partition, Instant time) {
-        return reading.ask("finding an offset by time in " + partition, connection -> {
-            topics.refresh(connection, partition.topic());
-            return log.positionAt(connection, topics.part(partition), Moments.ms(time));
+        return reading.submit("finding an offset by time in " + partition, connection -> {
+            jdbcTopics.refresh(connection, partition.topic());
+            return log.positionAt(connection, jdbcTopics.part(partition), EpochMillis.ms(time));
         });
     }
 
     @Override
     public CompletableFuture<OptionalLong> committed(String group, Partition partition) {
-        return consuming.committed(group, partition);
+        return jdbcConsumers.committed(group, partition);
     }
 
     @Override
     public CompletableFuture<Void> commit(String group, Map<Partition, Long> offsets) {
-        return consuming.commit(group, offsets);
+        return jdbcConsumers.commit(group, offsets);
     }
 
     @Override
@@ -440,7 +440,7 @@ final class JdbcEngine implements Engine {
     }
 
     /** Converts a synchronous exception into a failed future. */
-    private static <T> CompletableFuture<T> promised(Supplier<CompletableFuture<T>> call) {
+    private static <T> CompletableFuture<T> async(Supplier<CompletableFuture<T>> call) {
         try {
             return call.get();
         } catch (RuntimeException e) {
@@ -457,12 +457,12 @@ final class JdbcEngine implements Engine {
         try (callbacks;
                 timer;
                 pool) {
-            try (requests;
-                    reads) {
-                consuming.close();
+            try (jdbcRequestReply;
+                    offsetReads) {
+                jdbcConsumers.close();
                 appender.close();
             } finally {
-                Session.closeInTurn(reading, aside, recalling, noting, appending);
+                Session.closeAll(reading, background, recalling, checkpointing, appending);
             }
         }
     }

@@ -1,6 +1,6 @@
 package io.ternmq.jdbc;
 
-import io.ternmq.engine.Measure;
+import io.ternmq.engine.Quantities;
 import io.ternmq.jdbc.schema.SchemaNames;
 import io.ternmq.jdbc.sql.Dialect;
 import java.time.Duration;
@@ -14,24 +14,24 @@ import org.jspecify.annotations.Nullable;
  * The settings of a database queue, from {@link io.ternmq.TernMQBuilder#set}.
  *
  * @param prefix {@code prefix}: the table name prefix; {@code tern_} by default
- * @param makesSchema {@code schema}: {@code auto} (the default) creates missing tables, {@code check} only reports
+ * @param createsSchema {@code schema}: {@code auto} (the default) creates missing tables, {@code check} only reports
  *     them
  * @param partitions {@code partitions}: for auto-created topics, 1 to 1,024; 8 by default
  * @param retention {@code retention.time}: the minimum retention, such as {@code 168h}
  * @param truncate {@code retention.method}: whether old messages are removed by TRUNCATE; empty for the database's
  *     default
  * @param poll {@code poll}: the maximum interval between polls for new messages, such as {@code 200ms}
- * @param beat {@code beat}: the heartbeat interval, 1 s to 5 s
+ * @param heartbeat {@code beat}: the heartbeat interval, 1 s to 5 s
  * @param deletes whether this process takes part in retention; false only for tools
  */
 record JdbcSettings(
         String prefix,
-        boolean makesSchema,
+        boolean createsSchema,
         int partitions,
         Duration retention,
         Optional<Boolean> truncate,
         Duration poll,
-        Duration beat,
+        Duration heartbeat,
         boolean deletes) {
 
     private static final Set<String> NAMES = new TreeSet<>(
@@ -47,7 +47,7 @@ record JdbcSettings(
         }
         return new JdbcSettings(
                 SchemaNames.checkedPrefix(settings.getOrDefault("prefix", "tern_")),
-                makesSchema(settings.getOrDefault("schema", "auto")),
+                createsSchema(settings.getOrDefault("schema", "auto")),
                 partitions(settings.getOrDefault("partitions", "8")),
                 time(settings, "retention.time", "168h", Duration.ofMinutes(1), Duration.ofDays(3_653)),
                 Optional.ofNullable(settings.get("retention.method")).map(JdbcSettings::isTruncate),
@@ -58,7 +58,7 @@ record JdbcSettings(
 
     /** For tools, which do not know the applications' retention time. */
     JdbcSettings withoutRetention() {
-        return new JdbcSettings(prefix, makesSchema, partitions, retention, truncate, poll, beat, false);
+        return new JdbcSettings(prefix, createsSchema, partitions, retention, truncate, poll, heartbeat, false);
     }
 
     /** On MySQL and MariaDB a TRUNCATE makes a running {@code mysqldump --single-transaction} fail, so it is not the default. */
@@ -75,7 +75,7 @@ record JdbcSettings(
         };
     }
 
-    private static boolean makesSchema(String value) {
+    private static boolean createsSchema(String value) {
         return switch (value) {
             case "auto" -> true;
             case "check" -> false;
@@ -103,7 +103,7 @@ record JdbcSettings(
     private static Duration time(
             Map<String, String> settings, String name, String otherwise, Duration min, Duration max) {
         String value = settings.getOrDefault(name, otherwise);
-        return Measure.time(value)
+        return Quantities.time(value)
                 .filter(time -> time.compareTo(min) >= 0 && time.compareTo(max) <= 0)
                 .orElseThrow(() -> new IllegalArgumentException(name + ": '" + value + "' (expected: " + min.toMillis()
                         + "ms to " + max.toSeconds() + "s, such as 7d, 5s or 200ms)"));

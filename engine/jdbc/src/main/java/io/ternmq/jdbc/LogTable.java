@@ -22,19 +22,19 @@ final class LogTable {
     /** Deleting pauses after this time, so that a connection of the application's pool is not held for long. */
     private static final long DELETING_NANOS = Duration.ofMillis(250).toNanos();
 
-    private static final Place START = new Place(Integer.MIN_VALUE, 0);
+    private static final RowKey START = new RowKey(Integer.MIN_VALUE, 0);
 
     private final Dialect dialect;
     private final boolean truncates;
     private final LongSupplier nanoTime;
-    private boolean isTold;
+    private boolean isWarned;
 
     /** The log whose rows are being deleted, and the key to continue from. */
     private long deletingLog = -1;
 
-    private Place resumeAt = START;
+    private RowKey resumeAt = START;
 
-    private record Place(int part, long pos) {}
+    private record RowKey(int part, long pos) {}
 
     LogTable(Dialect dialect, boolean truncates, LongSupplier nanoTime) {
         this.dialect = dialect;
@@ -65,8 +65,8 @@ final class LogTable {
                 throw e;
             }
             dialect.afterFailure(connection);
-            if (!isTold) {
-                isTold = true;
+            if (!isWarned) {
+                isWarned = true;
                 LOG.warn(
                         "Old messages are deleted row by row, which costs as much as storing them: the user may " + "not empty the table {} (expected: the right to {}): {}",
                         dialect.sql(table),
@@ -80,7 +80,7 @@ final class LogTable {
     /** Deletes in primary key order, so that dead rows are scanned only once. */
     private boolean delete(Connection connection, String table) throws SQLException {
         long beganNanos = nanoTime.getAsLong();
-        Place next = find(connection, table, resumeAt);
+        RowKey next = find(connection, table, resumeAt);
         while (next != null) {
             String delete = dialect.sql("DELETE FROM " + table + " WHERE part = ? AND pos >= ? AND pos < ?");
             try (PreparedStatement statement = connection.prepareStatement(delete)) {
@@ -89,7 +89,7 @@ final class LogTable {
                 statement.setLong(3, next.pos() + ROWS);
                 statement.executeUpdate();
             }
-            resumeAt = new Place(next.part(), next.pos() + ROWS);
+            resumeAt = new RowKey(next.part(), next.pos() + ROWS);
             if (nanoTime.getAsLong() - beganNanos > DELETING_NANOS) {
                 return false;
             }
@@ -98,8 +98,8 @@ final class LogTable {
         return true;
     }
 
-    private @Nullable Place find(Connection connection, String table, Place from) throws SQLException {
-        Place same = first(
+    private @Nullable RowKey find(Connection connection, String table, RowKey from) throws SQLException {
+        RowKey same = first(
                 connection,
                 "SELECT part, pos FROM " + table + " WHERE part = ? AND pos >= ? ORDER BY part, pos LIMIT 1",
                 from.part(),
@@ -112,13 +112,13 @@ final class LogTable {
                         from.part());
     }
 
-    private @Nullable Place first(Connection connection, String select, Object... values) throws SQLException {
+    private @Nullable RowKey first(Connection connection, String select, Object... values) throws SQLException {
         try (PreparedStatement statement = connection.prepareStatement(dialect.sql(select))) {
             for (int i = 0; i < values.length; i++) {
                 statement.setObject(i + 1, values[i]);
             }
             try (ResultSet row = statement.executeQuery()) {
-                return row.next() ? new Place(row.getInt(1), row.getLong(2)) : null;
+                return row.next() ? new RowKey(row.getInt(1), row.getLong(2)) : null;
             }
         }
     }

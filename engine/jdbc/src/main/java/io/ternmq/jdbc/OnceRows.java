@@ -1,7 +1,7 @@
 package io.ternmq.jdbc;
 
 import io.ternmq.InvalidRequestException;
-import io.ternmq.jdbc.message.Origin;
+import io.ternmq.jdbc.message.RowOrigin;
 import io.ternmq.jdbc.sql.Dialect;
 import io.ternmq.jdbc.sql.SqlFailures;
 import java.sql.Connection;
@@ -22,7 +22,7 @@ final class OnceRows {
     }
 
     /** Returns false if the message is already recorded. Blocks while another transaction is inserting it. */
-    boolean add(Connection connection, Origin message) {
+    boolean add(Connection connection, RowOrigin message) {
         if (message.group() == 0) {
             throw new InvalidRequestException(
                     "once: a message that was read without a group (expected: one of a consumer or receiver)");
@@ -32,7 +32,7 @@ final class OnceRows {
         int part = Integer.parseInt(first.substring(0, colon));
         long pos = Long.parseLong(first.substring(colon + 1));
         try {
-            return !isLongDone(connection, message.group(), part, pos)
+            return !isBelowCommittedOffset(connection, message.group(), part, pos)
                     && insert(connection, message.group(), part, pos);
         } catch (SQLException e) {
             throw SqlFailures.of("recording a message as processed", e);
@@ -40,7 +40,7 @@ final class OnceRows {
     }
 
     private boolean insert(Connection connection, int group, int part, long pos) throws SQLException {
-        String insert = dialect.insertNew("INSERT INTO tern_once (grp, part, pos, since) VALUES (?, ?, ?, $now)");
+        String insert = dialect.insertIgnore("INSERT INTO tern_once (grp, part, pos, since) VALUES (?, ?, ?, $now)");
         try (PreparedStatement statement = connection.prepareStatement(insert)) {
             statement.setInt(1, group);
             statement.setInt(2, part);
@@ -50,7 +50,7 @@ final class OnceRows {
     }
 
     /** A process that was paused for hours may present a message whose row has already been purged. */
-    private boolean isLongDone(Connection connection, int group, int part, long pos) throws SQLException {
+    private boolean isBelowCommittedOffset(Connection connection, int group, int part, long pos) throws SQLException {
         String select = dialect.sql("SELECT done FROM tern_claim WHERE grp = ? AND part = ?");
         try (PreparedStatement statement = connection.prepareStatement(select)) {
             statement.setInt(1, group);

@@ -24,7 +24,7 @@ final class SpringTransaction {
      *
      * @throws InvalidRequestException unless a transaction is open on the data source
      */
-    static <T> T with(DataSource source, Joined.Use<T> use) {
+    static <T> T with(DataSource source, TransactionBinding.ConnectionAction<T> connectionAction) {
         if (isSynchronizationActive() && !isActualTransactionActive()) {
             throw noTransaction();
         }
@@ -37,7 +37,7 @@ final class SpringTransaction {
             if (!DataSourceUtils.isConnectionTransactional(connection, source)) {
                 throw noTransaction();
             }
-            return use.of(connection);
+            return connectionAction.apply(connection);
         } finally {
             DataSourceUtils.releaseConnection(connection, source);
         }

@@ -43,7 +43,7 @@ class FewRightsTest {
         makeTables(database, isPostgres);
 
         Dialect dialect = isPostgres ? new PostgresDialect("tern_", 2) : new MySqlDialect("tern_", 2);
-        Retention retention = new Retention(dialect, "test", KEPT, true, System::nanoTime);
+        JdbcRetention jdbcRetention = new JdbcRetention(dialect, "test", KEPT, true, System::nanoTime);
         List<String> handled = new CopyOnWriteArrayList<>();
         try (TernMQ mq = TernMQ.at(url).set("schema", "check").open();
                 Session session =
@@ -55,7 +55,7 @@ class FewRightsTest {
             mq.send(Message.to("news").body("later").delay(Duration.ofMillis(1)));
             await().until(() -> handled.size() == 2);
             await().atMost(Duration.ofMinutes(1)).until(() -> {
-                session.ask("keeping", retention::keep).join();
+                session.submit("keeping", jdbcRetention::enforce).join();
                 return read(mq) == 0;
             });
             mq.send(Message.to("news").body("new"));

@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ternmq.Message;
 import io.ternmq.SendReceipt;
 import io.ternmq.TernMQ;
-import io.ternmq.jdbc.read.LogReader;
+import io.ternmq.jdbc.read.LogTableReader;
 import io.ternmq.jdbc.server.DatabaseKind;
 import io.ternmq.jdbc.server.DatabaseServer;
 import io.ternmq.jdbc.sql.Dialect;
 import io.ternmq.jdbc.sql.PostgresDialect;
 import io.ternmq.jdbc.sql.Session;
-import io.ternmq.jdbc.topic.Topics;
+import io.ternmq.jdbc.topic.JdbcTopics;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
@@ -28,16 +28,16 @@ class LostAnswerTest {
             for (int i = 0; i < 8; i++) {
                 database.execute("UPDATE lost_log_" + i + " SET stored_at = stored_at - 120000");
             }
-            Topics topics = new Topics(session, dialect, 8);
-            topics.find("orders").join();
-            long found = session.ask("finding", connection -> {
-                        var placed = new LogReader(dialect)
+            JdbcTopics jdbcTopics = new JdbcTopics(session, dialect, 8);
+            jdbcTopics.find("orders").join();
+            long found = session.submit("finding", connection -> {
+                        var appendPosition = new LogTableReader(dialect)
                                 .find(
                                         connection,
-                                        topics.part(receipt.partition()),
+                                        jdbcTopics.part(receipt.partition()),
                                         receipt.id(),
                                         () -> TimeUnit.MINUTES.toMillis(3));
-                        return placed == null ? -1L : placed.first();
+                        return appendPosition == null ? -1L : appendPosition.first();
                     })
                     .join();
             assertThat(found).isEqualTo(receipt.offset());

@@ -119,7 +119,7 @@ class MySqlSetupTest {
                 "CREATE TABLE backup.users AS SELECT 'last table' AS name");
         Dialect dialect = new MySqlDialect("tern_", 2);
         boolean truncates = JdbcSettings.of(Map.of()).truncates(dialect);
-        Retention retention = new Retention(dialect, "test", Duration.ofMillis(60), truncates, System::nanoTime);
+        JdbcRetention jdbcRetention = new JdbcRetention(dialect, "test", Duration.ofMillis(60), truncates, System::nanoTime);
         try (TernMQ mq = TernMQ.open(url);
                 Session session =
                         new Session("retention", () -> DriverManager.getConnection(url), dialect, System::nanoTime)) {
@@ -130,7 +130,7 @@ class MySqlSetupTest {
                 assertThat(output.lines().anyMatch(line -> line.contains("LOCK TABLES `archive`")))
                         .isTrue();
                 await().atMost(Delivered.TIMEOUT).until(() -> {
-                    session.ask("keeping", retention::keep).join();
+                    session.submit("keeping", jdbcRetention::enforce).join();
                     return Queries.number(url, "SELECT count(*) FROM tern_log_0") == 0;
                 });
                 assertThat(output.lines()

@@ -31,7 +31,7 @@ class TakenBackTest {
                         new Session("moving", () -> DriverManager.getConnection(url), dialect, System::nanoTime)) {
             mq.admin().putTopic("news", 1);
             assertThat(mq.send(Message.to("news").body("first")).offset()).isZero();
-            int moved = session.ask(
+            int moved = session.submit(
                             "moving", connection -> dialect.move(connection, 0, List.of(new DueMessage(GONE, 1))))
                     .join();
             assertThat(moved).isNotPositive();

@@ -119,7 +119,7 @@ public interface Engine extends AutoCloseable {
     /**
      * Stores a half message, which is invisible to consumers until it is committed. The message must not be delayed.
      */
-    CompletableFuture<HalfMessage> prepare(Partition partition, OutgoingMessage message);
+    CompletableFuture<HalfMessageHandle> prepare(Partition partition, OutgoingMessage message);
 
     /** Sends a request message. The future completes with the reply. */
     CompletableFuture<StoredMessage> request(Partition partition, OutgoingMessage message, Duration timeout);
@@ -168,10 +168,10 @@ public interface Engine extends AutoCloseable {
      *
      * @param events called when the group's membership changes
      */
-    CompletableFuture<GroupMember> join(MemberTerms terms, Runnable events);
+    CompletableFuture<GroupMember> join(MemberOptions memberOptions, Runnable events);
 
     /** Reads from an offset, long-polling if no message is available. */
-    CompletableFuture<ReadAnswer> read(ReadRequest request);
+    CompletableFuture<ReadResponse> read(ReadRequest request);
 
     /** Returns the start offset and the exclusive end offset of a partition. */
     CompletableFuture<OffsetRange> range(Partition partition);

@@ -20,20 +20,20 @@ public interface GroupMember extends AutoCloseable {
      * Receives messages; the list is empty if none arrives in time. If the caller completes the future, the receive is
      * cancelled and messages that still arrive are released immediately.
      */
-    CompletableFuture<List<LeasedMessage>> take(TakeRequest request);
+    CompletableFuture<List<LeasedMessage>> receive(LeaseRequest request);
 
     /**
      * The parameters of a receive.
      *
      * @param topic one of the member's topics
-     * @param countMax 1 to {@link #TAKE_MAX}; an engine may return fewer
+     * @param countMax 1 to {@link #RECEIVE_MAX}; an engine may return fewer
      * @param invisible the lease duration
      * @param waitAtMost how long to wait for the first message
      */
-    record TakeRequest(String topic, int countMax, Duration invisible, Duration waitAtMost) {}
+    record LeaseRequest(String topic, int countMax, Duration invisible, Duration waitAtMost) {}
 
     /** The maximum number of messages per receive. */
-    int TAKE_MAX = 256;
+    int RECEIVE_MAX = 256;
 
     /** Acknowledges a message. Fails with {@link io.ternmq.LeaseLostException} if the lease has expired. */
     CompletableFuture<Void> ack(LeasedMessage lease);
@@ -56,7 +56,7 @@ public interface GroupMember extends AutoCloseable {
     /**
      * Releases a message whose handler never started. Where the server supports it, this does not count as an attempt.
      */
-    CompletableFuture<Void> putBack(LeasedMessage lease);
+    CompletableFuture<Void> release(LeasedMessage lease);
 
     /** Dead-letters a message. The caller must extend the lease first so that it cannot expire during the move. */
     CompletableFuture<Void> deadLetter(LeasedMessage lease);

@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
  *
  * @param partition for a retry, the original partition
  * @param body uncompressed
- * @param marks the standard headers set by the sender
+ * @param headers the standard headers set by the sender
  * @param properties the user properties, without system properties
  * @param attempt the group's delivery attempt, starting at 1
  * @param sentAt the creation time, by the sender's clock
@@ -24,7 +24,7 @@ public record StoredMessage(
         long offset,
         String id,
         byte[] body,
-        Marks marks,
+        SenderHeaders headers,
         Map<String, String> properties,
         int attempt,
         Instant sentAt,
@@ -35,7 +35,7 @@ public record StoredMessage(
     private static final Pattern CONTROL = Pattern.compile("\\p{Cntrl}");
 
     /** The standard headers set by the sender. */
-    public record Marks(
+    public record SenderHeaders(
             List<String> keys,
             Optional<String> tag,
             Optional<String> orderingGroup,
@@ -45,7 +45,7 @@ public record StoredMessage(
     /** Returns the id, topic and keys for logging, always on one line. */
     @Override
     public String toString() {
-        String keys = marks.keys().isEmpty() ? "" : ", keys " + marks.keys();
+        String keys = headers.keys().isEmpty() ? "" : ", keys " + headers.keys();
         String shown = keys.length() > KEYS_SHOWN ? keys.substring(0, KEYS_SHOWN) + "…" : keys;
         return id + " of '" + partition.topic() + "'" + CONTROL.matcher(shown).replaceAll("?");
     }

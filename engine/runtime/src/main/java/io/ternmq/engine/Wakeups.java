@@ -13,43 +13,43 @@ import java.util.concurrent.atomic.AtomicInteger;
 public final class Wakeups {
 
     /** The number of other callers that a caller wakes before it blocks. */
-    private static final int SHARE = 4;
+    private static final int HELP_COUNT = 4;
 
-    private final Queue<Semaphore> due = new ConcurrentLinkedQueue<>();
-    private final AtomicInteger rounds = new AtomicInteger();
+    private final Queue<Semaphore> pending = new ConcurrentLinkedQueue<>();
+    private final AtomicInteger activeBatches = new AtomicInteger();
 
     /**
      * Runs a batch of completions, then wakes their callers.
      *
-     * @param answers calls {@link #wake} for each caller; must not block, because all other wake-ups are deferred
+     * @param completions calls {@link #wake} for each caller; must not block, because all other wake-ups are deferred
      *     until it returns
      */
-    public void together(Runnable answers) {
-        rounds.incrementAndGet();
+    public void batch(Runnable completions) {
+        activeBatches.incrementAndGet();
         try {
-            answers.run();
+            completions.run();
         } finally {
-            rounds.decrementAndGet();
+            activeBatches.decrementAndGet();
             wakeUpTo(Integer.MAX_VALUE);
         }
     }
 
     /** Wakes a caller by releasing a permit: immediately, or at the end of the running batch. */
-    public void wake(Semaphore answered) {
-        due.add(answered);
-        if (rounds.get() == 0) { // otherwise the end of the running batch wakes it
+    public void wake(Semaphore signal) {
+        pending.add(signal);
+        if (activeBatches.get() == 0) { // otherwise the end of the running batch wakes it
             wakeUpTo(Integer.MAX_VALUE);
         }
     }
 
     /** Wakes a few pending callers. Called by a thread that is about to block. */
-    public void share() {
-        wakeUpTo(SHARE);
+    public void helpWake() {
+        wakeUpTo(HELP_COUNT);
     }
 
-    private void wakeUpTo(int most) {
+    private void wakeUpTo(int max) {
         Semaphore next;
-        for (int i = 0; i < most && (next = due.poll()) != null; i++) {
+        for (int i = 0; i < max && (next = pending.poll()) != null; i++) {
             next.release();
         }
     }

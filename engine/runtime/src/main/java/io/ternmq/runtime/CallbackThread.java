@@ -21,13 +21,13 @@ public final class CallbackThread implements Executor, AutoCloseable {
     private static final long CLOSE_SECONDS = 5;
 
     /** The number of queued callbacks above which new work is rejected. */
-    private static final int WAITING_MAX = 16_384;
+    private static final int QUEUED_MAX = 16_384;
 
     /** The completed count is published after this many callbacks. */
     private static final int REPORT_EVERY = 256;
 
-    private final Queue<Runnable> waiting = new ConcurrentLinkedQueue<>();
-    private final AtomicLong brought = new AtomicLong();
+    private final Queue<Runnable> queue = new ConcurrentLinkedQueue<>();
+    private final AtomicLong enqueued = new AtomicLong();
     private final Thread thread;
     private volatile long done;
     private volatile boolean full;
@@ -43,7 +43,7 @@ public final class CallbackThread implements Executor, AutoCloseable {
 
     @Override
     public void execute(Runnable callback) {
-        bring(callback);
+        enqueue(callback);
         wake();
     }
 
@@ -51,11 +51,11 @@ public final class CallbackThread implements Executor, AutoCloseable {
      * Like {@link #execute}, but does not wake the thread. The caller must call {@link #wake} after enqueuing its
      * batch.
      */
-    public void bring(Runnable callback) {
-        if (brought.incrementAndGet() - done > WAITING_MAX) {
+    public void enqueue(Runnable callback) {
+        if (enqueued.incrementAndGet() - done > QUEUED_MAX) {
             full = true;
         }
-        waiting.add(callback);
+        queue.add(callback);
     }
 
     /**
@@ -63,14 +63,14 @@ public final class CallbackThread implements Executor, AutoCloseable {
      */
     public void wake() {
         VarHandle.fullFence(); // publish the enqueue before reading sleeper; the thread rechecks the queue after setting sleeper
-        if (waiting.isEmpty() && !closing) {
+        if (queue.isEmpty() && !closing) {
             return;
         }
         Thread asleep = sleeper;
         if (asleep != null) {
             LockSupport.unpark(asleep);
         } else if (ended) {
-            runWaiting(); // the engine is closed, so no engine thread can be blocked
+            drain(); // the engine is closed, so no engine thread can be blocked
         }
     }
 
@@ -83,18 +83,18 @@ public final class CallbackThread implements Executor, AutoCloseable {
     }
 
     private void run() {
-        while (!closing || !waiting.isEmpty()) {
-            runWaiting();
+        while (!closing || !queue.isEmpty()) {
+            drain();
             sleep();
         }
         ended = true;
         VarHandle.fullFence(); // see wake
-        runWaiting();
+        drain();
     }
 
-    private void runWaiting() {
+    private void drain() {
         int count = 0;
-        for (Runnable callback = waiting.poll(); callback != null; callback = waiting.poll()) {
+        for (Runnable callback = queue.poll(); callback != null; callback = queue.poll()) {
             try {
                 callback.run();
             } catch (Throwable e) { // futures catch their own callbacks' exceptions, so this came from a plain task
@@ -113,7 +113,7 @@ public final class CallbackThread implements Executor, AutoCloseable {
     @SuppressWarnings("NonAtomicVolatileUpdate") // single writer: the callback thread or, after it exits, the caller
     private void report(int count) {
         done += count;
-        if (full && brought.get() - done <= WAITING_MAX / 2) {
+        if (full && enqueued.get() - done <= QUEUED_MAX / 2) {
             full = false;
         }
     }
@@ -121,7 +121,7 @@ public final class CallbackThread implements Executor, AutoCloseable {
     private void sleep() {
         sleeper = Thread.currentThread();
         VarHandle.fullFence(); // see wake
-        if (waiting.isEmpty() && !closing) {
+        if (queue.isEmpty() && !closing) {
             LockSupport.park(this);
         }
         sleeper = null;

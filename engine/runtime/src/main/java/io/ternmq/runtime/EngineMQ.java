@@ -19,18 +19,18 @@ import io.ternmq.engine.Engine;
 import io.ternmq.engine.StoredMessage;
 import io.ternmq.runtime.consume.EngineConsumerBuilder;
 import io.ternmq.runtime.consume.EngineReceiverBuilder;
-import io.ternmq.runtime.consume.Members;
+import io.ternmq.runtime.consume.ConsumerRegistry;
 import io.ternmq.runtime.message.Converters;
-import io.ternmq.runtime.message.Inheritance;
+import io.ternmq.runtime.message.ContextPropagation;
 import io.ternmq.runtime.message.MessageIds;
 import io.ternmq.runtime.message.Received;
 import io.ternmq.runtime.read.EngineReaderBuilder;
-import io.ternmq.runtime.read.Takers;
+import io.ternmq.runtime.read.OpenReceivers;
 import io.ternmq.runtime.send.EngineProducer;
 import io.ternmq.runtime.send.EngineProducerBuilder;
 import io.ternmq.runtime.send.OpenTransactions;
-import io.ternmq.runtime.send.Outgoing;
-import io.ternmq.runtime.send.Routes;
+import io.ternmq.runtime.send.MessagePreparer;
+import io.ternmq.runtime.send.SendGate;
 import io.ternmq.runtime.send.SendPlan;
 import io.ternmq.spi.OpenOptions;
 import java.time.Duration;
@@ -47,26 +47,26 @@ public final class EngineMQ implements TernMQ {
     private static final Logger LOG = LoggerFactory.getLogger(EngineMQ.class);
 
     private final Engine engine;
-    private final Routes routes;
+    private final SendGate sendGate;
     private final OpenOptions options;
     private final Converters converters;
-    private final Outgoing outgoing;
+    private final MessagePreparer messagePreparer;
     private final SendPlan plan;
     private final EngineProducer producer;
-    private final Members members;
-    private final Takers takers = new Takers();
+    private final ConsumerRegistry consumerRegistry;
+    private final OpenReceivers openReceivers = new OpenReceivers();
     private final AtomicBoolean closed = new AtomicBoolean();
 
     private EngineMQ(Engine engine, OpenOptions options) {
-        Inheritance inheritance = new Inheritance();
+        ContextPropagation contextPropagation = new ContextPropagation();
         this.engine = engine;
-        this.routes = new Routes(engine);
+        this.sendGate = new SendGate(engine);
         this.options = options;
         this.converters = new Converters(options.converters());
-        this.outgoing = new Outgoing(inheritance, converters, new MessageIds(engine.clock()));
+        this.messagePreparer = new MessagePreparer(contextPropagation, converters, new MessageIds(engine.clock()));
         this.plan = SendPlan.of(options.sendInterceptors());
-        this.producer = new EngineProducer(routes, plan, outgoing, null);
-        this.members = new Members(engine, inheritance, converters);
+        this.producer = new EngineProducer(sendGate, plan, messagePreparer, null);
+        this.consumerRegistry = new ConsumerRegistry(engine, contextPropagation, converters);
     }
 
     /** Wraps an engine. Closing the result closes the engine. */
@@ -133,12 +133,12 @@ public final class EngineMQ implements TernMQ {
 
     @Override
     public ProducerBuilder producer() {
-        return new EngineProducerBuilder(plan, chosen -> new EngineProducer(routes, chosen, outgoing, null));
+        return new EngineProducerBuilder(plan, chosen -> new EngineProducer(sendGate, chosen, messagePreparer, null));
     }
 
     @Override
     public Producer joining(Object resource) {
-        return new EngineProducer(routes, plan.withAttempts(1), outgoing, resource);
+        return new EngineProducer(sendGate, plan.withAttempts(1), messagePreparer, resource);
     }
 
     @Override
@@ -191,22 +191,22 @@ public final class EngineMQ implements TernMQ {
 
     @Override
     public ConsumerBuilder consumer(String group) {
-        return new EngineConsumerBuilder(members, group, options.consumeInterceptors());
+        return new EngineConsumerBuilder(consumerRegistry, group, options.consumeInterceptors());
     }
 
     @Override
     public ReceiverBuilder receiver(String group, String topic) {
-        return new EngineReceiverBuilder(engine, converters, takers, group, topic);
+        return new EngineReceiverBuilder(engine, converters, openReceivers, group, topic);
     }
 
     @Override
     public ReaderBuilder reader(String topic) {
-        return new EngineReaderBuilder(engine, converters, takers, topic);
+        return new EngineReaderBuilder(engine, converters, openReceivers, topic);
     }
 
     @Override
     public Admin admin() {
-        return new EngineAdminCalls(engine, converters);
+        return new BlockingAdmin(engine, converters);
     }
 
     @Override
@@ -215,10 +215,10 @@ public final class EngineMQ implements TernMQ {
             return;
         }
         try {
-            members.close();
+            consumerRegistry.close();
         } finally {
-            takers.close();
-            routes.close();
+            openReceivers.close();
+            sendGate.close();
             OpenTransactions.endAll(engine);
             engine.close();
         }

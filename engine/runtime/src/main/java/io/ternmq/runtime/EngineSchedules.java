@@ -39,12 +39,12 @@ final class EngineSchedules implements Schedules {
         Map<String, String> fields = new LinkedHashMap<>();
         if (schedule.form().isPresent()) {
             fields.put("cron", schedule.cron());
-            fields.put("form", word(schedule.form().get()));
+            fields.put("form", lowerCaseName(schedule.form().get()));
             fields.put("timeZone", schedule.timeZone().getId());
         } else {
             fields.put("everyMs", Long.toString(schedule.interval().toMillis()));
         }
-        fields.put("missed", word(schedule.missed()));
+        fields.put("missed", lowerCaseName(schedule.missed()));
         fields.put("topic", message.topic());
         byte[] body = converters.write(message.body());
         if (body.length > 0) {
@@ -60,7 +60,7 @@ final class EngineSchedules implements Schedules {
         message.properties().forEach((name, value) -> fields.put("property." + name, value));
         fields.values().removeIf(String::isEmpty);
         fields.forEach(EngineSchedules::check);
-        return one("put", schedule.name(), fields);
+        return call("put", schedule.name(), fields);
     }
 
     private static void check(String name, String value) {
@@ -78,48 +78,48 @@ final class EngineSchedules implements Schedules {
 
     @Override
     public ScheduleStatus delete(String name) {
-        return one("delete", name, Map.of());
+        return call("delete", name, Map.of());
     }
 
     @Override
     public ScheduleStatus pause(String name) {
-        return one("pause", name, Map.of());
+        return call("pause", name, Map.of());
     }
 
     @Override
     public ScheduleStatus resume(String name) {
-        return one("resume", name, Map.of());
+        return call("resume", name, Map.of());
     }
 
     @Override
     public ScheduleStatus run(String name) {
-        return one("run", name, Map.of());
+        return call("run", name, Map.of());
     }
 
-    private ScheduleStatus one(String action, String name, Map<String, String> fields) {
+    private ScheduleStatus call(String action, String name, Map<String, String> fields) {
         return status(Awaiting.get(engine.schedules(action, name, fields)).get(0));
     }
 
-    private static ScheduleStatus status(Map<String, String> texts) {
-        String cron = texts.get("cron");
+    private static ScheduleStatus status(Map<String, String> fields) {
+        String cron = fields.get("cron");
         return new ScheduleStatus(
-                texts.getOrDefault("name", ""),
+                fields.getOrDefault("name", ""),
                 cron == null
-                        ? "every " + Duration.ofMillis(Long.parseLong(texts.getOrDefault("everyMs", "0")))
-                        : cron + " (" + texts.get("form") + ", " + texts.get("timeZone") + ")",
-                texts.getOrDefault("topic", ""),
-                Boolean.parseBoolean(texts.get("paused")),
-                Arrays.stream(texts.getOrDefault("next", "").split(","))
+                        ? "every " + Duration.ofMillis(Long.parseLong(fields.getOrDefault("everyMs", "0")))
+                        : cron + " (" + fields.get("form") + ", " + fields.get("timeZone") + ")",
+                fields.getOrDefault("topic", ""),
+                Boolean.parseBoolean(fields.get("paused")),
+                Arrays.stream(fields.getOrDefault("next", "").split(","))
                         .filter(time -> !time.isEmpty())
                         .map(Instant::parse)
                         .toList(),
-                Long.parseLong(texts.getOrDefault("sent", "0")),
-                Optional.ofNullable(texts.get("lastFor")).map(Instant::parse),
-                Optional.ofNullable(texts.get("lastId")),
-                Optional.ofNullable(texts.get("waiting")).or(() -> Optional.ofNullable(texts.get("lastError"))));
+                Long.parseLong(fields.getOrDefault("sent", "0")),
+                Optional.ofNullable(fields.get("lastFor")).map(Instant::parse),
+                Optional.ofNullable(fields.get("lastId")),
+                Optional.ofNullable(fields.get("waiting")).or(() -> Optional.ofNullable(fields.get("lastError"))));
     }
 
-    private static String word(Enum<?> constant) {
+    private static String lowerCaseName(Enum<?> constant) {
         return constant.name().toLowerCase(Locale.ROOT);
     }
 }

@@ -18,7 +18,7 @@ class StoredMessageTest {
                 7,
                 "1F",
                 new byte[0],
-                new StoredMessage.Marks(List.of(keys), Optional.empty(), Optional.empty(), Optional.empty(), 0),
+                new StoredMessage.SenderHeaders(List.of(keys), Optional.empty(), Optional.empty(), Optional.empty(), 0),
                 Map.of(),
                 1,
                 Instant.EPOCH,

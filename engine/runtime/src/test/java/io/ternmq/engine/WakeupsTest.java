@@ -32,10 +32,10 @@ class WakeupsTest {
 
     @Test
     void manyAreWokenWhenAllHaveTheirAnswersOrByWhoIsAboutToWait() {
-        wakeups.together(() -> {
+        wakeups.batch(() -> {
             callers.forEach(wakeups::wake);
             assertThat(permits()).containsOnly(0);
-            wakeups.share();
+            wakeups.helpWake();
             assertThat(permits()).containsExactly(1, 1, 1, 1, 0, 0);
         });
         assertThat(permits()).containsOnly(1);
@@ -43,7 +43,7 @@ class WakeupsTest {
 
     @Test
     void whoHasAnAnswerIsWokenThoughAnotherCannotBeGiven() {
-        assertThatThrownBy(() -> wakeups.together(() -> {
+        assertThatThrownBy(() -> wakeups.batch(() -> {
                     wakeups.wake(callers.get(0));
                     throw new IllegalStateException("unreadable");
                 }))
@@ -61,8 +61,8 @@ class WakeupsTest {
             List<Future<?>> all = new ArrayList<>();
             for (Runnable step : List.<Runnable>of(
                     () -> wakeups.wake(caller),
-                    () -> wakeups.together(() -> wakeups.wake(caller)),
-                    () -> wakeups.together(() -> wakeups.wake(caller)))) {
+                    () -> wakeups.batch(() -> wakeups.wake(caller)),
+                    () -> wakeups.batch(() -> wakeups.wake(caller)))) {
                 all.add(threads.submit(() -> {
                     begin.await(10, TimeUnit.SECONDS);
                     for (int i = 0; i < times; i++) {

@@ -41,8 +41,8 @@ class CallbackThreadTest {
     @Test
     void whatIsBroughtRunsOnceTheThreadIsWoken() throws Exception {
         CountDownLatch left = new CountDownLatch(2);
-        callbacks.bring(left::countDown);
-        callbacks.bring(left::countDown);
+        callbacks.enqueue(left::countDown);
+        callbacks.enqueue(left::countDown);
         callbacks.wake();
         assertThat(left.await(10, TimeUnit.SECONDS)).isTrue();
     }

@@ -7,11 +7,11 @@ import io.ternmq.SendReceipt;
 import io.ternmq.engine.Engine;
 import io.ternmq.engine.EngineAdmin;
 import io.ternmq.engine.GroupMember;
-import io.ternmq.engine.HalfMessage;
-import io.ternmq.engine.MemberTerms;
+import io.ternmq.engine.HalfMessageHandle;
+import io.ternmq.engine.MemberOptions;
 import io.ternmq.engine.OffsetRange;
 import io.ternmq.engine.OutgoingMessage;
-import io.ternmq.engine.ReadAnswer;
+import io.ternmq.engine.ReadResponse;
 import io.ternmq.engine.ReadRequest;
 import io.ternmq.engine.StoredMessage;
 import java.time.Duration;
@@ -88,7 +88,7 @@ public class StandInEngine implements Engine {
     }
 
     @Override
-    public CompletableFuture<HalfMessage> prepare(Partition partition, OutgoingMessage message) {
+    public CompletableFuture<HalfMessageHandle> prepare(Partition partition, OutgoingMessage message) {
         throw unexpected();
     }
 
@@ -108,12 +108,12 @@ public class StandInEngine implements Engine {
     }
 
     @Override
-    public CompletableFuture<GroupMember> join(MemberTerms terms, Runnable events) {
+    public CompletableFuture<GroupMember> join(MemberOptions terms, Runnable events) {
         throw unexpected();
     }
 
     @Override
-    public CompletableFuture<ReadAnswer> read(ReadRequest request) {
+    public CompletableFuture<ReadResponse> read(ReadRequest request) {
         throw unexpected();
     }
 

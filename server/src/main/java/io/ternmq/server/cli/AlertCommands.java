@@ -92,11 +92,11 @@ final class AlertCommands {
             columns[i] = new Column(title(fields[i]), fields[i]);
         }
         var listing = new Listing(columns);
-        for (JsonObject item : server.ask("GET", path, null).objects("items")) {
-            Map<String, Object> known = item.toMap();
+        for (JsonObject item : server.request("GET", path, null).objects("items")) {
+            Map<String, Object> values = item.toMap();
             Object[] row = new Object[fields.length];
             for (int i = 0; i < fields.length; i++) {
-                row[i] = known.getOrDefault(fields[i], "");
+                row[i] = values.getOrDefault(fields[i], "");
             }
             listing.row(row);
         }
@@ -144,7 +144,7 @@ final class AlertCommands {
         put(body, "repeat", repeat);
         put(body, "channels", channels);
         put(body, "enabled", !off);
-        return done(common, server.ask("PUT", "alerts/rules/" + part(name), body), "rule " + name + " is set");
+        return printResult(common, server.request("PUT", "alerts/rules/" + pathSegment(name), body), "rule " + name + " is set");
     }
 
     @Command(
@@ -201,7 +201,7 @@ final class AlertCommands {
         put(body, "from", from);
         put(body, "to", to);
         put(body, "enabled", !off);
-        return done(common, server.ask("PUT", "alerts/channels/" + part(name), body), "channel " + name + " is set");
+        return printResult(common, server.request("PUT", "alerts/channels/" + pathSegment(name), body), "channel " + name + " is set");
     }
 
     @Command(
@@ -215,9 +215,9 @@ final class AlertCommands {
             @Mixin HttpOptions server,
             @Mixin CommonOptions common,
             @Parameters(paramLabel = "CHANNEL", description = "channel name") String name) {
-        JsonObject result = server.ask("POST", "alerts/channels/" + part(name) + "/test", null);
+        JsonObject result = server.request("POST", "alerts/channels/" + pathSegment(name) + "/test", null);
         boolean delivered = Boolean.TRUE.equals(result.toMap().get("delivered"));
-        int unused = done(
+        int unused = printResult(
                 common,
                 result,
                 delivered ? "delivered" : "not delivered: " + result.text("problem", "the service gave no reason"));
@@ -247,8 +247,8 @@ final class AlertCommands {
         put(body, "rule", rule);
         put(body, "subject", subject);
         put(body, "reason", reason);
-        JsonObject made = server.ask("POST", "alerts/silences", body);
-        return done(common, made, "silence " + made.text("id", "") + " until " + made.text("until", ""));
+        JsonObject created = server.request("POST", "alerts/silences", body);
+        return printResult(common, created, "silence " + created.text("id", "") + " until " + created.text("until", ""));
     }
 
     @Command(
@@ -266,14 +266,14 @@ final class AlertCommands {
         if (!List.of("rule", "channel", "silence").contains(what)) {
             throw new UsageException("'" + what + "' (expected: rule, channel or silence)");
         }
-        return done(
+        return printResult(
                 common,
-                server.ask("DELETE", "alerts/" + what + "s/" + part(name), null),
+                server.request("DELETE", "alerts/" + what + "s/" + pathSegment(name), null),
                 what + " " + name + " is deleted");
     }
 
-    private int done(CommonOptions common, JsonObject answer, String words) {
-        context.console().out().println(common.json() ? JsonText.line(answer.toMap()) : words);
+    private int printResult(CommonOptions common, JsonObject response, String text) {
+        context.console().out().println(common.json() ? JsonText.line(response.toMap()) : text);
         return ExitStatus.OK;
     }
 
@@ -283,7 +283,7 @@ final class AlertCommands {
         }
     }
 
-    private static String part(String name) {
+    private static String pathSegment(String name) {
         return URLEncoder.encode(name, StandardCharsets.UTF_8).replace("+", "%20");
     }
 }

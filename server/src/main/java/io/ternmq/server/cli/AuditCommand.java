@@ -4,8 +4,8 @@ import io.ternmq.client.json.JsonObject;
 import io.ternmq.client.route.TopicRoute;
 import io.ternmq.engine.OffsetRange;
 import io.ternmq.server.client.AuditTrail;
-import io.ternmq.server.client.Servers;
-import io.ternmq.server.client.Topics;
+import io.ternmq.server.client.AdminConnection;
+import io.ternmq.server.client.TopicAdminClient;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -49,19 +49,19 @@ final class AuditCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         Ranges.check("--max", countMax, 1, 100_000);
-        try (Servers servers = server.open(context)) {
-            Optional<TopicRoute> route = new Topics(servers).find(AuditTrail.TOPIC);
+        try (AdminConnection adminConnection = server.open(context)) {
+            Optional<TopicRoute> route = new TopicAdminClient(adminConnection).find(AuditTrail.TOPIC);
             List<String> lines = new ArrayList<>();
             route.ifPresent(found -> found.readable().forEach(queue -> {
-                OffsetRange range = servers.await(servers.offsets().range(queue));
+                OffsetRange range = adminConnection.await(adminConnection.offsets().range(queue));
                 long offset = Math.max(range.begin(), range.end() - countMax);
                 while (offset < range.end()) {
-                    var answer = servers.read(queue, offset, Servers.TOOLS_COUNT_MAX);
-                    answer.messages().forEach(message -> lines.add(new String(message.body(), StandardCharsets.UTF_8)));
-                    if (answer.nextOffset() <= offset) {
+                    var response = adminConnection.read(queue, offset, AdminConnection.TOOLS_COUNT_MAX);
+                    response.messages().forEach(message -> lines.add(new String(message.body(), StandardCharsets.UTF_8)));
+                    if (response.nextOffset() <= offset) {
                         break;
                     }
-                    offset = answer.nextOffset();
+                    offset = response.nextOffset();
                 }
             }));
             lines.stream()

@@ -3,9 +3,9 @@ package io.ternmq.server.cli;
 import io.ternmq.Filter;
 import io.ternmq.StartAt;
 import io.ternmq.client.json.JsonText;
-import io.ternmq.server.client.GroupMember;
-import io.ternmq.server.client.Servers;
-import io.ternmq.server.client.Topics;
+import io.ternmq.server.client.CliConsumer;
+import io.ternmq.server.client.AdminConnection;
+import io.ternmq.server.client.TopicAdminClient;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -100,12 +100,12 @@ final class BenchCommand implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         BenchPlan plan = plan();
         try (var signal = new StopSignal();
-                Servers servers = server.open(context)) {
-            var topics = new Topics(servers);
-            if (topics.find(topic).isEmpty()) {
-                topics.put(topic, NEW_TOPIC_QUEUES);
+                AdminConnection adminConnection = server.open(context)) {
+            var topicAdminClient = new TopicAdminClient(adminConnection);
+            if (topicAdminClient.find(topic).isEmpty()) {
+                topicAdminClient.put(topic, NEW_TOPIC_QUEUES);
             }
-            var load = new BenchLoad(context, plan, server.terms(context));
+            var load = new BenchLoad(context, plan, server.connectionOptions(context));
             signal.onStop(load::stop);
             BenchResult result = load.run();
             print(plan, result);
@@ -115,7 +115,7 @@ final class BenchCommand implements Callable<Integer> {
     }
 
     private BenchPlan plan() {
-        Names.checkTopic(topic);
+        NameArguments.checkTopic(topic);
         Ranges.check("--threads", threadCount, 1, THREADS_MAX);
         Ranges.check("--size", sizeBytes, BenchPlan.STAMP_BYTES, SIZE_MAX);
         Ranges.check("--seconds", seconds, 1, 86_400);
@@ -123,8 +123,8 @@ final class BenchCommand implements Callable<Integer> {
         Ranges.check("--in-flight", inFlight, 1, IN_FLIGHT_MAX);
         Ranges.check("--rate", rate, 0, Integer.MAX_VALUE);
         String group = "tern-bench-" + Long.toString(context.clock().time(), Character.MAX_RADIX);
-        var wish = new GroupMember.Wish(group, topic, Filter.all(), StartAt.LATEST);
-        return new BenchPlan(wish, threadCount, sizeBytes, seconds, warmUpSeconds, inFlight, rate, consume);
+        var subscription = new CliConsumer.Subscription(group, topic, Filter.all(), StartAt.LATEST);
+        return new BenchPlan(subscription, threadCount, sizeBytes, seconds, warmUpSeconds, inFlight, rate, consume);
     }
 
     private void print(BenchPlan plan, BenchResult result) {

@@ -1,11 +1,11 @@
 package io.ternmq.server.cli;
 
-import io.ternmq.server.client.GroupMember;
+import io.ternmq.server.client.CliConsumer;
 
 /**
  * The parameters of a benchmark.
  *
- * @param wish the topic and group
+ * @param subscription the topic and group
  * @param threadCount the number of senders, each with its own connection
  * @param sizeBytes the body size
  * @param seconds the measurement time
@@ -13,7 +13,7 @@ import io.ternmq.server.client.GroupMember;
  * @param rate the total messages per second; 0 for unlimited
  */
 record BenchPlan(
-        GroupMember.Wish wish,
+        CliConsumer.Subscription subscription,
         int threadCount,
         int sizeBytes,
         int seconds,

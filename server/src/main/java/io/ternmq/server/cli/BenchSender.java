@@ -2,8 +2,8 @@ package io.ternmq.server.cli;
 
 import io.ternmq.TernMQException;
 import io.ternmq.server.client.MessageSender;
-import io.ternmq.server.client.OutgoingMessage;
-import io.ternmq.server.client.Servers;
+import io.ternmq.server.client.CliMessage;
+import io.ternmq.server.client.AdminConnection;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.concurrent.Semaphore;
@@ -18,15 +18,15 @@ final class BenchSender implements Runnable {
 
     private final CommandContext context;
     private final BenchPlan plan;
-    private final Servers.Terms terms;
+    private final AdminConnection.Options options;
     private final BenchMeters meters;
     private final AtomicBoolean stopped;
 
     BenchSender(
-            CommandContext context, BenchPlan plan, Servers.Terms terms, BenchMeters meters, AtomicBoolean stopped) {
+            CommandContext context, BenchPlan plan, AdminConnection.Options options, BenchMeters meters, AtomicBoolean stopped) {
         this.context = context;
         this.plan = plan;
-        this.terms = terms;
+        this.options = options;
         this.meters = meters;
         this.stopped = stopped;
     }
@@ -34,21 +34,21 @@ final class BenchSender implements Runnable {
     @Override
     public void run() {
         var permits = new Semaphore(plan.inFlight());
-        try (var servers = new Servers(terms)) {
-            var sender = new MessageSender(servers, plan.wish().topic());
+        try (var adminConnection = new AdminConnection(options)) {
+            var sender = new MessageSender(adminConnection, plan.subscription().topic());
             long dueNs = context.nanoClock().nanoTime();
-            while (!stopped.get() && permits.tryAcquire(terms.timeout().toMillis(), TimeUnit.MILLISECONDS)) {
+            while (!stopped.get() && permits.tryAcquire(options.timeout().toMillis(), TimeUnit.MILLISECONDS)) {
                 dueNs = awaitTurn(dueNs);
                 send(sender, permits);
             }
-            boolean allAnswered =
-                    permits.tryAcquire(plan.inFlight(), terms.timeout().toMillis(), TimeUnit.MILLISECONDS);
-            if (!allAnswered) {
+            boolean allCompleted =
+                    permits.tryAcquire(plan.inFlight(), options.timeout().toMillis(), TimeUnit.MILLISECONDS);
+            if (!allCompleted) {
                 meters.failed();
             }
-        } catch (TernMQException cannotBegin) {
+        } catch (TernMQException startFailure) {
             meters.failed();
-        } catch (InterruptedException hurried) {
+        } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
         }
     }
@@ -71,7 +71,7 @@ final class BenchSender implements Runnable {
         long startNs = context.nanoClock().nanoTime();
         byte[] body = new byte[plan.sizeBytes()];
         ByteBuffer.wrap(body).putLong(startNs);
-        var unused = sender.sendAsync(new OutgoingMessage(plan.wish().topic(), Map.of(), body))
+        var unused = sender.sendAsync(new CliMessage(plan.subscription().topic(), Map.of(), body))
                 .whenComplete((receipt, error) -> {
                     if (error == null) {
                         meters.sent(context.nanoClock().nanoTime() - startNs);

@@ -56,7 +56,7 @@ final class BodyOptions {
         byte[] body = new byte[sizeBytes];
         Arrays.fill(body, (byte) 'x');
         if (text != null) {
-            body = ShellWords.bytes(text);
+            body = RawArguments.bytes(text);
         }
         if (file != null) {
             body = read(file);

@@ -17,7 +17,7 @@ final class ClientCommands {
     }
 
     int run(List<String> arguments) {
-        boolean isDatabase = DatabaseUrl.isMeantBy(arguments);
+        boolean isDatabase = DatabaseUrl.isSelectedBy(arguments);
         if (isDatabase && !arguments.isEmpty() && CommandTree.ONLY_FOR_SERVERS.contains(arguments.get(0))) {
             context.console()
                     .err()
@@ -29,12 +29,12 @@ final class ClientCommands {
         line.setOut(context.console().out())
                 .setErr(context.console().err())
                 .setUsageHelpAutoWidth(true)
-                .setParameterExceptionHandler((mistake, words) -> isDatabase && isOnlyForServers(mistake, arguments)
-                        ? refused(mistake)
-                        : misunderstood(mistake, words))
-                .setExecutionExceptionHandler(this::failed);
+                .setParameterExceptionHandler((error, words) -> isDatabase && isOnlyForServers(error, arguments)
+                        ? reportServerOnly(error)
+                        : reportUsageError(error, words))
+                .setExecutionExceptionHandler(this::reportFailure);
         int status = unknownCommand(line, arguments)
-                .map(unknown -> misunderstood(unknown, arguments.toArray(String[]::new)))
+                .map(unknown -> reportUsageError(unknown, arguments.toArray(String[]::new)))
                 .orElseGet(() -> line.execute(arguments.toArray(String[]::new)));
         context.console().out().flush();
         context.console().err().flush();
@@ -58,18 +58,18 @@ final class ClientCommands {
     }
 
     /** Returns whether the arguments would be valid against a server. */
-    private boolean isOnlyForServers(ParameterException mistake, List<String> arguments) {
+    private boolean isOnlyForServers(ParameterException error, List<String> arguments) {
         try {
             new CommandTree(context, false).commandLine(arguments).parseArgs(arguments.toArray(String[]::new));
-            return mistake instanceof UnmatchedArgumentException;
-        } catch (ParameterException alsoThere) {
+            return error instanceof UnmatchedArgumentException;
+        } catch (ParameterException alsoInvalid) {
             return false;
         }
     }
 
-    private int refused(ParameterException mistake) {
-        String command = mistake.getCommandLine().getCommandSpec().qualifiedName();
-        String words = String.join(" ", ((UnmatchedArgumentException) mistake).getUnmatched());
+    private int reportServerOnly(ParameterException error) {
+        String command = error.getCommandLine().getCommandSpec().qualifiedName();
+        String words = String.join(" ", ((UnmatchedArgumentException) error).getUnmatched());
         context.console()
                 .err()
                 .println(command + ": '" + words + "' is only for a server, and the queue is in a database");
@@ -78,19 +78,19 @@ final class ClientCommands {
     }
 
     /** Prints the usage error on one line and a pointer to the help on the next. */
-    private int misunderstood(ParameterException mistake, String[] arguments) {
-        CommandLine line = mistake.getCommandLine();
+    private int reportUsageError(ParameterException error, String[] arguments) {
+        CommandLine line = error.getCommandLine();
         if (line.getCommandSpec().userObject() instanceof TernCommand && arguments.length == 0) {
             line.usage(context.console().err());
             return ExitStatus.USAGE;
         }
         String command = line.getCommandSpec().qualifiedName();
-        context.console().err().println(command + ": " + Misspelling.explain(mistake));
+        context.console().err().println(command + ": " + Misspelling.explain(error));
         context.console().err().println("Try '" + command + " --help'.");
         return ExitStatus.USAGE;
     }
 
-    private int failed(Exception error, CommandLine line, ParseResult parsed) {
+    private int reportFailure(Exception error, CommandLine line, ParseResult parsed) {
         String command = line.getCommandSpec().qualifiedName();
         String message = error.getMessage();
         context.console()

@@ -1,7 +1,7 @@
 package io.ternmq.server.cli;
 
 import io.ternmq.client.json.JsonText;
-import io.ternmq.cluster.Address;
+import io.ternmq.cluster.NodeAddress;
 import io.ternmq.cluster.ShardsControl;
 import java.io.IOException;
 import java.util.Map;
@@ -38,16 +38,16 @@ final class ClusterAddCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        Address address = NodeOptions.address("ADDRESS", added);
+        NodeAddress nodeAddress = NodeOptions.address("ADDRESS", added);
         try (ShardsControl cluster = node.connect()) {
-            boolean told = false;
-            while (!belongs(address, cluster)) {
-                if (!told) {
-                    told = true;
+            boolean hintPrinted = false;
+            while (!hasJoined(nodeAddress, cluster)) {
+                if (!hintPrinted) {
+                    hintPrinted = true;
                     context.console()
                             .err()
-                            .println("Waiting for " + address + ". Start it there with an empty directory:");
-                    context.console().err().println(command(address));
+                            .println("Waiting for " + nodeAddress + ". Start it there with an empty directory:");
+                    context.console().err().println(command(nodeAddress));
                 }
                 TimeUnit.SECONDS.sleep(1); // there is no notification when the node is up, so poll
             }
@@ -56,24 +56,24 @@ final class ClusterAddCommand implements Callable<Integer> {
                 .out()
                 .println(
                         common.json()
-                                ? JsonText.line(Map.of("node", address.toString(), "added", true))
-                                : address + " belongs to the cluster");
+                                ? JsonText.line(Map.of("node", nodeAddress.toString(), "added", true))
+                                : nodeAddress + " belongs to the cluster");
         return ExitStatus.OK;
     }
 
-    private boolean belongs(Address address, ShardsControl cluster) throws IOException {
-        try (ShardsControl there = node.connect(address)) {
-            if (!there.isSameCluster(cluster)) {
-                throw new UsageException(address + " belongs to another cluster (expected: a node without data)");
+    private boolean hasJoined(NodeAddress nodeAddress, ShardsControl cluster) throws IOException {
+        try (ShardsControl target = node.connect(nodeAddress)) {
+            if (!target.isSameCluster(cluster)) {
+                throw new UsageException(nodeAddress + " belongs to another cluster (expected: a node without data)");
             }
-            return there.hasJoined(address);
+            return target.hasJoined(nodeAddress);
         } catch (IOException notYet) {
             return false;
         }
     }
 
-    private String command(Address address) {
-        return "  tern server --data DIR --host " + address.host() + " --port " + address.port() + " --join "
+    private String command(NodeAddress nodeAddress) {
+        return "  tern server --data DIR --host " + nodeAddress.host() + " --port " + nodeAddress.port() + " --join "
                 + node.address();
     }
 }

@@ -1,7 +1,7 @@
 package io.ternmq.server.cli;
 
 import io.ternmq.client.json.JsonText;
-import io.ternmq.cluster.Address;
+import io.ternmq.cluster.NodeAddress;
 import io.ternmq.cluster.ShardsControl;
 import java.io.IOException;
 import java.util.Map;
@@ -37,16 +37,16 @@ final class ClusterRemoveCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        Address address = NodeOptions.address("ADDRESS", gone);
+        NodeAddress nodeAddress = NodeOptions.address("ADDRESS", gone);
         try (ShardsControl cluster = node.connect()) {
-            cluster.remove(address);
+            cluster.remove(nodeAddress);
         }
         context.console()
                 .out()
                 .println(
                         common.json()
-                                ? JsonText.line(Map.of("node", address.toString(), "removed", true))
-                                : address + " was removed from the cluster");
+                                ? JsonText.line(Map.of("node", nodeAddress.toString(), "removed", true))
+                                : nodeAddress + " was removed from the cluster");
         return ExitStatus.OK;
     }
 }

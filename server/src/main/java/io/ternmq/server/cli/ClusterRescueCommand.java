@@ -48,27 +48,27 @@ final class ClusterRescueCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        List<Path> folders = ClusteredServer.shardFolders(data);
+        List<Path> directories = ClusteredServer.shardDirectories(data);
         List<NodeRescue> found = new ArrayList<>();
-        for (Path folder : folders) { // inspect every shard before detaching any
-            found.add(ClusteredServer.rescue(new SettingsReader().settings(), folder, false));
+        for (Path directory : directories) { // inspect every shard before detaching any
+            found.add(ClusteredServer.rescue(new SettingsReader().settings(), directory, false));
         }
         if (leaves) {
-            requireAll(folders, found);
-            for (int i = 0; i < folders.size(); i++) {
-                found.set(i, ClusteredServer.rescue(new SettingsReader().settings(), folders.get(i), true));
+            requireAll(directories, found);
+            for (int i = 0; i < directories.size(); i++) {
+                found.set(i, ClusteredServer.rescue(new SettingsReader().settings(), directories.get(i), true));
             }
         }
         context.console().out().println(common.json() ? json(found) : text(found));
         return ExitStatus.OK;
     }
 
-    private static void requireAll(List<Path> folders, List<NodeRescue> found) throws IOException {
+    private static void requireAll(List<Path> directories, List<NodeRescue> found) throws IOException {
         for (int number = 0; number < found.size(); number++) {
-            if (!found.get(number).isHere()) {
+            if (!found.get(number).hasReplica()) {
                 throw new IOException("shard " + number + " is not on this node (expected: the directories "
-                        + folders.get(number).resolve("shard-0") + " and "
-                        + folders.get(number).resolve("cluster") + ", copied from the node with the highest position)");
+                        + directories.get(number).resolve("shard-0") + " and "
+                        + directories.get(number).resolve("cluster") + ", copied from the node with the highest position)");
             }
         }
     }
@@ -77,7 +77,7 @@ final class ClusterRescueCommand implements Callable<Integer> {
         List<String> lines = new ArrayList<>();
         for (int number = 0; number < shards.size(); number++) {
             NodeRescue found = shards.get(number);
-            if (!found.isHere()) {
+            if (!found.hasReplica()) {
                 lines.add("Shard " + number + " is not on this node");
                 continue;
             }
@@ -85,9 +85,9 @@ final class ClusterRescueCommand implements Callable<Integer> {
                     + found.positionBytes()
                     + (found.completed() == 0 ? "" : "; " + found.completed() + " pending batches were applied"));
         }
-        Path aside = shards.get(0).aside();
+        Path backupDirectory = shards.get(0).backupDirectory();
         lines.add(
-                aside == null
+                backupDirectory == null
                         ? "This node has not left its cluster yet: run again with --yes on the node with the " + "highest position"
                         : "Later writes that only other nodes stored are lost. Bootstrap the new cluster with:\n  " + "tern server --data " + data + " --cluster HOST:PORT"
                                 + (shards.size() == 1 ? "" : " --set cluster.shards=" + shards.size())
@@ -95,7 +95,7 @@ final class ClusterRescueCommand implements Callable<Integer> {
                                         ? ""
                                         : " --set cluster.replicas="
                                                 + shards.get(0).replicas())
-                                + "     with only this node's address\nand let empty nodes join. The old cluster's files are in " + aside);
+                                + "     with only this node's address\nand let empty nodes join. The old cluster's files are in " + backupDirectory);
         return String.join("\n", lines);
     }
 
@@ -110,10 +110,10 @@ final class ClusterRescueCommand implements Callable<Integer> {
 
     private static Map<String, Object> fields(NodeRescue found) {
         Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("position", found.isHere() ? found.positionBytes() : null);
+        fields.put("position", found.hasReplica() ? found.positionBytes() : null);
         fields.put("completed", found.completed());
-        if (found.aside() != null) {
-            fields.put("lostCluster", found.aside().toString());
+        if (found.backupDirectory() != null) {
+            fields.put("lostCluster", found.backupDirectory().toString());
         }
         return fields;
     }

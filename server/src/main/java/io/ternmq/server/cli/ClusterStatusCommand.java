@@ -51,9 +51,9 @@ final class ClusterStatusCommand implements Callable<Integer> {
     public Integer call() throws IOException {
         try (ShardsControl cluster = node.connect()) {
             List<ClusterControl> shards = cluster.shards();
-            boolean isOne = shards.size() == 1;
+            boolean isSingleShard = shards.size() == 1;
             List<Column> columns = new ArrayList<>(COLUMNS);
-            if (!isOne) {
+            if (!isSingleShard) {
                 columns.add(0, new Column("SHARD", "shard"));
             }
             var listing = new Listing(columns.toArray(Column[]::new));
@@ -62,10 +62,10 @@ final class ClusterStatusCommand implements Callable<Integer> {
                 List<NodeView> nodes = shards.get(number).nodes();
                 for (NodeView view : nodes) {
                     listing.row(
-                            isOne ? cells(view).toArray() : cells(number, view).toArray());
+                            isSingleShard ? cells(view).toArray() : cells(number, view).toArray());
                 }
                 if (nodes.stream().noneMatch(view -> view.role().equals("leader"))) {
-                    problems.add(isOne ? "there is no leader" : "shard " + number + " has no leader");
+                    problems.add(isSingleShard ? "there is no leader" : "shard " + number + " has no leader");
                 }
             }
             listing.print(common.json(), context.console().out());

@@ -1,7 +1,7 @@
 package io.ternmq.server.cli;
 
 import io.ternmq.client.json.JsonText;
-import io.ternmq.cluster.Address;
+import io.ternmq.cluster.NodeAddress;
 import io.ternmq.cluster.ShardsControl;
 import java.io.IOException;
 import java.util.Map;
@@ -37,7 +37,7 @@ final class ClusterTransferCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        Address target = NodeOptions.address("ADDRESS", to);
+        NodeAddress target = NodeOptions.address("ADDRESS", to);
         try (ShardsControl cluster = node.connect()) {
             cluster.transfer(target);
         }

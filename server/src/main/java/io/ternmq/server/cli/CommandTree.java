@@ -37,8 +37,8 @@ final class CommandTree {
         if (!isOneOf(commands, arguments, 0)) {
             line.addSubcommand("server", server());
         }
-        addWanted(line, commands, arguments, 0);
-        HelpPages.shape(line);
+        addRequested(line, commands, arguments, 0);
+        HelpPages.applyLayout(line);
         return line;
     }
 
@@ -157,23 +157,23 @@ final class CommandTree {
     }
 
     private static CommandLine family(String doc, Map<String, Supplier<CommandLine>> commands, List<String> arguments) {
-        var line = new CommandLine(new FamilyCommand());
+        var line = new CommandLine(new ParentCommand());
         line.getCommandSpec().usageMessage().description(doc);
-        addWanted(line, commands, arguments, 1);
+        addRequested(line, commands, arguments, 1);
         return line;
     }
 
-    private static void addWanted(
-            CommandLine parent, Map<String, Supplier<CommandLine>> commands, List<String> arguments, int place) {
-        boolean known = isOneOf(commands, arguments, place);
+    private static void addRequested(
+            CommandLine parent, Map<String, Supplier<CommandLine>> commands, List<String> arguments, int index) {
+        boolean known = isOneOf(commands, arguments, index);
         commands.forEach((name, command) -> {
-            if (!known || name.equals(arguments.get(place))) {
+            if (!known || name.equals(arguments.get(index))) {
                 parent.addSubcommand(name, command.get());
             }
         });
     }
 
-    private static boolean isOneOf(Map<String, ?> commands, List<String> arguments, int place) {
-        return arguments.size() > place && commands.containsKey(arguments.get(place));
+    private static boolean isOneOf(Map<String, ?> commands, List<String> arguments, int index) {
+        return arguments.size() > index && commands.containsKey(arguments.get(index));
     }
 }

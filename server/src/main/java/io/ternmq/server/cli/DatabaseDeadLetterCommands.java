@@ -4,10 +4,10 @@ import io.ternmq.Message;
 import io.ternmq.client.json.JsonText;
 import io.ternmq.engine.StoredMessage;
 import io.ternmq.server.cli.Listing.Column;
-import io.ternmq.server.client.DeadLetters;
-import io.ternmq.server.client.ReceivedMessage;
+import io.ternmq.server.client.DeadLetterAdminClient;
+import io.ternmq.server.client.MessageDetails;
 import io.ternmq.server.database.DatabaseDeadLetters;
-import io.ternmq.server.database.DatabaseQueue;
+import io.ternmq.server.database.DatabaseQueueAccess;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -50,13 +50,13 @@ final class DatabaseDeadLetterCommands {
             },
             footer = {"", "Example:", "  tern dlq list"})
     int list(@Mixin ServerOptions server, @Mixin CommonOptions common) {
-        try (DatabaseQueue queue = server.database(context, false)) {
+        try (DatabaseQueueAccess queue = server.database(context, false)) {
             var listing = new Listing(
                     new Column("GROUP", "group"),
                     new Column("DEAD LETTERS", "deadLetters"),
                     new Column("REDRIVEN", "redriven"),
                     new Column("LEFT", "left"));
-            String prefix = DeadLetters.topic("");
+            String prefix = DeadLetterAdminClient.topic("");
             for (String topic : queue.await(queue.tools().allTopics())) {
                 if (topic.startsWith(prefix)) {
                     String group = topic.substring(prefix.length());
@@ -91,12 +91,12 @@ final class DatabaseDeadLetterCommands {
                     int countMax,
             @Option(names = "--left", description = "only those that were not redriven") boolean onlyLeft,
             @Option(names = "--hex", description = "show bodies in hex") boolean hex) {
-        Names.checkGroup(group);
+        NameArguments.checkGroup(group);
         Ranges.check("--max", countMax, 1, Integer.MAX_VALUE);
         Ranges.check("--from-offset", fromOffset, 0, Long.MAX_VALUE);
-        try (DatabaseQueue queue = server.database(context, false)) {
+        try (DatabaseQueueAccess queue = server.database(context, false)) {
             new DatabaseDeadLetters(queue, group)
-                    .each(
+                    .forEach(
                             fromOffset,
                             onlyLeft,
                             countMax,
@@ -106,7 +106,7 @@ final class DatabaseDeadLetterCommands {
         return ExitStatus.OK;
     }
 
-    private void print(String origin, ReceivedMessage message, boolean redriven, boolean json, boolean hex) {
+    private void print(String origin, MessageDetails message, boolean redriven, boolean json, boolean hex) {
         if (json) {
             Map<String, Object> fields = MessageFormat.fields(message);
             fields.put("originTopic", origin);
@@ -139,7 +139,7 @@ final class DatabaseDeadLetterCommands {
                             defaultValue = "100",
                             description = "maximum messages per second (default: ${DEFAULT-VALUE})")
                     int rate) {
-        Names.checkGroup(group);
+        NameArguments.checkGroup(group);
         Ranges.check("--rate", rate, 1, RATE_MAX);
         List<Long> chosen = offsets == null ? List.of() : offsets;
         if (all != chosen.isEmpty()) {
@@ -148,14 +148,14 @@ final class DatabaseDeadLetterCommands {
                             ? "--all together with --offset (expected: one of them)"
                             : "nothing is chosen (expected: --all or --offset)");
         }
-        try (DatabaseQueue queue = server.database(context, false)) {
+        try (DatabaseQueueAccess queue = server.database(context, false)) {
             var deadLetters = new DatabaseDeadLetters(queue, group);
-            var pace = new Pace(rate, context.nanoClock());
+            var rateLimiter = new PacingLimiter(rate, context.nanoClock());
             var progress = new ProgressLine(context.console(), context.nanoClock());
             Map<String, Long> countByTopic = new TreeMap<>();
             List<Map<String, Object>> failed = new ArrayList<>();
             DatabaseDeadLetters.Visitor send = (message, shown, redriven) -> {
-                pace.await();
+                rateLimiter.await();
                 String reason = deadLetters.redrive(message);
                 if (reason.isEmpty()) {
                     countByTopic.merge(message.partition().topic(), 1L, Long::sum);
@@ -165,9 +165,9 @@ final class DatabaseDeadLetterCommands {
                 }
             };
             if (all) {
-                deadLetters.each(0, true, Integer.MAX_VALUE, send);
+                deadLetters.forEach(0, true, Integer.MAX_VALUE, send);
             } else {
-                chosen.forEach(offset -> deadLetters.show(offset, send));
+                chosen.forEach(offset -> deadLetters.visitAt(offset, send));
             }
             progress.clear();
             report(group, common.json(), countByTopic, failed, deadLetters.count() - deadLetters.redrivenCount());
@@ -226,15 +226,15 @@ final class DatabaseDeadLetterCommands {
             @Mixin DeadLetterChange change,
             @Parameters(paramLabel = "GROUP", description = "consumer group") String group)
             throws IOException {
-        Names.checkGroup(group);
+        NameArguments.checkGroup(group);
         change.check(context.console().terminal());
-        try (DatabaseQueue queue = server.database(context, false)) {
+        try (DatabaseQueueAccess queue = server.database(context, false)) {
             var deadLetters = new DatabaseDeadLetters(queue, group);
             StoredMessage dead =
                     change.id().isPresent() ? deadLetters.withId(change.id().get()) : deadLetters.at(change.offset());
             Optional<byte[]> body = change.body(dead.body());
-            if (change.isNone(dead.body(), body)) {
-                context.console().err().println(DeadLetterChange.NOTHING);
+            if (change.isUnchanged(dead.body(), body)) {
+                context.console().err().println(DeadLetterChange.UNCHANGED_MESSAGE);
                 return ExitStatus.FAILED;
             }
             String topic = change.topic().orElse(dead.partition().topic());
@@ -275,13 +275,13 @@ final class DatabaseDeadLetterCommands {
             @Mixin CommonOptions common,
             @Parameters(paramLabel = "GROUP", description = "consumer group") String group,
             @Option(names = "--yes", description = "confirm the deletion") boolean yes) {
-        Names.checkGroup(group);
+        NameArguments.checkGroup(group);
         if (!yes) {
             throw new UsageException("purging the dead letters of group '" + group + "' (expected: --yes)");
         }
-        try (DatabaseQueue queue = server.database(context, false)) {
+        try (DatabaseQueueAccess queue = server.database(context, false)) {
             long count = new DatabaseDeadLetters(queue, group).count();
-            queue.await(queue.tools().engine().admin().deleteTopic(DeadLetters.topic(group)));
+            queue.await(queue.tools().engine().admin().deleteTopic(DeadLetterAdminClient.topic(group)));
             context.console()
                     .out()
                     .println(

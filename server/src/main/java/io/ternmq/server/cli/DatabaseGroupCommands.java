@@ -4,7 +4,7 @@ import io.ternmq.Partition;
 import io.ternmq.client.json.JsonText;
 import io.ternmq.engine.OffsetRange;
 import io.ternmq.server.cli.Listing.Column;
-import io.ternmq.server.database.DatabaseQueue;
+import io.ternmq.server.database.DatabaseQueueAccess;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -51,7 +51,7 @@ final class DatabaseGroupCommands {
         }
     }
 
-    private static List<Progress> progress(DatabaseQueue queue, String group) {
+    private static List<Progress> progress(DatabaseQueueAccess queue, String group) {
         List<Progress> rows = new ArrayList<>();
         new TreeMap<>(queue.await(queue.tools().positions(group))).forEach((partition, position) -> {
             OffsetRange range = queue.range(partition);
@@ -69,7 +69,7 @@ final class DatabaseGroupCommands {
             },
             footer = {"", "Example:", "  tern group list"})
     int list(@Mixin ServerOptions server, @Mixin CommonOptions common) {
-        try (DatabaseQueue queue = server.database(context, false)) {
+        try (DatabaseQueueAccess queue = server.database(context, false)) {
             var listing = new Listing(
                     new Column("GROUP", "group"), new Column("MEMBERS", "members"), new Column("LAG", "lag"));
             for (String group : queue.await(queue.tools().engine().admin().groups())) {
@@ -90,8 +90,8 @@ final class DatabaseGroupCommands {
             @Mixin ServerOptions server,
             @Mixin CommonOptions common,
             @Parameters(paramLabel = "GROUP", description = "group name") String group) {
-        Names.checkGroup(group);
-        try (DatabaseQueue queue = server.database(context, true)) {
+        NameArguments.checkGroup(group);
+        try (DatabaseQueueAccess queue = server.database(context, true)) {
             boolean isNew =
                     !queue.await(queue.tools().engine().admin().groups()).contains(group);
             queue.await(queue.tools().engine().commit(group, Map.of()));
@@ -121,8 +121,8 @@ final class DatabaseGroupCommands {
             @Mixin ServerOptions server,
             @Mixin CommonOptions common,
             @Parameters(paramLabel = "GROUP", description = "group name") String group) {
-        Names.checkGroup(group);
-        try (DatabaseQueue queue = server.database(context, false)) {
+        NameArguments.checkGroup(group);
+        try (DatabaseQueueAccess queue = server.database(context, false)) {
             requireGroup(queue, group);
             List<String> members = queue.await(queue.tools().members(group));
             List<Progress> rows = progress(queue, group);
@@ -152,9 +152,9 @@ final class DatabaseGroupCommands {
         return ExitStatus.OK;
     }
 
-    private static void requireGroup(DatabaseQueue queue, String group) {
+    private static void requireGroup(DatabaseQueueAccess queue, String group) {
         if (!queue.await(queue.tools().engine().admin().groups()).contains(group)) {
-            throw DatabaseQueue.missingGroup(group);
+            throw DatabaseQueueAccess.missingGroup(group);
         }
     }
 
@@ -182,10 +182,10 @@ final class DatabaseGroupCommands {
                             required = true,
                             description = "new position: the oldest message, the end, or the first message stored since TIME")
                     String to) {
-        Names.checkGroup(group);
-        Names.checkTopic(topic);
+        NameArguments.checkGroup(group);
+        NameArguments.checkTopic(topic);
         Instant time = GroupResetCommand.time(to, context.clock().time());
-        try (DatabaseQueue queue = server.database(context, false)) {
+        try (DatabaseQueueAccess queue = server.database(context, false)) {
             List<Partition> partitions = queue.get(topic);
             queue.await(queue.tools().engine().admin().reset(group, topic, time));
             Map<Partition, Long> offsets = queue.await(queue.tools().progress(group));
@@ -224,8 +224,8 @@ final class DatabaseGroupCommands {
             @Mixin ServerOptions server,
             @Mixin CommonOptions common,
             @Parameters(paramLabel = "GROUP", description = "group name") String group) {
-        Names.checkGroup(group);
-        try (DatabaseQueue queue = server.database(context, false)) {
+        NameArguments.checkGroup(group);
+        try (DatabaseQueueAccess queue = server.database(context, false)) {
             requireGroup(queue, group);
             queue.await(queue.tools().engine().admin().deleteGroup(group));
         }

@@ -5,8 +5,8 @@ import io.ternmq.RecallResult;
 import io.ternmq.client.json.JsonText;
 import io.ternmq.jdbc.DelayedMessages.Delayed;
 import io.ternmq.server.cli.Listing.Column;
-import io.ternmq.server.client.WaitingMessages;
-import io.ternmq.server.database.DatabaseQueue;
+import io.ternmq.server.client.TimerAdminClient;
+import io.ternmq.server.database.DatabaseQueueAccess;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -54,9 +54,9 @@ final class DatabaseTimerCommands {
                             description = "maximum number of messages, up to 1000 (default: ${DEFAULT-VALUE})")
                     int countMax) {
         Optional<String> wanted = Optional.ofNullable(topic);
-        wanted.ifPresent(Names::checkTopic);
-        Ranges.check("--max", countMax, 1, WaitingMessages.COUNT_MAX);
-        try (DatabaseQueue queue = server.database(context, false)) {
+        wanted.ifPresent(NameArguments::checkTopic);
+        Ranges.check("--max", countMax, 1, TimerAdminClient.COUNT_MAX);
+        try (DatabaseQueueAccess queue = server.database(context, false)) {
             List<Delayed> messages = queue.await(queue.tools().delayed().next(wanted, Optional.empty(), countMax));
             if (common.json()) {
                 var listing = new Listing(
@@ -91,24 +91,24 @@ final class DatabaseTimerCommands {
     int move(
             @Mixin ServerOptions server,
             @Mixin CommonOptions common,
-            @Mixin NewTime newTime,
+            @Mixin RescheduleOptions newTime,
             @Parameters(index = "0", paramLabel = "TOPIC", description = "topic of the message") String topic,
             @Parameters(index = "1", paramLabel = "ID", description = "message id, as shown by 'tern timer list'")
                     String id) {
-        Names.checkTopic(topic);
+        NameArguments.checkTopic(topic);
         long nowMs = context.clock().time();
         long dueMs = newTime.dueMs(nowMs);
-        try (DatabaseQueue queue = server.database(context, false)) {
+        try (DatabaseQueueAccess queue = server.database(context, false)) {
             if (!queue.await(queue.tools().delayed().move(get(queue, topic, id), dueMs))) {
                 context.console().err().println("tern timer move: " + id + " was delivered already");
                 return ExitStatus.FAILED;
             }
-            context.console().out().println(NewTime.text(topic, id, dueMs, nowMs, common.json()));
+            context.console().out().println(RescheduleOptions.text(topic, id, dueMs, nowMs, common.json()));
         }
         return ExitStatus.OK;
     }
 
-    private static Delayed get(DatabaseQueue queue, String topic, String id) {
+    private static Delayed get(DatabaseQueueAccess queue, String topic, String id) {
         return queue.await(queue.tools().delayed().next(Optional.of(topic), Optional.of(id), 1)).stream()
                 .findFirst()
                 .orElseThrow(() -> new InvalidRequestException("no message with id '" + id + "' of topic " + topic
@@ -132,10 +132,10 @@ final class DatabaseTimerCommands {
                             paramLabel = "ID",
                             description = "message ids, as shown by 'tern timer list'")
                     List<String> ids) {
-        Names.checkTopic(topic);
+        NameArguments.checkTopic(topic);
         List<String> cancelled = new ArrayList<>();
         List<String> delivered = new ArrayList<>();
-        try (DatabaseQueue queue = server.database(context, false)) {
+        try (DatabaseQueueAccess queue = server.database(context, false)) {
             for (String id : ids) {
                 String handle = get(queue, topic, id).handle();
                 boolean inTime = queue.await(queue.tools().engine().recall(topic, handle)) == RecallResult.CANCELLED;

@@ -6,7 +6,7 @@ import io.ternmq.client.json.JsonText;
 import io.ternmq.engine.OffsetRange;
 import io.ternmq.server.cli.Listing.Column;
 import io.ternmq.server.client.QueueAccess;
-import io.ternmq.server.database.DatabaseQueue;
+import io.ternmq.server.database.DatabaseQueueAccess;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -50,7 +50,7 @@ final class DatabaseTopicCommands {
             @Mixin ServerOptions server,
             @Mixin CommonOptions common,
             @Option(names = "--all", description = "include retry, dead-letter and reply topics") boolean all) {
-        try (DatabaseQueue queue = server.database(context, false)) {
+        try (DatabaseQueueAccess queue = server.database(context, false)) {
             var listing = new Listing(
                     new Column("TOPIC", "topic"),
                     new Column("QUEUES", "queues"),
@@ -80,8 +80,8 @@ final class DatabaseTopicCommands {
                             description = "number of queues; each is consumed by one process at a time (default: 8)")
                     @Nullable
                     Integer queues) {
-        Names.checkTopic(topic);
-        try (DatabaseQueue queue = server.database(context, true)) {
+        NameArguments.checkTopic(topic);
+        try (DatabaseQueueAccess queue = server.database(context, true)) {
             int before = queue.find(topic).size();
             int after = queues != null ? queues : before == 0 ? PARTITIONS : before;
             put(queue, topic, after);
@@ -98,7 +98,7 @@ final class DatabaseTopicCommands {
         return ExitStatus.OK;
     }
 
-    private static void put(DatabaseQueue queue, String topic, int count) {
+    private static void put(DatabaseQueueAccess queue, String topic, int count) {
         Ranges.check("--queues", count, 1, PARTITIONS_MAX);
         queue.await(queue.tools().engine().admin().putTopic(topic, count, Map.of()));
     }
@@ -116,8 +116,8 @@ final class DatabaseTopicCommands {
             @Parameters(paramLabel = "TOPIC", description = "topic name") String topic,
             @Option(names = "--queues", paramLabel = "N", required = true, description = "number of queues")
                     int queues) {
-        Names.checkTopic(topic);
-        try (DatabaseQueue queue = server.database(context, false)) {
+        NameArguments.checkTopic(topic);
+        try (DatabaseQueueAccess queue = server.database(context, false)) {
             int before = queue.get(topic).size();
             put(queue, topic, queues);
             context.console()
@@ -142,8 +142,8 @@ final class DatabaseTopicCommands {
             @Mixin ServerOptions server,
             @Mixin CommonOptions common,
             @Parameters(paramLabel = "TOPIC", description = "topic name") String topic) {
-        Names.checkTopic(topic);
-        try (DatabaseQueue queue = server.database(context, false)) {
+        NameArguments.checkTopic(topic);
+        try (DatabaseQueueAccess queue = server.database(context, false)) {
             Optional<TopicDescription> known =
                     queue.await(queue.tools().engine().admin().topic(topic));
             TopicDescription found = known.orElseThrow(() -> QueueAccess.missing(topic, queue.topics()));
@@ -194,8 +194,8 @@ final class DatabaseTopicCommands {
             @Mixin ServerOptions server,
             @Mixin CommonOptions common,
             @Parameters(paramLabel = "TOPIC", description = "topic name") String topic) {
-        Names.checkTopic(topic);
-        try (DatabaseQueue queue = server.database(context, false)) {
+        NameArguments.checkTopic(topic);
+        try (DatabaseQueueAccess queue = server.database(context, false)) {
             queue.get(topic);
             queue.await(queue.tools().engine().admin().deleteTopic(topic));
         }

@@ -16,12 +16,12 @@ final class DatabaseUrl {
 
     private DatabaseUrl() {}
 
-    static boolean is(String address) {
+    static boolean isJdbc(String address) {
         return address.startsWith(SCHEME);
     }
 
     /** Returns whether the command line, or else the environment, names a database. */
-    static boolean isMeantBy(List<String> arguments) {
+    static boolean isSelectedBy(List<String> arguments) {
         String address = System.getenv("TERN_CONNECT");
         for (int i = 0; i < arguments.size(); i++) {
             String argument = arguments.get(i);
@@ -31,7 +31,7 @@ final class DatabaseUrl {
                 address = argument.substring(OPTION.length() + 1);
             }
         }
-        return address != null && is(address);
+        return address != null && isJdbc(address);
     }
 
     /** @throws UsageException if no driver is installed; the message says where to put one */
@@ -40,9 +40,9 @@ final class DatabaseUrl {
             var unused = DriverManager.getDriver(url);
         } catch (SQLException missing) {
             String kind = url.split(":", 3)[1];
-            @Nullable String folder = System.getProperty(DRIVERS_PROPERTY);
+            @Nullable String directory = System.getProperty(DRIVERS_PROPERTY);
             throw new UsageException("no driver for jdbc:" + kind + " (expected: the jar of " + artifact(kind) + " in "
-                    + (folder == null ? "the class path" : folder) + ")");
+                    + (directory == null ? "the class path" : directory) + ")");
         }
     }
 

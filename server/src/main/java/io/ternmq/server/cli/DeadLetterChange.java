@@ -15,7 +15,7 @@ import picocli.CommandLine.Option;
 final class DeadLetterChange {
 
     /** Printed when the user closes the editor without a change. */
-    static final String NOTHING = "tern dlq edit: nothing was changed, so nothing was sent";
+    static final String UNCHANGED_MESSAGE = "tern dlq edit: nothing was changed, so nothing was sent";
 
     @Mixin
     private final NewBodyOptions newBody = new NewBodyOptions();
@@ -72,7 +72,7 @@ final class DeadLetterChange {
                     + " or a terminal for the editor)");
         }
         if (topic != null) {
-            Names.checkTopic(topic);
+            NameArguments.checkTopic(topic);
         }
         if (tag != null) {
             MessageTexts.checkTag("--tag", tag);
@@ -120,7 +120,7 @@ final class DeadLetterChange {
     }
 
     /** Returns whether the message would be resent unchanged. */
-    boolean isNone(byte[] old, Optional<byte[]> body) {
+    boolean isUnchanged(byte[] old, Optional<byte[]> body) {
         return changesNothingElse() && body.isPresent() && Arrays.equals(body.get(), old);
     }
 }

@@ -3,11 +3,11 @@ package io.ternmq.server.cli;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.message.SysFlag;
 import io.ternmq.server.client.DeadLetterQueue;
-import io.ternmq.server.client.DeadLetters;
-import io.ternmq.server.client.OutgoingMessage;
-import io.ternmq.server.client.ReceivedMessage;
+import io.ternmq.server.client.DeadLetterAdminClient;
+import io.ternmq.server.client.CliMessage;
+import io.ternmq.server.client.MessageDetails;
 import io.ternmq.server.client.Redriver;
-import io.ternmq.server.client.Servers;
+import io.ternmq.server.client.AdminConnection;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -57,29 +57,29 @@ final class DlqEditCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        Names.checkGroup(group);
+        NameArguments.checkGroup(group);
         change.check(context.console().terminal());
-        try (Servers servers = server.open(context)) {
-            var deadLetters = new DeadLetters(servers);
-            List<DeadLetterQueue> queues = deadLetters.queues(group);
-            ReceivedMessage dead = change.id().isPresent()
-                    ? deadLetters.withId(group, change.id().get())
-                    : deadLetters.at(group, queues.get(0), change.offset());
+        try (AdminConnection adminConnection = server.open(context)) {
+            var deadLetterAdminClient = new DeadLetterAdminClient(adminConnection);
+            List<DeadLetterQueue> queues = deadLetterAdminClient.queues(group);
+            MessageDetails dead = change.id().isPresent()
+                    ? deadLetterAdminClient.withId(group, change.id().get())
+                    : deadLetterAdminClient.at(group, queues.get(0), change.offset());
             Optional<byte[]> body = change.body(dead.body());
-            if (change.isNone(dead.body(), body)) {
-                context.console().err().println(DeadLetterChange.NOTHING);
+            if (change.isUnchanged(dead.body(), body)) {
+                context.console().err().println(DeadLetterChange.UNCHANGED_MESSAGE);
                 return ExitStatus.FAILED;
             }
-            var redriver = new Redriver(servers, change.topic(), changed(body));
-            var pace = new Pace(RATE, context.nanoClock());
-            try (var redrive = new Redrive(deadLetters, queues.get(0), redriver, pace)) {
+            var redriver = new Redriver(adminConnection, change.topic(), changed(body));
+            var rateLimiter = new PacingLimiter(RATE, context.nanoClock());
+            try (var redrive = new Redrive(deadLetterAdminClient, queues.get(0), redriver, rateLimiter)) {
                 redrive.send(dead);
-                return report(servers, dead, redrive);
+                return report(adminConnection, dead, redrive);
             }
         }
     }
 
-    private UnaryOperator<OutgoingMessage> changed(Optional<byte[]> body) {
+    private UnaryOperator<CliMessage> changed(Optional<byte[]> body) {
         return message -> {
             Map<String, String> changed = new LinkedHashMap<>(message.properties());
             changed.putAll(change.properties());
@@ -89,13 +89,13 @@ final class DlqEditCommand implements Callable<Integer> {
                         PropertyNames.KEYS, String.join(String.valueOf(PropertyNames.KEY_SEPARATOR), change.keys()));
             }
             int plain = message.sysFlag() & ~(SysFlag.COMPRESSED | SysFlag.COMPRESSION_MASK);
-            return body.map(bytes -> new OutgoingMessage(message.topic(), changed, bytes, message.flag(), plain))
-                    .orElseGet(() -> new OutgoingMessage(
+            return body.map(bytes -> new CliMessage(message.topic(), changed, bytes, message.flag(), plain))
+                    .orElseGet(() -> new CliMessage(
                             message.topic(), changed, message.body(), message.flag(), message.sysFlag()));
         };
     }
 
-    private int report(Servers servers, ReceivedMessage dead, Redrive redrive) {
+    private int report(AdminConnection adminConnection, MessageDetails dead, Redrive redrive) {
         if (!redrive.failures().isEmpty()) {
             context.console()
                     .err()
@@ -106,8 +106,8 @@ final class DlqEditCommand implements Callable<Integer> {
         String to = String.join("", redrive.countByTopic().keySet());
         DeadLetterChange.Sent sent = new DeadLetterChange.Sent(group, dead.queueOffset(), to, dead.id());
         context.console().out().println(sent.text(common.json()));
-        Map<String, Object> more = Map.of("offset", dead.queueOffset(), "id", dead.id(), "topic", to);
-        AuditNote.add(context, servers, "dlq edit", group, more);
+        Map<String, Object> details = Map.of("offset", dead.queueOffset(), "id", dead.id(), "topic", to);
+        CommandAudit.add(context, adminConnection, "dlq edit", group, details);
         return ExitStatus.OK;
     }
 }

@@ -2,8 +2,8 @@ package io.ternmq.server.cli;
 
 import io.ternmq.server.cli.Listing.Column;
 import io.ternmq.server.client.DeadLetterQueue;
-import io.ternmq.server.client.DeadLetters;
-import io.ternmq.server.client.Servers;
+import io.ternmq.server.client.DeadLetterAdminClient;
+import io.ternmq.server.client.AdminConnection;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -33,15 +33,15 @@ final class DlqListCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        try (Servers servers = server.open(context)) {
-            var deadLetters = new DeadLetters(servers);
+        try (AdminConnection adminConnection = server.open(context)) {
+            var deadLetterAdminClient = new DeadLetterAdminClient(adminConnection);
             var listing = new Listing(
                     new Column("GROUP", "group"),
                     new Column("DEAD LETTERS", "deadLetters"),
                     new Column("REDRIVEN", "redriven"),
                     new Column("LEFT", "left"));
-            for (String group : deadLetters.groups()) {
-                List<DeadLetterQueue> queues = deadLetters.queues(group);
+            for (String group : deadLetterAdminClient.groups()) {
+                List<DeadLetterQueue> queues = deadLetterAdminClient.queues(group);
                 long count = queues.stream().mapToLong(DeadLetterQueue::count).sum();
                 long left =
                         queues.stream().mapToLong(DeadLetterQueue::leftCount).sum();

@@ -2,8 +2,8 @@ package io.ternmq.server.cli;
 
 import io.ternmq.client.json.JsonText;
 import io.ternmq.server.client.DeadLetterQueue;
-import io.ternmq.server.client.DeadLetters;
-import io.ternmq.server.client.Servers;
+import io.ternmq.server.client.DeadLetterAdminClient;
+import io.ternmq.server.client.AdminConnection;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -46,21 +46,21 @@ final class DlqPurgeCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        Names.checkGroup(group);
+        NameArguments.checkGroup(group);
         if (!yes && !context.console().terminal()) {
             throw new UsageException("purging the dead letters of group '" + group + "' (expected: --yes)");
         }
-        try (Servers servers = server.open(context)) {
-            var deadLetters = new DeadLetters(servers);
-            long count = deadLetters.queues(group).stream()
+        try (AdminConnection adminConnection = server.open(context)) {
+            var deadLetterAdminClient = new DeadLetterAdminClient(adminConnection);
+            long count = deadLetterAdminClient.queues(group).stream()
                     .mapToLong(DeadLetterQueue::count)
                     .sum();
             if (!yes && !isConfirmed(count)) {
                 context.console().err().println("nothing was purged");
                 return ExitStatus.FAILED;
             }
-            deadLetters.purge(group);
-            AuditNote.add(context, servers, "dlq purge", group, Map.of("purged", count));
+            deadLetterAdminClient.purge(group);
+            CommandAudit.add(context, adminConnection, "dlq purge", group, Map.of("purged", count));
             print(count);
         }
         return ExitStatus.OK;

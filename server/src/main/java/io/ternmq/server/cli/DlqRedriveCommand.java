@@ -3,10 +3,10 @@ package io.ternmq.server.cli;
 import io.ternmq.TernMQException;
 import io.ternmq.UnavailableException;
 import io.ternmq.server.client.DeadLetterQueue;
-import io.ternmq.server.client.DeadLetters;
-import io.ternmq.server.client.ReceivedMessage;
+import io.ternmq.server.client.DeadLetterAdminClient;
+import io.ternmq.server.client.MessageDetails;
 import io.ternmq.server.client.Redriver;
-import io.ternmq.server.client.Servers;
+import io.ternmq.server.client.AdminConnection;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -69,20 +69,20 @@ final class DlqRedriveCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         check();
-        try (Servers servers = server.open(context)) {
-            var deadLetters = new DeadLetters(servers);
-            List<DeadLetterQueue> queues = deadLetters.queues(group);
+        try (AdminConnection adminConnection = server.open(context)) {
+            var deadLetterAdminClient = new DeadLetterAdminClient(adminConnection);
+            List<DeadLetterQueue> queues = deadLetterAdminClient.queues(group);
             if (!all && queues.size() > 1) {
                 throw new UsageException("group '" + group + "' has dead letters on " + queues.size()
                         + " brokers, so an offset is ambiguous (expected: --all)");
             }
-            var redriver = new Redriver(servers);
-            var pace = new Pace(rate, context.nanoClock());
+            var redriver = new Redriver(adminConnection);
+            var rateLimiter = new PacingLimiter(rate, context.nanoClock());
             var report = new RedriveReport(context, group);
             for (DeadLetterQueue queue : queues) {
-                try (var redrive = new Redrive(deadLetters, queue, redriver, pace)) {
-                    report.watch(redrive, queue);
-                    redrive(servers, queue, redrive, report);
+                try (var redrive = new Redrive(deadLetterAdminClient, queue, redriver, rateLimiter)) {
+                    report.add(redrive, queue);
+                    redrive(adminConnection, queue, redrive, report);
                 } catch (TernMQException failed) {
                     throw new UnavailableException(
                             failed.getMessage() + " (after " + report.count() + " that were redriven)", failed);
@@ -90,14 +90,14 @@ final class DlqRedriveCommand implements Callable<Integer> {
             }
             report.print(common.json());
             if (report.count() > 0) {
-                AuditNote.add(context, servers, "dlq redrive", group, Map.of("redriven", report.count()));
+                CommandAudit.add(context, adminConnection, "dlq redrive", group, Map.of("redriven", report.count()));
             }
             return report.failed() ? ExitStatus.FAILED : ExitStatus.OK;
         }
     }
 
     private void check() {
-        Names.checkGroup(group);
+        NameArguments.checkGroup(group);
         Ranges.check("--rate", rate, 1, RATE_MAX);
         offsets.forEach(offset -> Ranges.check("--offset", offset, 0, Long.MAX_VALUE));
         boolean chosen = !offsets.isEmpty() || !ids.isEmpty();
@@ -109,38 +109,38 @@ final class DlqRedriveCommand implements Callable<Integer> {
         }
     }
 
-    private void redrive(Servers servers, DeadLetterQueue queue, Redrive redrive, RedriveReport report) {
+    private void redrive(AdminConnection adminConnection, DeadLetterQueue queue, Redrive redrive, RedriveReport report) {
         if (all) {
-            redriveAll(servers, queue, redrive, report);
+            redriveAll(adminConnection, queue, redrive, report);
             return;
         }
         for (long offset : offsets) {
-            redrive.send(new DeadLetters(servers).at(group, queue, offset));
+            redrive.send(new DeadLetterAdminClient(adminConnection).at(group, queue, offset));
         }
         for (String id : ids) {
-            redrive.send(new DeadLetters(servers).withId(group, id));
+            redrive.send(new DeadLetterAdminClient(adminConnection).withId(group, id));
         }
     }
 
-    private void redriveAll(Servers servers, DeadLetterQueue queue, Redrive redrive, RedriveReport report) {
+    private void redriveAll(AdminConnection adminConnection, DeadLetterQueue queue, Redrive redrive, RedriveReport report) {
         long offset = queue.firstLeftOffset();
         while (offset < queue.endOffset()) {
-            var answer = servers.read(queue.queue(), offset, Servers.TOOLS_COUNT_MAX);
-            for (ReceivedMessage message : answer.messages()) {
-                redrive.nothing(offset, message.queueOffset());
+            var response = adminConnection.read(queue.queue(), offset, AdminConnection.TOOLS_COUNT_MAX);
+            for (MessageDetails message : response.messages()) {
+                redrive.skipGap(offset, message.queueOffset());
                 if (queue.isRedriven(message)) {
-                    redrive.pass(message);
+                    redrive.skip(message);
                 } else {
                     redrive.send(message);
                     report.progress();
                 }
                 offset = message.queueOffset() + 1;
             }
-            redrive.nothing(offset, answer.nextOffset());
-            if (answer.nextOffset() <= offset && answer.messages().isEmpty()) {
+            redrive.skipGap(offset, response.nextOffset());
+            if (response.nextOffset() <= offset && response.messages().isEmpty()) {
                 break;
             }
-            offset = Math.max(offset, answer.nextOffset());
+            offset = Math.max(offset, response.nextOffset());
         }
     }
 }

@@ -3,9 +3,9 @@ package io.ternmq.server.cli;
 import io.ternmq.client.json.JsonText;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.server.client.DeadLetterQueue;
-import io.ternmq.server.client.DeadLetters;
-import io.ternmq.server.client.ReceivedMessage;
-import io.ternmq.server.client.Servers;
+import io.ternmq.server.client.DeadLetterAdminClient;
+import io.ternmq.server.client.MessageDetails;
+import io.ternmq.server.client.AdminConnection;
 import java.time.Instant;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -66,43 +66,43 @@ final class DlqShowCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        Names.checkGroup(group);
+        NameArguments.checkGroup(group);
         Ranges.check("--max", countMax, 1, Integer.MAX_VALUE);
         Ranges.check("--from-offset", fromOffset, 0, Long.MAX_VALUE);
-        try (Servers servers = server.open(context)) {
-            for (DeadLetterQueue queue : new DeadLetters(servers).queues(group)) {
-                show(servers, queue);
+        try (AdminConnection adminConnection = server.open(context)) {
+            for (DeadLetterQueue queue : new DeadLetterAdminClient(adminConnection).queues(group)) {
+                show(adminConnection, queue);
             }
         }
         return ExitStatus.OK;
     }
 
-    private void show(Servers servers, DeadLetterQueue queue) {
+    private void show(AdminConnection adminConnection, DeadLetterQueue queue) {
         long offset = Math.max(fromOffset, onlyLeft ? queue.firstLeftOffset() : queue.minOffset());
         while (offset < queue.endOffset() && shownCount < countMax) {
-            var answer = servers.read(queue.queue(), offset, Servers.TOOLS_COUNT_MAX);
-            for (ReceivedMessage message : answer.messages()) {
+            var response = adminConnection.read(queue.queue(), offset, AdminConnection.TOOLS_COUNT_MAX);
+            for (MessageDetails message : response.messages()) {
                 show(message, queue.isRedriven(message));
             }
-            if (answer.nextOffset() <= offset) {
+            if (response.nextOffset() <= offset) {
                 break;
             }
-            offset = answer.nextOffset();
+            offset = response.nextOffset();
         }
     }
 
-    private static String failure(ReceivedMessage message) {
+    private static String failure(MessageDetails message) {
         String reason = message.properties().getOrDefault(PropertyNames.FAILURE, "");
         long atMs = Long.parseLong(message.properties().getOrDefault(PropertyNames.FAILURE_MS, "0"));
         return reason.isEmpty() ? "" : "  failed " + Instant.ofEpochMilli(atMs) + " " + reason;
     }
 
-    private void show(ReceivedMessage message, boolean redriven) {
+    private void show(MessageDetails message, boolean redriven) {
         if (shownCount >= countMax || (redriven && onlyLeft)) {
             return;
         }
         shownCount++;
-        String origin = DeadLetters.originTopic(message).orElse("");
+        String origin = DeadLetterAdminClient.originTopic(message).orElse("");
         if (common.json()) {
             Map<String, Object> fields = MessageFormat.fields(message);
             fields.put("originTopic", origin);
@@ -111,9 +111,9 @@ final class DlqShowCommand implements Callable<Integer> {
             fields.put("failedMs", Long.parseLong(message.properties().getOrDefault(PropertyNames.FAILURE_MS, "0")));
             context.console().out().println(JsonText.line(fields));
         } else {
-            String note =
+            String suffix =
                     "  from=" + (origin.isEmpty() ? "?" : origin) + (redriven ? "  redriven" : "") + failure(message);
-            context.console().out().println(MessageFormat.line(message, hex) + note);
+            context.console().out().println(MessageFormat.line(message, hex) + suffix);
         }
     }
 }

@@ -9,7 +9,7 @@ import java.util.Map;
 /** Lets the user edit a text in their preferred editor. */
 final class EditorSession {
 
-    private static final String USUAL = "vi";
+    private static final String DEFAULT_EDITOR = "vi";
 
     private EditorSession() {}
 
@@ -20,7 +20,7 @@ final class EditorSession {
      * @throws IOException if the editor is missing or fails
      */
     static byte[] edit(byte[] text, Map<String, String> environment) throws IOException {
-        String editor = environment.getOrDefault("VISUAL", environment.getOrDefault("EDITOR", USUAL));
+        String editor = environment.getOrDefault("VISUAL", environment.getOrDefault("EDITOR", DEFAULT_EDITOR));
         Path file = Files.createTempFile("tern-", ".txt");
         try {
             Files.write(file, text);

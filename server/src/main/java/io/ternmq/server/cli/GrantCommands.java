@@ -2,8 +2,8 @@ package io.ternmq.server.cli;
 
 import io.ternmq.client.json.JsonObject;
 import io.ternmq.client.json.JsonText;
-import io.ternmq.server.client.Accounts;
-import io.ternmq.server.client.Servers;
+import io.ternmq.server.client.AccountAdminClient;
+import io.ternmq.server.client.AdminConnection;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -134,9 +134,9 @@ final class GrantCommands {
             String name,
             List<Map<String, String>> requests) {
         JsonObject user = null;
-        try (Servers servers = server.open(context)) {
+        try (AdminConnection adminConnection = server.open(context)) {
             for (Map<String, String> request : requests) {
-                user = new Accounts(servers).users(action, name, request).get(0);
+                user = new AccountAdminClient(adminConnection).users(action, name, request).get(0);
             }
         }
         if (user != null) {

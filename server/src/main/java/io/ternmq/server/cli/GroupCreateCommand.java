@@ -2,8 +2,8 @@ package io.ternmq.server.cli;
 
 import io.ternmq.client.json.JsonText;
 import io.ternmq.server.client.GroupSettings;
-import io.ternmq.server.client.Groups;
-import io.ternmq.server.client.Servers;
+import io.ternmq.server.client.GroupAdminClient;
+import io.ternmq.server.client.AdminConnection;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -49,13 +49,13 @@ final class GroupCreateCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        Names.checkGroup(group);
+        NameArguments.checkGroup(group);
         UnaryOperator<GroupSettings> change = options.change();
-        try (Servers servers = server.open(context)) {
-            var groups = new Groups(servers);
-            Optional<GroupSettings> known = groups.settings(group);
-            GroupSettings after = change.apply(known.orElse(GroupSettings.usual(group)));
-            groups.put(group, after);
+        try (AdminConnection adminConnection = server.open(context)) {
+            var groupAdminClient = new GroupAdminClient(adminConnection);
+            Optional<GroupSettings> known = groupAdminClient.settings(group);
+            GroupSettings after = change.apply(known.orElse(GroupSettings.defaults(group)));
+            groupAdminClient.put(group, after);
             Map<String, Object> fields = GroupOptions.fields(after);
             if (common.json()) {
                 Map<String, Object> line = new LinkedHashMap<>();

@@ -1,8 +1,8 @@
 package io.ternmq.server.cli;
 
 import io.ternmq.client.json.JsonText;
-import io.ternmq.server.client.Groups;
-import io.ternmq.server.client.Servers;
+import io.ternmq.server.client.GroupAdminClient;
+import io.ternmq.server.client.AdminConnection;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -36,14 +36,14 @@ final class GroupDeleteCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        Names.checkGroup(group);
-        try (Servers servers = server.open(context)) {
-            var groups = new Groups(servers);
-            if (groups.settings(group).isEmpty()) {
-                throw groups.missing(group);
+        NameArguments.checkGroup(group);
+        try (AdminConnection adminConnection = server.open(context)) {
+            var groupAdminClient = new GroupAdminClient(adminConnection);
+            if (groupAdminClient.settings(group).isEmpty()) {
+                throw groupAdminClient.missing(group);
             }
-            groups.delete(group);
-            AuditNote.add(context, servers, "group delete", group, Map.of());
+            groupAdminClient.delete(group);
+            CommandAudit.add(context, adminConnection, "group delete", group, Map.of());
         }
         context.console()
                 .out()

@@ -4,8 +4,8 @@ import io.ternmq.client.json.JsonText;
 import io.ternmq.server.client.GroupClient;
 import io.ternmq.server.client.GroupProgress;
 import io.ternmq.server.client.GroupSettings;
-import io.ternmq.server.client.Groups;
-import io.ternmq.server.client.Servers;
+import io.ternmq.server.client.GroupAdminClient;
+import io.ternmq.server.client.AdminConnection;
 import java.io.PrintWriter;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -44,12 +44,12 @@ final class GroupDescribeCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        Names.checkGroup(group);
-        try (Servers servers = server.open(context)) {
-            var groups = new Groups(servers);
-            GroupSettings settings = groups.settings(group).orElseThrow(() -> groups.missing(group));
-            List<GroupClient> clients = groups.clients(group);
-            List<GroupProgress> queues = groups.progress(group);
+        NameArguments.checkGroup(group);
+        try (AdminConnection adminConnection = server.open(context)) {
+            var groupAdminClient = new GroupAdminClient(adminConnection);
+            GroupSettings settings = groupAdminClient.settings(group).orElseThrow(() -> groupAdminClient.missing(group));
+            List<GroupClient> clients = groupAdminClient.clients(group);
+            List<GroupProgress> queues = groupAdminClient.progress(group);
             if (common.json()) {
                 context.console().out().println(json(clients, queues, settings));
             } else {
@@ -85,9 +85,9 @@ final class GroupDescribeCommand implements Callable<Integer> {
     /** Prints only the settings that differ from the defaults. */
     private void printSettings(PrintWriter out, GroupSettings settings) {
         Map<String, Object> fields = GroupOptions.fields(settings);
-        Map<String, Object> usual = GroupOptions.fields(GroupSettings.usual(group));
+        Map<String, Object> defaults = GroupOptions.fields(GroupSettings.defaults(group));
         String text = fields.entrySet().stream()
-                .filter(field -> !field.getValue().equals(usual.get(field.getKey())))
+                .filter(field -> !field.getValue().equals(defaults.get(field.getKey())))
                 .map(field -> field.getKey() + " " + field.getValue())
                 .collect(Collectors.joining(", "));
         if (!text.isEmpty()) {

@@ -1,10 +1,10 @@
 package io.ternmq.server.cli;
 
-import io.ternmq.client.admin.OwnNames;
+import io.ternmq.client.admin.SystemNames;
 import io.ternmq.server.cli.Listing.Column;
 import io.ternmq.server.client.GroupProgress;
-import io.ternmq.server.client.Groups;
-import io.ternmq.server.client.Servers;
+import io.ternmq.server.client.GroupAdminClient;
+import io.ternmq.server.client.AdminConnection;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -37,20 +37,20 @@ final class GroupListCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        try (Servers servers = server.open(context)) {
-            var groups = new Groups(servers);
+        try (AdminConnection adminConnection = server.open(context)) {
+            var groupAdminClient = new GroupAdminClient(adminConnection);
             var listing = new Listing(
                     new Column("GROUP", "group"),
                     new Column("MEMBERS", "members"),
                     new Column("LAG", "lag"),
                     new Column("RETRIES", "retryMax"));
-            for (var entry : groups.configs().entrySet()) {
+            for (var entry : groupAdminClient.configs().entrySet()) {
                 String group = entry.getKey();
-                if (all || !OwnNames.isGroup(group)) {
-                    long lag = groups.progress(group).stream()
+                if (all || !SystemNames.isGroup(group)) {
+                    long lag = groupAdminClient.progress(group).stream()
                             .mapToLong(GroupProgress::lag)
                             .sum();
-                    int members = groups.clients(group).size();
+                    int members = groupAdminClient.clients(group).size();
                     listing.row(group, members, lag, entry.getValue().number("retryMaxTimes", 0));
                 }
             }

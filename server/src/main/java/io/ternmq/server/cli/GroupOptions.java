@@ -112,7 +112,7 @@ final class GroupOptions {
         }
         int range = text.indexOf(RANGE);
         if (range >= 0) {
-            return new RetryDelays.Growing(
+            return new RetryDelays.Exponential(
                     delayMs(text.substring(0, range)), delayMs(text.substring(range + RANGE.length())), 2);
         }
         List<Long> delaysMs =
@@ -141,9 +141,9 @@ final class GroupOptions {
     }
 
     private static String text(RetryDelays delays) {
-        if (delays instanceof RetryDelays.Growing growing) {
-            String factor = growing.multiplier() == 2 ? "" : " x" + growing.multiplier();
-            return Amounts.text(growing.initialMs()) + RANGE + Amounts.text(growing.maxMs()) + factor;
+        if (delays instanceof RetryDelays.Exponential exponential) {
+            String factor = exponential.multiplier() == 2 ? "" : " x" + exponential.multiplier();
+            return Amounts.text(exponential.initialMs()) + RANGE + Amounts.text(exponential.maxMs()) + factor;
         }
         return delays instanceof RetryDelays.Listed listed
                 ? String.join(",", listed.delaysMs().stream().map(Amounts::text).toList())

@@ -2,9 +2,9 @@ package io.ternmq.server.cli;
 
 import io.ternmq.Partition;
 import io.ternmq.client.json.JsonText;
-import io.ternmq.server.client.Groups;
-import io.ternmq.server.client.Servers;
-import io.ternmq.server.client.Topics;
+import io.ternmq.server.client.GroupAdminClient;
+import io.ternmq.server.client.AdminConnection;
+import io.ternmq.server.client.TopicAdminClient;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -58,14 +58,14 @@ final class GroupResetCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        Names.checkGroup(group);
-        Names.checkTopic(topic);
+        NameArguments.checkGroup(group);
+        NameArguments.checkTopic(topic);
         Instant time = time(to, context.clock().time());
-        try (Servers servers = server.open(context)) {
-            new Topics(servers).get(topic);
-            tellWhatIsMeant(time);
-            print(new Groups(servers).reset(group, topic, time));
-            AuditNote.add(context, servers, "group reset", group, Map.of("topic", topic, "to", meaning(time)));
+        try (AdminConnection adminConnection = server.open(context)) {
+            new TopicAdminClient(adminConnection).get(topic);
+            printResolvedTime(time);
+            print(new GroupAdminClient(adminConnection).reset(group, topic, time));
+            CommandAudit.add(context, adminConnection, "group reset", group, Map.of("topic", topic, "to", describe(time)));
         }
         return ExitStatus.OK;
     }
@@ -80,7 +80,7 @@ final class GroupResetCommand implements Callable<Integer> {
     }
 
     /** Prints the resolved time before the reset, so that a user who meant another time can abort or correct it. */
-    private void tellWhatIsMeant(Instant time) {
+    private void printResolvedTime(Instant time) {
         if (!time.equals(Instant.EPOCH) && !time.equals(Instant.MAX)) {
             context.console()
                     .err()
@@ -91,7 +91,7 @@ final class GroupResetCommand implements Callable<Integer> {
         }
     }
 
-    private String meaning(Instant time) {
+    private String describe(Instant time) {
         return time.equals(Instant.EPOCH) || time.equals(Instant.MAX) ? to : time.toString();
     }
 

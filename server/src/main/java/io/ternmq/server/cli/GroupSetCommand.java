@@ -2,8 +2,8 @@ package io.ternmq.server.cli;
 
 import io.ternmq.client.json.JsonText;
 import io.ternmq.server.client.GroupSettings;
-import io.ternmq.server.client.Groups;
-import io.ternmq.server.client.Servers;
+import io.ternmq.server.client.GroupAdminClient;
+import io.ternmq.server.client.AdminConnection;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -47,13 +47,13 @@ final class GroupSetCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        Names.checkGroup(group);
+        NameArguments.checkGroup(group);
         UnaryOperator<GroupSettings> change = options.change();
-        try (Servers servers = server.open(context)) {
-            var groups = new Groups(servers);
-            GroupSettings before = groups.settings(group).orElseThrow(() -> groups.missing(group));
+        try (AdminConnection adminConnection = server.open(context)) {
+            var groupAdminClient = new GroupAdminClient(adminConnection);
+            GroupSettings before = groupAdminClient.settings(group).orElseThrow(() -> groupAdminClient.missing(group));
             GroupSettings after = change.apply(before);
-            groups.put(group, after);
+            groupAdminClient.put(group, after);
             Map<String, Object> fields = GroupOptions.fields(after);
             Map<String, Object> line = new LinkedHashMap<>(Map.of("group", group));
             line.putAll(fields);

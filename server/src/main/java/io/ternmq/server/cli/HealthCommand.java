@@ -51,8 +51,8 @@ final class HealthCommand implements Callable<Integer> {
     private Health health() {
         try (QueueAccess queue = server.queue(context, false)) {
             return queue.health();
-        } catch (TernMQException notThere) {
-            String reason = String.valueOf(notThere.getMessage());
+        } catch (TernMQException unreachable) {
+            String reason = String.valueOf(unreachable.getMessage());
             return Health.down(
                     reason.contains("is a server running there?")
                             ? reason

@@ -21,7 +21,7 @@ final class HelpPages {
         return codes;
     }
 
-    static void shape(CommandLine command) {
+    static void applyLayout(CommandLine command) {
         UsageMessageSpec page = command.getCommandSpec().usageMessage();
         moveFirstSentence(page);
         page.synopsisHeading("%nUsage: ")
@@ -32,7 +32,7 @@ final class HelpPages {
                 .commandListHeading("%nCommands:%n")
                 .exitCodeListHeading("%nExit codes:%n")
                 .exitCodeList(EXIT_CODES);
-        command.getSubcommands().values().forEach(HelpPages::shape);
+        command.getSubcommands().values().forEach(HelpPages::applyLayout);
     }
 
     /** Moves the first sentence to the header, which is all that command lists show. */

@@ -16,9 +16,9 @@ import picocli.CommandLine.Option;
 
 /** Options of the administrative commands that use the REST API. */
 final class HttpOptions {
-    private static final Duration CONNECT_MAX = Duration.ofSeconds(5);
-    private static final Duration ANSWER_MAX = Duration.ofSeconds(60);
-    private static final int GOOD_MAX = 299;
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(60);
+    private static final int SUCCESS_STATUS_MAX = 299;
 
     @Option(
             names = "--http",
@@ -40,12 +40,12 @@ final class HttpOptions {
      * @param path relative to /api/v1/
      * @param body sent as JSON; null for none
      */
-    JsonObject ask(String method, String path, @Nullable Map<String, Object> body) {
+    JsonObject request(String method, String path, @Nullable Map<String, Object> body) {
         HttpRequest.Builder request;
         try {
             request = HttpRequest.newBuilder(URI.create(url.replaceAll("/+$", "") + "/api/v1/" + path))
-                    .timeout(ANSWER_MAX);
-        } catch (IllegalArgumentException wrong) {
+                    .timeout(RESPONSE_TIMEOUT);
+        } catch (IllegalArgumentException invalid) {
             throw new UsageException("--http: '" + url + "' (expected: an address such as http://127.0.0.1:8080)");
         }
         if (token != null && !token.isEmpty()) {
@@ -53,15 +53,15 @@ final class HttpOptions {
         }
         request.method(method, body == null ? BodyPublishers.noBody() : BodyPublishers.ofString(JsonText.line(body)));
         try {
-            HttpResponse<String> answer = HttpClient.newBuilder()
-                    .connectTimeout(CONNECT_MAX)
+            HttpResponse<String> response = HttpClient.newBuilder()
+                    .connectTimeout(CONNECT_TIMEOUT)
                     .build()
                     .send(request.build(), BodyHandlers.ofString());
-            JsonObject said = JsonObject.read(answer.body());
-            if (answer.statusCode() > GOOD_MAX) {
-                throw new IllegalStateException(said.text("detail", "HTTP " + answer.statusCode()));
+            JsonObject json = JsonObject.read(response.body());
+            if (response.statusCode() > SUCCESS_STATUS_MAX) {
+                throw new IllegalStateException(json.text("detail", "HTTP " + response.statusCode()));
             }
-            return said;
+            return json;
         } catch (IOException unreachable) {
             throw new IllegalStateException(
                     "cannot connect to " + url + " (expected: a server's HTTP port; --http names another one)",

@@ -4,8 +4,8 @@ import io.ternmq.InvalidRequestException;
 import io.ternmq.Partition;
 import io.ternmq.engine.OffsetRange;
 import io.ternmq.server.client.QueueAccess;
-import io.ternmq.server.client.ReceivedMessage;
-import io.ternmq.server.client.Servers;
+import io.ternmq.server.client.MessageDetails;
+import io.ternmq.server.client.AdminConnection;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -77,7 +77,7 @@ final class ListCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        Names.checkTopic(topic);
+        NameArguments.checkTopic(topic);
         Ranges.check("--max", countMax, 1, Integer.MAX_VALUE);
         if (key != null) {
             MessageTexts.checkKey("--key", key);
@@ -88,7 +88,7 @@ final class ListCommand implements Callable<Integer> {
         try (QueueAccess queue = server.queue(context, false)) {
             List<Partition> all = queue.get(topic);
             if (id != null) {
-                ReceivedMessage message = queue.byId(topic, id)
+                MessageDetails message = queue.byId(topic, id)
                         .orElseThrow(
                                 () -> new InvalidRequestException("no message with id '" + id + "' in topic " + topic));
                 show(message);
@@ -117,13 +117,13 @@ final class ListCommand implements Callable<Integer> {
             OffsetRange range = access.range(queue);
             long offset = Math.max(first(access, queue), range.begin());
             while (offset < range.end() && left > 0) {
-                var answer = access.read(queue, offset, Math.min(left, Servers.TOOLS_COUNT_MAX));
-                answer.messages().forEach(this::show);
-                left -= answer.messages().size();
-                if (answer.nextOffset() <= offset) {
+                var response = access.read(queue, offset, Math.min(left, AdminConnection.TOOLS_COUNT_MAX));
+                response.messages().forEach(this::show);
+                left -= response.messages().size();
+                if (response.nextOffset() <= offset) {
                     break;
                 }
-                offset = answer.nextOffset();
+                offset = response.nextOffset();
             }
         }
     }
@@ -137,7 +137,7 @@ final class ListCommand implements Callable<Integer> {
         return fromOffset == null ? 0 : Ranges.check("--from-offset", fromOffset, 0, Long.MAX_VALUE);
     }
 
-    private void show(ReceivedMessage message) {
+    private void show(MessageDetails message) {
         context.console().out().println(common.json() ? MessageFormat.json(message) : MessageFormat.line(message, hex));
     }
 }

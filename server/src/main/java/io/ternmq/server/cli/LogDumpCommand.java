@@ -2,7 +2,7 @@ package io.ternmq.server.cli;
 
 import io.ternmq.log.LogDump;
 import io.ternmq.log.storage.DiskDirectory;
-import io.ternmq.server.DataFolder;
+import io.ternmq.server.DataDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -49,7 +49,7 @@ final class LogDumpCommand implements Callable<Integer> {
     public Integer call() throws IOException {
         Ranges.check("--from", from, 0, Long.MAX_VALUE);
         Ranges.check("--max", countMax, 0, Long.MAX_VALUE);
-        Path shard = DataFolder.shard(dataDir);
+        Path shard = DataDirectory.shard(dataDir);
         if (!Files.isDirectory(shard)) {
             throw new UsageException("DATA_DIR: '" + dataDir + "' (expected: a server's data directory; there is no " + shard + ")");
         }
@@ -58,13 +58,13 @@ final class LogDumpCommand implements Callable<Integer> {
         try (LogDump dump = LogDump.open(DiskDirectory.open(shard))) {
             dump.visit(from, printer);
         }
-        if (printer.damagePosition() < 0) {
+        if (printer.corruptPosition() < 0) {
             return ExitStatus.OK;
         }
         context.console().out().flush();
         context.console()
                 .err()
-                .println("tern log dump: the log is corrupt, first at position " + printer.damagePosition());
+                .println("tern log dump: the log is corrupt, first at position " + printer.corruptPosition());
         return ExitStatus.FAILED;
     }
 }

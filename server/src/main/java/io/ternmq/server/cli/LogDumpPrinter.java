@@ -20,7 +20,7 @@ final class LogDumpPrinter implements LogDump.Visitor {
     private final boolean json;
     private final MessageRecord messageRecord = new MessageRecord();
     private long linesLeft;
-    private long damagePosition = -1;
+    private long corruptPosition = -1;
 
     LogDumpPrinter(PrintWriter out, boolean json, long lineCountMax) {
         this.out = out;
@@ -29,13 +29,13 @@ final class LogDumpPrinter implements LogDump.Visitor {
     }
 
     /** Returns the position of the first corruption printed, or -1. */
-    long damagePosition() {
-        return damagePosition;
+    long corruptPosition() {
+        return corruptPosition;
     }
 
-    private void noteDamage(long position) {
-        if (damagePosition < 0) {
-            damagePosition = position;
+    private void recordCorruption(long position) {
+        if (corruptPosition < 0) {
+            corruptPosition = position;
         }
     }
 
@@ -48,7 +48,7 @@ final class LogDumpPrinter implements LogDump.Visitor {
         fields.put("time", Instant.ofEpochMilli(entry.timeMs()));
         fields.put("records", entry.recordCount());
         if (!entry.chained()) {
-            noteDamage(entry.position());
+            recordCorruption(entry.position());
             fields.put("chained", false);
         }
         return print("", fields);
@@ -63,12 +63,12 @@ final class LogDumpPrinter implements LogDump.Visitor {
         if (problem == null) {
             fields.put("topic", messageRecord.topic());
             fields.put("queue", messageRecord.queueId());
-            putIfThere(fields, "id", messageRecord.property(PropertyNames.UNIQUE_KEY));
-            putIfThere(fields, "tag", messageRecord.property(PropertyNames.TAGS));
-            putIfThere(fields, "keys", messageRecord.property(PropertyNames.KEYS));
+            putIfPresent(fields, "id", messageRecord.property(PropertyNames.UNIQUE_KEY));
+            putIfPresent(fields, "tag", messageRecord.property(PropertyNames.TAGS));
+            putIfPresent(fields, "keys", messageRecord.property(PropertyNames.KEYS));
             fields.put("bodyBytes", messageRecord.bodyLength());
         } else {
-            noteDamage(row.position());
+            recordCorruption(row.position());
             fields.put("problem", problem);
         }
         return print("  ", fields);
@@ -78,15 +78,15 @@ final class LogDumpPrinter implements LogDump.Visitor {
     public boolean control(LogDump.Row row, DirectBuffer buffer, int index, int length) {
         Map<String, Object> fields = beginRow("control", row, length);
         fields.put("kind", row.kind());
-        if (row.good()) {
+        if (row.valid()) {
             fields.put("change", change(row.kind(), buffer, index, length));
         }
         return print("  ", fields);
     }
 
     @Override
-    public boolean damaged(long position, long bytes, String reason) {
-        noteDamage(position);
+    public boolean corrupt(long position, long bytes, String reason) {
+        recordCorruption(position);
         Map<String, Object> fields = begin("damage", position);
         fields.put("bytes", bytes);
         fields.put("reason", reason);
@@ -96,8 +96,8 @@ final class LogDumpPrinter implements LogDump.Visitor {
     private Map<String, Object> beginRow(String type, LogDump.Row row, int length) {
         Map<String, Object> fields = begin(type, row.position());
         fields.put("bytes", length);
-        if (!row.good()) {
-            noteDamage(row.position());
+        if (!row.valid()) {
+            recordCorruption(row.position());
             fields.put("checksum", "wrong");
         }
         return fields;
@@ -110,7 +110,7 @@ final class LogDumpPrinter implements LogDump.Visitor {
         return fields;
     }
 
-    private static void putIfThere(Map<String, Object> fields, String name, @Nullable String value) {
+    private static void putIfPresent(Map<String, Object> fields, String name, @Nullable String value) {
         if (value != null) {
             fields.put(name, value);
         }

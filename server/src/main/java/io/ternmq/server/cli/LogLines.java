@@ -53,8 +53,8 @@ public final class LogLines extends ContextAwareBase implements Configurator {
         root.setLevel(Level.toLevel(System.getProperty(LEVEL_PROPERTY), Level.INFO));
         root.addAppender(appender);
         context.getLogger("io.netty").setLevel(Level.WARN);
-        boolean tellsAll = Level.DEBUG.isGreaterOrEqual(root.getLevel());
-        context.getLogger("org.apache.ratis").setLevel(tellsAll ? Level.INFO : Level.ERROR);
+        boolean isDebug = Level.DEBUG.isGreaterOrEqual(root.getLevel());
+        context.getLogger("org.apache.ratis").setLevel(isDebug ? Level.INFO : Level.ERROR);
         return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
     }
 

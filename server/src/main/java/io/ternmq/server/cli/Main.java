@@ -12,7 +12,7 @@ public final class Main {
     private static final String HELP = "help";
 
     /** Maps conventional spellings to the actual commands and options. */
-    private static final Map<String, String> USUAL_WORDS =
+    private static final Map<String, String> ALIASES =
             Map.of("--version", "version", "-V", "version", HELP, "--help");
 
     private Main() {}
@@ -24,7 +24,7 @@ public final class Main {
 
     private static int run(String[] arguments, Console console) {
         try {
-            return run(ShellWords.read(arguments), console);
+            return run(RawArguments.read(arguments), console);
         } catch (UsageException notText) {
             console.err().println("tern: " + notText.getMessage());
             return ExitStatus.USAGE;
@@ -33,7 +33,7 @@ public final class Main {
 
     /** Runs one command. The server is dispatched separately, so that its startup does not load the other commands. */
     static int run(List<String> arguments, Console console) {
-        List<String> words = inOurWords(arguments);
+        List<String> words = resolveAliases(arguments);
         if (!words.isEmpty() && words.get(0).equals("server")) {
             return new ServerCommand(console).run(words.subList(1, words.size()));
         }
@@ -41,14 +41,14 @@ public final class Main {
         return new ClientCommands(context).run(words);
     }
 
-    private static List<String> inOurWords(List<String> arguments) {
+    private static List<String> resolveAliases(List<String> arguments) {
         List<String> words = new ArrayList<>(arguments);
         if (words.size() > 1 && words.get(0).equals(HELP)) {
             words.remove(0);
             words.add("--help");
         }
         if (!words.isEmpty()) {
-            words.set(0, USUAL_WORDS.getOrDefault(words.get(0), words.get(0)));
+            words.set(0, ALIASES.getOrDefault(words.get(0), words.get(0)));
         }
         return words;
     }

@@ -1,7 +1,7 @@
 package io.ternmq.server.cli;
 
 import io.ternmq.client.json.JsonText;
-import io.ternmq.server.client.ReceivedMessage;
+import io.ternmq.server.client.MessageDetails;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
@@ -17,11 +17,11 @@ final class MessageFormat {
 
     private MessageFormat() {}
 
-    static String json(ReceivedMessage message) {
+    static String json(MessageDetails message) {
         return JsonText.line(fields(message));
     }
 
-    static Map<String, Object> fields(ReceivedMessage message) {
+    static Map<String, Object> fields(MessageDetails message) {
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("topic", message.topic());
         fields.put("queue", message.queueId());
@@ -41,7 +41,7 @@ final class MessageFormat {
         return fields;
     }
 
-    static String line(ReceivedMessage message, boolean hex) {
+    static String line(MessageDetails message, boolean hex) {
         var line = new StringBuilder();
         line.append(message.queueId()).append('/').append(message.queueOffset());
         line.append("  ").append(Instant.ofEpochMilli(message.storedMs()));

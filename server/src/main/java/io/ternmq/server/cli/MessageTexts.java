@@ -11,9 +11,9 @@ final class MessageTexts {
 
     /** @throws UsageException if the key is invalid */
     static void checkKey(String option, String key) {
-        boolean sound =
+        boolean valid =
                 !key.isEmpty() && key.codePoints().noneMatch(c -> Character.isWhitespace(c) || c <= CONTROL_MAX);
-        if (!sound) {
+        if (!valid) {
             throw new UsageException(
                     option + ": '" + key + "' (expected: a key without spaces; repeat " + option + " for several)");
         }
@@ -21,8 +21,8 @@ final class MessageTexts {
 
     /** @throws UsageException if no consumer could subscribe to this tag */
     static void checkTag(String option, String tag) {
-        boolean sound = tag.equals(tag.strip()) && !tag.contains("||") && !tag.equals("*") && isStorable(tag);
-        if (!sound) {
+        boolean valid = tag.equals(tag.strip()) && !tag.contains("||") && !tag.equals("*") && isStorable(tag);
+        if (!valid) {
             throw new UsageException(option + ": '" + tag
                     + "' (expected: a tag that consumers can subscribe to, without '||' and without spaces " + "around it)");
         }

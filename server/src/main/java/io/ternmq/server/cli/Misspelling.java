@@ -14,7 +14,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
 final class Misspelling {
 
     /** The names that other tools use for the same commands. */
-    private static final Map<String, String> OTHER_NAMES = Map.ofEntries(
+    private static final Map<String, String> SYNONYMS = Map.ofEntries(
             Map.entry("publish", "pub"),
             Map.entry("produce", "pub"),
             Map.entry("send", "pub"),
@@ -51,27 +51,27 @@ final class Misspelling {
     private Misspelling() {}
 
     /** Returns the error in one line, with a suggestion if there is one. */
-    static String explain(ParameterException mistake) {
-        CommandLine line = mistake.getCommandLine();
+    static String explain(ParameterException error) {
+        CommandLine line = error.getCommandLine();
         List<String> commands = List.copyOf(line.getSubcommands().keySet());
-        if (mistake instanceof UnmatchedArgumentException unmatched
+        if (error instanceof UnmatchedArgumentException unmatched
                 && !unmatched.getUnmatched().isEmpty()) {
             String word = unmatched.getUnmatched().get(0);
             if (word.startsWith("-")) {
-                return mistake.getMessage() + didYouMean(NearestWord.of(word, options(line)));
+                return error.getMessage() + didYouMean(NearestWord.of(word, options(line)));
             }
             if (!commands.isEmpty()) {
                 return "unknown command '" + word + "'" + didYouMean(command(word, commands)) + " (expected: "
                         + String.join(", ", commands) + ")";
             }
         }
-        boolean isIncomplete = mistake instanceof MissingParameterException && !commands.isEmpty();
-        String message = String.valueOf(mistake.getMessage());
+        boolean isIncomplete = error instanceof MissingParameterException && !commands.isEmpty();
+        String message = String.valueOf(error.getMessage());
         return isIncomplete ? "which? (expected: " + String.join(", ", commands) + ")" : message;
     }
 
     private static Optional<String> command(String word, List<String> commands) {
-        return Optional.ofNullable(OTHER_NAMES.get(word))
+        return Optional.ofNullable(SYNONYMS.get(word))
                 .filter(commands::contains)
                 .or(() -> NearestWord.of(word, commands))
                 .or(() -> commands.stream()

@@ -31,6 +31,6 @@ final class NewBodyOptions {
         if (file != null) {
             return Optional.of(BodyOptions.checked(BodyOptions.read(file)));
         }
-        return Optional.ofNullable(text).map(ShellWords::bytes).map(BodyOptions::checked);
+        return Optional.ofNullable(text).map(RawArguments::bytes).map(BodyOptions::checked);
     }
 }

@@ -11,7 +11,7 @@ final class NodeCommand {
     static int serve(ServerArguments parsed, Console console) throws IOException {
         try (var signal = new StopSignal()) {
             try (ClusteredServer server = ClusteredServer.start(parsed.settings(), signal::isStopped)) {
-                var readiness = new NodeReadiness(server.place());
+                var readiness = new NodeBanner(server.config());
                 console.out().println(parsed.json() ? readiness.json() : readiness.text());
                 console.out().flush();
                 var unused = server.failure().thenAccept(reason -> {
@@ -25,7 +25,7 @@ final class NodeCommand {
                 }
             }
             console.err().println("tern server: stopping");
-        } catch (InterruptedException toldToEnd) {
+        } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
         }
         return ExitStatus.OK;

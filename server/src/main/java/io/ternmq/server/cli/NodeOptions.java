@@ -1,9 +1,9 @@
 package io.ternmq.server.cli;
 
-import io.ternmq.cluster.Address;
+import io.ternmq.cluster.NodeAddress;
 import io.ternmq.cluster.NodeIdentity;
 import io.ternmq.cluster.ShardsControl;
-import io.ternmq.server.ClusterPlace;
+import io.ternmq.server.NodeConfig;
 import io.ternmq.server.SettingsReader;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -31,24 +31,24 @@ final class NodeOptions {
     }
 
     /** Connects to the cluster through the given node. */
-    ShardsControl connect(Address other) throws IOException {
+    ShardsControl connect(NodeAddress other) throws IOException {
         return ShardsControl.connect(other, identity());
     }
 
-    Address address() {
+    NodeAddress address() {
         return address("--node", node);
     }
 
     private @Nullable NodeIdentity identity() {
         return config.isEmpty()
                 ? null
-                : ClusterPlace.identity(
+                : NodeConfig.identity(
                         new SettingsReader().file(Path.of(config)).settings());
     }
 
-    static Address address(String name, String text) {
+    static NodeAddress address(String name, String text) {
         try {
-            return Address.parse(text);
+            return NodeAddress.parse(text);
         } catch (IllegalArgumentException e) {
             throw new UsageException(name + ": " + e.getMessage());
         }

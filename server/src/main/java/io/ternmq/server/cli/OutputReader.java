@@ -9,7 +9,7 @@ import java.util.function.BooleanSupplier;
 interface OutputReader {
 
     /** A terminal or a file, where written output counts as read. */
-    OutputReader SURE = new OutputReader() {
+    OutputReader IMMEDIATE = new OutputReader() {
         @Override
         public boolean hasRead(BooleanSupplier stopped) {
             return true;

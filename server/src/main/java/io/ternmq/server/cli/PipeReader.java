@@ -38,7 +38,7 @@ final class PipeReader implements OutputReader {
         Method poll = poll();
         return poll != null && isPipe()
                 ? new PipeReader(new FileInputStream(FileDescriptor.out), poll)
-                : OutputReader.SURE;
+                : OutputReader.IMMEDIATE;
     }
 
     private static boolean isPipe() {

@@ -44,7 +44,7 @@ final class PlainAcl {
 
     private final Path file;
     private final List<User> users = new ArrayList<>();
-    private final List<String> notes = new ArrayList<>();
+    private final List<String> warnings = new ArrayList<>();
 
     /**
      * A user to create.
@@ -71,9 +71,9 @@ final class PlainAcl {
         try (InputStream bytes = Files.newInputStream(file)) {
             Node root = new Yaml(new LoaderOptions()).compose(new UnicodeReader(bytes));
             if (!(root instanceof MappingNode all)) {
-                throw read.wrong(root, "no accounts", "accounts, as RocketMQ's plain_acl.yml has them");
+                throw read.invalid(root, "no accounts", "accounts, as RocketMQ's plain_acl.yml has them");
             }
-            read.take(all);
+            read.parseRoot(all);
         } catch (IOException unreadable) {
             throw new UsageException("cannot read " + file + ": " + unreadable);
         } catch (MarkedYAMLException noYaml) {
@@ -95,21 +95,21 @@ final class PlainAcl {
     }
 
     /** Returns one warning for each entry that is not imported. */
-    List<String> notes() {
-        return notes;
+    List<String> warnings() {
+        return warnings;
     }
 
-    private void take(MappingNode all) {
+    private void parseRoot(MappingNode all) {
         if (!texts(value(all, "globalWhiteRemoteAddresses")).isEmpty()) {
-            notes.add("globalWhiteRemoteAddresses: clients there have to sign as well");
+            warnings.add("globalWhiteRemoteAddresses: clients there have to sign as well");
         }
         Node accounts = value(all, "accounts");
         if (!(accounts instanceof SequenceNode list)) {
-            throw wrong(accounts == null ? all : accounts, "no list of accounts", "accounts:");
+            throw invalid(accounts == null ? all : accounts, "no list of accounts", "accounts:");
         }
         for (Node account : list.getValue()) {
             if (!(account instanceof MappingNode fields)) {
-                throw wrong(account, "no account", "accessKey and secretKey");
+                throw invalid(account, "no account", "accessKey and secretKey");
             }
             users.add(user(fields));
         }
@@ -119,15 +119,15 @@ final class PlainAcl {
         String name = text(account, "accessKey", "");
         String secret = text(account, "secretKey", "");
         if (name.isEmpty() || secret.isEmpty()) {
-            throw wrong(account, "an account without accessKey or secretKey", "both");
+            throw invalid(account, "an account without accessKey or secretKey", "both");
         }
         if (!texts(value(account, "whiteRemoteAddress")).isEmpty()) {
-            notes.add(name + ": whiteRemoteAddress: clients there have to sign as well");
+            warnings.add(name + ": whiteRemoteAddress: clients there have to sign as well");
         }
         for (NodeTuple field : account.getValue()) {
             if (field.getKeyNode() instanceof ScalarNode key
                     && !KNOWN.contains(key.getValue().strip())) {
-                notes.add(name + ": " + key.getValue() + ": not known");
+                warnings.add(name + ": " + key.getValue() + ": not known");
             }
         }
         boolean admin = text(account, "admin", "false").equalsIgnoreCase("true");
@@ -146,18 +146,18 @@ final class PlainAcl {
     /** Permissions are only additive here, so an exception from a broader default cannot be expressed. */
     private void grants(MappingNode account, String kind, String defaultName, String listName, List<String> grants) {
         Node defaultNode = value(account, defaultName);
-        Set<String> wide = defaultNode == null ? Set.of() : rights(kind, defaultNode, text(account, defaultName, DENY));
-        add(grants, kind, "*", wide);
+        Set<String> defaultRights = defaultNode == null ? Set.of() : rights(kind, defaultNode, text(account, defaultName, DENY));
+        add(grants, kind, "*", defaultRights);
         Node list = value(account, listName);
         for (Node entry : list instanceof SequenceNode several ? several.getValue() : List.<Node>of()) {
             String text = entry instanceof ScalarNode scalar ? scalar.getValue() : "";
             int equals = text.indexOf('=');
             if (equals < 1) {
-                throw wrong(entry, listName + ": " + text, "NAME=PUB|SUB");
+                throw invalid(entry, listName + ": " + text, "NAME=PUB|SUB");
             }
             Set<String> rights = rights(kind, entry, text.substring(equals + 1));
-            if (!rights.containsAll(wide)) {
-                throw wrong(
+            if (!rights.containsAll(defaultRights)) {
+                throw invalid(
                         entry,
                         listName + ": " + text + ", less than " + defaultName,
                         defaultName + ": DENY, and each " + kind + " that is allowed, since permissions are only additive");
@@ -181,7 +181,7 @@ final class PlainAcl {
                 case "SUB" -> rights.add("receive");
                 case "ANY" -> rights.addAll(List.of("send", "receive"));
                 case DENY, "" -> {}
-                default -> throw wrong(where, "permission: " + word.strip(), "PUB, SUB, PUB|SUB or DENY");
+                default -> throw invalid(where, "permission: " + word.strip(), "PUB, SUB, PUB|SUB or DENY");
             }
         }
         if (kind.equals("group")) {
@@ -218,7 +218,7 @@ final class PlainAcl {
                 : List.of();
     }
 
-    private UsageException wrong(@Nullable Node where, String what, String expected) {
+    private UsageException invalid(@Nullable Node where, String what, String expected) {
         int line = where == null ? 1 : where.getStartMark().getLine() + 1;
         return new UsageException(file + ", line " + line + ": " + what + " (expected: " + expected + ")");
     }

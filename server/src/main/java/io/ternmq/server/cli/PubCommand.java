@@ -2,7 +2,7 @@ package io.ternmq.server.cli;
 
 import io.ternmq.InvalidRequestException;
 import io.ternmq.protocol.message.PropertyNames;
-import io.ternmq.server.client.OutgoingMessage;
+import io.ternmq.server.client.CliMessage;
 import io.ternmq.server.client.QueueAccess;
 import java.io.IOException;
 import java.time.Duration;
@@ -40,7 +40,7 @@ final class PubCommand implements Callable<Integer> {
     private static final Duration DELAY_MIN = Duration.ofMillis(1);
     private static final Duration DELAY_MAX = Duration.ofDays(3_650);
     /** Long enough for a server restart, move or repair; the upstream process blocks meanwhile. */
-    private static final Duration PATIENCE_WITH_LINES = Duration.ofHours(1);
+    private static final Duration STDIN_RETRY_DURATION = Duration.ofHours(1);
 
     private final CommandContext context;
 
@@ -95,62 +95,62 @@ final class PubCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        Names.checkTopic(topic);
+        NameArguments.checkTopic(topic);
         Ranges.check("--delay-level", delayLevel, 0, DELAY_LEVEL_MAX);
-        Map<String, String> noted = noted();
-        var terms = new Publication.Terms(server.timeout(), patience(), common.json());
+        Map<String, String> allProperties = messageProperties();
+        var options = new PipelinedSender.Options(server.timeout(), retryDuration(), common.json());
         try (QueueAccess queue = server.queue(context, true);
                 MessageBodies source = bodies.open(context.console().in())) {
-            var publication = new Publication(context, queue.sender(topic), terms);
+            var pipelinedSender = new PipelinedSender(context, queue.sender(topic), options);
             try {
-                publish(source, noted, publication);
+                publish(source, allProperties, pipelinedSender);
             } catch (InvalidRequestException notSent) {
-                publication.settle();
+                pipelinedSender.flush();
                 throw notSent;
             }
-            publication.finish();
+            pipelinedSender.finish();
         }
         return ExitStatus.OK;
     }
 
-    private void publish(MessageBodies source, Map<String, String> noted, Publication publication) throws IOException {
-        if (bodies.areLines() && context.console().typed()) {
+    private void publish(MessageBodies source, Map<String, String> allProperties, PipelinedSender pipelinedSender) throws IOException {
+        if (bodies.areLines() && context.console().interactiveInput()) {
             context.console().err().println("tern pub: each line that you type is a message; Ctrl-D ends");
             context.console().err().flush();
         }
         while (true) {
             if (source.isIdle()) {
-                publication.settle();
+                pipelinedSender.flush();
             }
             byte[] body = source.next();
             if (body.length == 0) {
                 return;
             }
-            publication.send(new OutgoingMessage(topic, noted, body));
+            pipelinedSender.send(new CliMessage(topic, allProperties, body));
         }
     }
 
-    private Duration patience() {
-        Duration usual = bodies.areLines() ? PATIENCE_WITH_LINES : Duration.ZERO;
-        return retryFor == null ? usual : Amounts.duration("--retry-for", retryFor, Duration.ZERO, DELAY_MAX);
+    private Duration retryDuration() {
+        Duration byDefault = bodies.areLines() ? STDIN_RETRY_DURATION : Duration.ZERO;
+        return retryFor == null ? byDefault : Amounts.duration("--retry-for", retryFor, Duration.ZERO, DELAY_MAX);
     }
 
-    private Map<String, String> noted() {
-        Map<String, String> noted = new LinkedHashMap<>(properties);
+    private Map<String, String> messageProperties() {
+        Map<String, String> allProperties = new LinkedHashMap<>(properties);
         MessageTexts.checkProperties(properties);
         keys.forEach(key -> MessageTexts.checkKey("--key", key));
         MessageTexts.checkTag("--tag", tag);
         if (!keys.isEmpty()) {
-            noted.put(PropertyNames.KEYS, String.join(" ", keys));
+            allProperties.put(PropertyNames.KEYS, String.join(" ", keys));
         }
         if (!tag.isEmpty()) {
-            noted.put(PropertyNames.TAGS, tag);
+            allProperties.put(PropertyNames.TAGS, tag);
         }
         if (delayLevel > 0) {
-            noted.put(PropertyNames.DELAY_LEVEL, Integer.toString(delayLevel));
+            allProperties.put(PropertyNames.DELAY_LEVEL, Integer.toString(delayLevel));
         }
-        deliverAtMs().ifPresent(ms -> noted.put(PropertyNames.TIMER_DELIVER_MS, Long.toString(ms)));
-        return noted;
+        deliverAtMs().ifPresent(ms -> allProperties.put(PropertyNames.TIMER_DELIVER_MS, Long.toString(ms)));
+        return allProperties;
     }
 
     private OptionalLong deliverAtMs() {

@@ -1,10 +1,10 @@
 package io.ternmq.server.cli;
 
 import io.ternmq.InvalidRequestException;
-import io.ternmq.client.send.Stored;
+import io.ternmq.client.send.RawSendResult;
 import io.ternmq.server.client.DeadLetterQueue;
-import io.ternmq.server.client.DeadLetters;
-import io.ternmq.server.client.ReceivedMessage;
+import io.ternmq.server.client.DeadLetterAdminClient;
+import io.ternmq.server.client.MessageDetails;
 import io.ternmq.server.client.Redriver;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,53 +20,53 @@ import java.util.TreeMap;
 final class Redrive implements AutoCloseable {
 
     /** Also the maximum number of duplicates after an interrupted run. */
-    static final int KEEP_EVERY = 100;
+    static final int PERSIST_EVERY = 100;
 
-    private final DeadLetters deadLetters;
+    private final DeadLetterAdminClient deadLetterAdminClient;
     private final DeadLetterQueue queue;
     private final Redriver redriver;
-    private final Pace pace;
+    private final PacingLimiter rateLimiter;
     private final Map<String, Long> countByTopic = new TreeMap<>();
     private final List<Failure> failures = new ArrayList<>();
     private long count;
-    private int notKept;
+    private int unpersistedCount;
 
     /** A dead letter that cannot be redriven, and the reason. */
-    record Failure(ReceivedMessage message, String reason) {}
+    record Failure(MessageDetails message, String reason) {}
 
-    Redrive(DeadLetters deadLetters, DeadLetterQueue queue, Redriver redriver, Pace pace) {
-        this.deadLetters = deadLetters;
+    Redrive(DeadLetterAdminClient deadLetterAdminClient, DeadLetterQueue queue, Redriver redriver, PacingLimiter rateLimiter) {
+        this.deadLetterAdminClient = deadLetterAdminClient;
         this.queue = queue;
         this.redriver = redriver;
-        this.pace = pace;
+        this.rateLimiter = rateLimiter;
     }
 
     /** Redrives the message if possible. The caller checks whether it was redriven before. */
-    void send(ReceivedMessage message) {
-        Optional<String> obstacle = redriver.obstacle(message);
+    void send(MessageDetails message) {
+        Optional<String> obstacle = redriver.validate(message);
         if (obstacle.isPresent()) {
             failures.add(new Failure(message, obstacle.get()));
             return;
         }
-        if (!queue.hasRoomFor(message)) {
+        if (!queue.canMark(message)) {
             throw new InvalidRequestException("too many dead letters were redriven individually after offset "
                     + queue.firstLeftOffset() + ", which was not (expected: that one, or --all)");
         }
-        pace.await();
-        Stored stored = redriver.redrive(message);
+        rateLimiter.await();
+        RawSendResult rawSendResult = redriver.redrive(message);
         count++;
-        countByTopic.merge(stored.receipt().partition().topic(), 1L, Long::sum);
-        note(message);
+        countByTopic.merge(rawSendResult.receipt().partition().topic(), 1L, Long::sum);
+        markRedriven(message);
     }
 
     /** Skips a message that an earlier run redrove. */
-    void pass(ReceivedMessage message) {
-        note(message);
+    void skip(MessageDetails message) {
+        markRedriven(message);
     }
 
     /** Records that the offset range contains no messages. */
-    void nothing(long from, long to) {
-        queue.nothing(from, to);
+    void skipGap(long from, long to) {
+        queue.skipGap(from, to);
     }
 
     long count() {
@@ -84,16 +84,16 @@ final class Redrive implements AutoCloseable {
     /** Persists the pending marks. */
     @Override
     public void close() {
-        if (notKept > 0) {
-            notKept = 0;
-            deadLetters.keepMarks(queue);
+        if (unpersistedCount > 0) {
+            unpersistedCount = 0;
+            deadLetterAdminClient.saveMarks(queue);
         }
     }
 
-    private void note(ReceivedMessage message) {
-        queue.redriven(message);
-        notKept++;
-        if (notKept >= KEEP_EVERY) {
+    private void markRedriven(MessageDetails message) {
+        queue.markRedriven(message);
+        unpersistedCount++;
+        if (unpersistedCount >= PERSIST_EVERY) {
             close();
         }
     }

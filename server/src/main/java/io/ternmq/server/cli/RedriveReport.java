@@ -25,7 +25,7 @@ final class RedriveReport {
     }
 
     /** Includes a queue's redrive in the report. */
-    void watch(Redrive redrive, DeadLetterQueue queue) {
+    void add(Redrive redrive, DeadLetterQueue queue) {
         redrives.add(redrive);
         queues.add(queue);
     }

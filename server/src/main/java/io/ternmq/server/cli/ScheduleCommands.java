@@ -65,7 +65,7 @@ final class ScheduleCommands {
                 new Column("SENT", "sent"),
                 new Column("LAST", "last"),
                 new Column("PROBLEM", "problem"));
-        for (ScheduleStatus one : ask(server, Schedules::list)) {
+        for (ScheduleStatus one : call(server, Schedules::list)) {
             listing.row(
                     one.name(),
                     one.timing(),
@@ -122,21 +122,21 @@ final class ScheduleCommands {
             @Option(names = "--key", paramLabel = "KEY", description = "message key") @Nullable String key,
             @Option(names = "--tag", paramLabel = "TAG", description = "message tag") @Nullable
                     String tag) {
-        Names.checkTopic(topic);
-        Message message = Message.to(topic).body(ShellWords.bytes(body));
+        NameArguments.checkTopic(topic);
+        Message message = Message.to(topic).body(RawArguments.bytes(body));
         message = key == null ? message : message.key(key);
         message = tag == null ? message : message.tag(tag);
         Schedule schedule =
                 schedule(name, cron, form, every, message).missed(constant("--missed", MissedTicks.class, missed));
         Schedule zoned = zone == null ? schedule : schedule.timeZone(zone(zone));
-        ScheduleStatus made = ask(server, schedules -> schedules.put(zoned));
+        ScheduleStatus created = call(server, schedules -> schedules.put(zoned));
         if (common.json()) {
-            context.console().out().println(JsonText.line(fields(made)));
+            context.console().out().println(JsonText.line(fields(created)));
         } else {
             context.console()
                     .out()
                     .println("schedule " + name + " sends next at "
-                            + made.next().stream().map(Instant::toString).collect(Collectors.joining(", ")));
+                            + created.next().stream().map(Instant::toString).collect(Collectors.joining(", ")));
         }
         return ExitStatus.OK;
     }
@@ -233,12 +233,12 @@ final class ScheduleCommands {
             ServerOptions server,
             CommonOptions common,
             String name,
-            String done,
+            String outcome,
             Function<Schedules, ScheduleStatus> change) {
-        ScheduleStatus status = ask(server, change);
+        ScheduleStatus status = call(server, change);
         context.console()
                 .out()
-                .println(common.json() ? JsonText.line(fields(status)) : "schedule " + name + " " + done);
+                .println(common.json() ? JsonText.line(fields(status)) : "schedule " + name + " " + outcome);
         return ExitStatus.OK;
     }
 
@@ -253,7 +253,7 @@ final class ScheduleCommands {
         return fields;
     }
 
-    private static <T> T ask(ServerOptions server, Function<Schedules, T> request) {
+    private static <T> T call(ServerOptions server, Function<Schedules, T> request) {
         try (TernMQ mq = server.api()) {
             return request.apply(mq.admin().schedules());
         }

@@ -1,7 +1,7 @@
 package io.ternmq.server.cli;
 
 import io.ternmq.server.SettingException;
-import io.ternmq.server.Settings;
+import io.ternmq.server.ServerConfig;
 import io.ternmq.server.SettingsReader;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -17,7 +17,7 @@ import java.util.Set;
  * @param help whether only help was requested
  * @param json whether to print the startup banner as JSON
  */
-record ServerArguments(boolean help, boolean json, Settings settings) {
+record ServerArguments(boolean help, boolean json, ServerConfig settings) {
 
     /**
      * Parses the arguments. Regardless of order, flags override {@code --set}, which overrides {@code --config}. As an

@@ -1,8 +1,8 @@
 package io.ternmq.server.cli;
 
 import io.ternmq.broker.access.CannotListenException;
-import io.ternmq.log.LogRefusedException;
-import io.ternmq.server.OwnName;
+import io.ternmq.log.LogOpenException;
+import io.ternmq.server.AdvertisedHostResolver;
 import io.ternmq.server.ServerSetting;
 import io.ternmq.server.SettingException;
 import io.ternmq.server.TernServer;
@@ -28,17 +28,17 @@ final class ServerCommand {
                 return ExitStatus.OK;
             }
             return serve(parsed);
-        } catch (UsageException | SettingException wrong) {
-            console.err().println("tern server: " + wrong.getMessage());
+        } catch (UsageException | SettingException invalid) {
+            console.err().println("tern server: " + invalid.getMessage());
             console.err().println("Try 'tern server --help'.");
             return ExitStatus.USAGE;
-        } catch (CannotListenException taken) {
+        } catch (CannotListenException inUse) {
             console.err()
-                    .println("tern server: " + taken.getMessage()
+                    .println("tern server: " + inUse.getMessage()
                             + " (expected: a free port; --port, --set broker.port=…, grpc.port=… or"
                             + " http.port=… chooses another)");
             return ExitStatus.FAILED;
-        } catch (IOException | LogRefusedException unusable) {
+        } catch (IOException | LogOpenException unusable) {
             console.err().println("tern server: data directory: " + reason(unusable));
             return ExitStatus.FAILED;
         }
@@ -51,19 +51,19 @@ final class ServerCommand {
     }
 
     private int serve(ServerArguments parsed) throws IOException {
-        return ServerSetting.isInCluster(parsed.settings()) ? NodeCommand.serve(parsed, console) : serveAlone(parsed);
+        return ServerSetting.isInCluster(parsed.settings()) ? NodeCommand.serve(parsed, console) : serveStandalone(parsed);
     }
 
-    private int serveAlone(ServerArguments parsed) throws IOException {
+    private int serveStandalone(ServerArguments parsed) throws IOException {
         try (var signal = new StopSignal()) {
             try {
-                OwnName.await(parsed.settings(), signal::isStopped);
+                AdvertisedHostResolver.await(parsed.settings(), signal::isStopped);
             } catch (IOException e) {
                 console.err().println("tern server: " + e.getMessage());
                 return ExitStatus.OK;
             }
             serveUntil(signal, parsed);
-        } catch (InterruptedException toldToEnd) {
+        } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
         }
         return ExitStatus.OK;
@@ -71,8 +71,8 @@ final class ServerCommand {
 
     private void serveUntil(StopSignal signal, ServerArguments parsed) throws IOException, InterruptedException {
         try (TernServer server = TernServer.start(parsed.settings())) {
-            var readiness = new Readiness(server);
-            console.out().println(parsed.json() ? readiness.json() : readiness.text());
+            var serverBanner = new ServerBanner(server);
+            console.out().println(parsed.json() ? serverBanner.json() : serverBanner.text());
             console.out().flush();
             signal.await();
             console.err().println("tern server: stopping");

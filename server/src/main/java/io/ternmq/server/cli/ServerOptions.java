@@ -13,8 +13,8 @@ import io.ternmq.server.SettingsReader;
 import io.ternmq.server.client.CredentialsFile;
 import io.ternmq.server.client.QueueAccess;
 import io.ternmq.server.client.ServerQueue;
-import io.ternmq.server.client.Servers;
-import io.ternmq.server.database.DatabaseQueue;
+import io.ternmq.server.client.AdminConnection;
+import io.ternmq.server.database.DatabaseQueueAccess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -97,8 +97,8 @@ final class ServerOptions {
                 return Optional.of(CredentialsFile.read(Path.of(credentials)));
             } catch (IOException unreadable) {
                 throw new UsageException("--credentials: cannot read " + credentials + ": " + unreadable.getMessage());
-            } catch (IllegalArgumentException namesNobody) {
-                throw new UsageException("--credentials: " + namesNobody.getMessage());
+            } catch (IllegalArgumentException invalid) {
+                throw new UsageException("--credentials: " + invalid.getMessage());
             }
         }
         String user = System.getenv().getOrDefault("TERN_USER", "");
@@ -112,12 +112,12 @@ final class ServerOptions {
 
     /** @throws UsageException if it is not a server address */
     private String address() {
-        if (DatabaseUrl.is(connect)) {
+        if (DatabaseUrl.isJdbc(connect)) {
             throw new UsageException("only for a server, and --connect names a database (docs/databases.md lists the commands " + "for databases)");
         }
         boolean hasScheme = connect.startsWith(ServerAddress.SCHEME + "://") || ServerAddress.isRegistry(connect);
         if (!hasScheme && HostPort.parse(connect).isEmpty()) {
-            throw noAddress();
+            throw invalidAddress();
         }
         String address = hasScheme ? connect : ServerAddress.SCHEME + "://" + connect;
         return address.endsWith("/") ? address.substring(0, address.length() - 1) : address;
@@ -156,11 +156,11 @@ final class ServerOptions {
         } catch (IllegalArgumentException wrong) {
             throw ServerAddress.isRegistry(connect)
                     ? new UsageException("--connect: " + wrong.getMessage())
-                    : noAddress();
+                    : invalidAddress();
         }
     }
 
-    private UsageException noAddress() {
+    private UsageException invalidAddress() {
         return new UsageException(
                 "--connect: '" + connect + "' (expected: host:port, such as 127.0.0.1:9876, or tern://host:port)");
     }
@@ -170,36 +170,36 @@ final class ServerOptions {
         return Amounts.duration("--timeout", timeout, TIMEOUT_MIN, TIMEOUT_MAX);
     }
 
-    Servers.Terms terms(CommandContext context) {
-        return new Servers.Terms(servers(), timeout(), context.clock(), context.nanoClock(), credentials(), tls());
+    AdminConnection.Options connectionOptions(CommandContext context) {
+        return new AdminConnection.Options(servers(), timeout(), context.clock(), context.nanoClock(), credentials(), tls());
     }
 
     /**
      * Connects to a server or a database, depending on the address.
      *
-     * @param makesTables whether to create missing tables in a database
+     * @param createTables whether to create missing tables in a database
      */
-    QueueAccess queue(CommandContext context, boolean makesTables) {
-        return DatabaseUrl.is(connect) ? database(context, makesTables) : new ServerQueue(open(context));
+    QueueAccess queue(CommandContext context, boolean createTables) {
+        return DatabaseUrl.isJdbc(connect) ? database(context, createTables) : new ServerQueue(open(context));
     }
 
     /**
      * Connects to a queue in a database.
      *
-     * @param makesTables whether to create missing tables
+     * @param createTables whether to create missing tables
      */
-    DatabaseQueue database(CommandContext context, boolean makesTables) {
-        Duration answer = timeout();
+    DatabaseQueueAccess database(CommandContext context, boolean createTables) {
+        Duration requestTimeout = timeout();
         DatabaseUrl.requireDriver(connect);
-        Map<String, String> settings = Map.of("prefix", prefix, "schema", makesTables ? "auto" : "check");
+        Map<String, String> settings = Map.of("prefix", prefix, "schema", createTables ? "auto" : "check");
         try {
-            return new DatabaseQueue(DatabaseTools.open(connect, settings), answer, context.nanoClock());
-        } catch (IllegalArgumentException mistake) {
-            throw new UsageException(String.valueOf(mistake.getMessage()));
+            return new DatabaseQueueAccess(DatabaseTools.open(connect, settings), requestTimeout, context.nanoClock());
+        } catch (IllegalArgumentException invalid) {
+            throw new UsageException(String.valueOf(invalid.getMessage()));
         }
     }
 
-    Servers open(CommandContext context) {
-        return new Servers(terms(context));
+    AdminConnection open(CommandContext context) {
+        return new AdminConnection(connectionOptions(context));
     }
 }

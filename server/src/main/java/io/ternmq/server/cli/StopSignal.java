@@ -9,10 +9,10 @@ import java.util.concurrent.TimeUnit;
  */
 final class StopSignal implements AutoCloseable {
 
-    private static final long TIDY_SECONDS_MAX = 60;
+    private static final long CLEANUP_SECONDS_MAX = 60;
 
-    private final CountDownLatch told = new CountDownLatch(1);
-    private final CountDownLatch tidy = new CountDownLatch(1);
+    private final CountDownLatch signalled = new CountDownLatch(1);
+    private final CountDownLatch cleanedUp = new CountDownLatch(1);
     private final Thread hook = new Thread(this::stop, "stop");
     private volatile Runnable onStop = () -> {};
     private volatile boolean stopped;
@@ -21,9 +21,9 @@ final class StopSignal implements AutoCloseable {
     StopSignal() {
         try {
             Runtime.getRuntime().addShutdownHook(hook);
-        } catch (IllegalStateException ending) { // the signal arrived during startup
+        } catch (IllegalStateException shuttingDown) { // the signal arrived during startup
             stopped = true;
-            told.countDown();
+            signalled.countDown();
         }
     }
 
@@ -33,7 +33,7 @@ final class StopSignal implements AutoCloseable {
     }
 
     /** Sets the exit status used after a signal; the default is {@link ExitStatus#OK}. */
-    void endWith(int exitStatus) {
+    void setExitStatus(int exitStatus) {
         status = exitStatus;
     }
 
@@ -49,19 +49,19 @@ final class StopSignal implements AutoCloseable {
 
     /** Waits for the stop signal. */
     void await() throws InterruptedException {
-        told.await();
+        signalled.await();
     }
 
     /** The shutdown hook; the process exits when it returns. */
     private void stop() {
         stopped = true;
-        told.countDown();
+        signalled.countDown();
         onStop.run();
         try {
-            if (tidy.await(TIDY_SECONDS_MAX, TimeUnit.SECONDS)) {
+            if (cleanedUp.await(CLEANUP_SECONDS_MAX, TimeUnit.SECONDS)) {
                 Runtime.getRuntime().halt(status);
             }
-        } catch (InterruptedException hurried) {
+        } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
         }
     }
@@ -69,7 +69,7 @@ final class StopSignal implements AutoCloseable {
     /** Signals that cleanup is complete and all output is written. */
     @Override
     public void close() {
-        tidy.countDown();
+        cleanedUp.countDown();
         if (!stopped) {
             Runtime.getRuntime().removeShutdownHook(hook);
         }

@@ -3,9 +3,9 @@ package io.ternmq.server.cli;
 import io.ternmq.Filter;
 import io.ternmq.StartAt;
 import io.ternmq.server.NearestWord;
-import io.ternmq.server.client.GroupMember;
+import io.ternmq.server.client.CliConsumer;
 import io.ternmq.server.client.QueueAccess;
-import io.ternmq.server.client.ReceivedMessage;
+import io.ternmq.server.client.MessageDetails;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -33,10 +33,10 @@ import picocli.CommandLine.Parameters;
         })
 final class SubCommand implements Callable<Integer> {
 
-    private static final Duration FOR_EVER = Duration.ofDays(3_650);
+    private static final Duration FOREVER = Duration.ofDays(3_650);
     private static final Duration WAIT_MIN = Duration.ofMillis(1);
     /** How often to check whether the reader of standard output has exited. */
-    private static final long LOOK_EVERY_MS = 500;
+    private static final long POLL_INTERVAL_MS = 500;
 
     private final CommandContext context;
 
@@ -77,24 +77,24 @@ final class SubCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        Names.checkTopic(topic);
-        Names.checkGroup(group);
+        NameArguments.checkTopic(topic);
+        NameArguments.checkGroup(group);
         Ranges.check("--count", countMax, 0, Long.MAX_VALUE);
         waitTime();
-        var wish = new GroupMember.Wish(group, topic, filter(), startAt());
+        var subscription = new CliConsumer.Subscription(group, topic, filter(), startAt());
         try (var signal = new StopSignal();
                 QueueAccess queue = server.queue(context, true);
-                QueueAccess.Member member = queue.member(wish, this::notice)) {
+                QueueAccess.Member member = queue.member(subscription, this::notice)) {
             signal.onStop(member::wakeUp);
-            tellWhereTopicIsMissing(queue);
+            warnIfTopicMissing(queue);
             member.join();
             int status = consume(member, signal);
-            signal.endWith(status);
+            signal.setExitStatus(status);
             return status;
         }
     }
 
-    private void tellWhereTopicIsMissing(QueueAccess queue) {
+    private void warnIfTopicMissing(QueueAccess queue) {
         if (queue.find(topic).isEmpty()) {
             String nearest = NearestWord.of(topic, queue.topics())
                     .map(name -> " (did you mean '" + name + "'?)")
@@ -107,7 +107,7 @@ final class SubCommand implements Callable<Integer> {
         OutputReader reader = context.console().reader();
         long count = 0;
         while (!signal.isStopped() && (countMax == 0 || count < countMax)) {
-            ReceivedMessage message = next(member, signal);
+            MessageDetails message = next(member, signal);
             if (reader.isGone()) {
                 return ExitStatus.OK;
             }
@@ -120,7 +120,7 @@ final class SubCommand implements Callable<Integer> {
             if (context.console().out().checkError() || !reader.hasRead(signal::isStopped)) {
                 return ExitStatus.OK; // the reader has exited, so the message is not acknowledged
             }
-            member.done();
+            member.acknowledge();
             count++;
         }
         if (count >= countMax) {
@@ -132,22 +132,22 @@ final class SubCommand implements Callable<Integer> {
     }
 
     /** Returns null on timeout, on a stop signal, or if the reader has exited. */
-    private @Nullable ReceivedMessage next(QueueAccess.Member member, StopSignal signal) {
+    private @Nullable MessageDetails next(QueueAccess.Member member, StopSignal signal) {
         OutputReader reader = context.console().reader();
         long deadlineMs = context.clock().time() + waitTime().toMillis();
-        ReceivedMessage message = null;
+        MessageDetails message = null;
         while (message == null && !signal.isStopped() && !reader.isGone()) {
             long leftMs = deadlineMs - context.clock().time();
             if (leftMs < 0) {
                 return null;
             }
-            message = member.next(Duration.ofMillis(Math.min(leftMs, LOOK_EVERY_MS)));
+            message = member.next(Duration.ofMillis(Math.min(leftMs, POLL_INTERVAL_MS)));
         }
         return message;
     }
 
     private Duration waitTime() {
-        return wait.isEmpty() || wait.equals("0") ? FOR_EVER : Amounts.duration("--wait", wait, WAIT_MIN, FOR_EVER);
+        return wait.isEmpty() || wait.equals("0") ? FOREVER : Amounts.duration("--wait", wait, WAIT_MIN, FOREVER);
     }
 
     /** Empty tags are ignored; no tags or a {@code *} selects all messages. */

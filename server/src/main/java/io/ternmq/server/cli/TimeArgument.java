@@ -49,8 +49,8 @@ final class TimeArgument {
 
     private static final List<Function<String, Instant>> FORMS = List.of(
             text -> OffsetDateTime.parse(text.replace(' ', 'T')).toInstant(),
-            text -> here(LocalDateTime.parse(text, LOCAL)),
-            text -> here(LocalDate.parse(text).atStartOfDay()));
+            text -> inLocalZone(LocalDateTime.parse(text, LOCAL)),
+            text -> inLocalZone(LocalDate.parse(text).atStartOfDay()));
 
     private TimeArgument() {}
 
@@ -134,11 +134,11 @@ final class TimeArgument {
         return switch (text.length()) {
             case 1 -> number == 0 ? Optional.of(0L) : Optional.empty();
             case DATE_DIGITS ->
-                attempt(() -> here(
+                attempt(() -> inLocalZone(
                         LocalDate.parse(text, DateTimeFormatter.BASIC_ISO_DATE).atStartOfDay()));
             case SECOND_DIGITS -> Optional.of(number * 1_000);
             case MILLISECOND_DIGITS -> Optional.of(number);
-            case DATE_AND_TIME_DIGITS -> attempt(() -> here(LocalDateTime.parse(text, DIGITS)));
+            case DATE_AND_TIME_DIGITS -> attempt(() -> inLocalZone(LocalDateTime.parse(text, DIGITS)));
             default -> Optional.empty();
         };
     }
@@ -157,7 +157,7 @@ final class TimeArgument {
         }
     }
 
-    private static Instant here(LocalDateTime time) {
+    private static Instant inLocalZone(LocalDateTime time) {
         return time.atZone(ZoneId.systemDefault()).toInstant();
     }
 

@@ -2,8 +2,8 @@ package io.ternmq.server.cli;
 
 import io.ternmq.RecallResult;
 import io.ternmq.client.json.JsonText;
-import io.ternmq.server.client.Servers;
-import io.ternmq.server.client.WaitingMessages;
+import io.ternmq.server.client.AdminConnection;
+import io.ternmq.server.client.TimerAdminClient;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -46,17 +46,17 @@ final class TimerCancelCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        Names.checkTopic(topic);
+        NameArguments.checkTopic(topic);
         List<String> cancelled = new ArrayList<>();
         List<String> delivered = new ArrayList<>();
-        try (Servers servers = server.open(context)) {
-            var waiting = new WaitingMessages(servers);
+        try (AdminConnection adminConnection = server.open(context)) {
+            var waiting = new TimerAdminClient(adminConnection);
             for (String id : ids) {
                 boolean inTime = waiting.cancel(waiting.get(topic, id)) == RecallResult.CANCELLED;
                 (inTime ? cancelled : delivered).add(id);
             }
             if (!cancelled.isEmpty()) {
-                AuditNote.add(context, servers, "timer cancel", topic, Map.of("ids", cancelled));
+                CommandAudit.add(context, adminConnection, "timer cancel", topic, Map.of("ids", cancelled));
             }
         }
         if (common.json()) {

@@ -1,9 +1,9 @@
 package io.ternmq.server.cli;
 
 import io.ternmq.server.cli.Listing.Column;
-import io.ternmq.server.client.Servers;
-import io.ternmq.server.client.WaitingMessage;
-import io.ternmq.server.client.WaitingMessages;
+import io.ternmq.server.client.AdminConnection;
+import io.ternmq.server.client.PendingTimer;
+import io.ternmq.server.client.TimerAdminClient;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -47,11 +47,11 @@ final class TimerListCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         if (!topic.isEmpty()) {
-            Names.checkTopic(topic);
+            NameArguments.checkTopic(topic);
         }
-        Ranges.check("--max", countMax, 1, WaitingMessages.COUNT_MAX);
-        try (Servers servers = server.open(context)) {
-            WaitingMessages.Listed listed = new WaitingMessages(servers).next(topic, "", countMax);
+        Ranges.check("--max", countMax, 1, TimerAdminClient.COUNT_MAX);
+        try (AdminConnection adminConnection = server.open(context)) {
+            TimerAdminClient.Listed listed = new TimerAdminClient(adminConnection).next(topic, "", countMax);
             if (common.json()) {
                 print(listed.messages());
             } else {
@@ -70,7 +70,7 @@ final class TimerListCommand implements Callable<Integer> {
         return ExitStatus.OK;
     }
 
-    private void print(List<WaitingMessage> messages) {
+    private void print(List<PendingTimer> messages) {
         var listing = new Listing(Arrays.stream(new String[] {"topic", "id", "dueMs", "recallHandle"})
                 .map(field -> new Column(field, field))
                 .toArray(Column[]::new));

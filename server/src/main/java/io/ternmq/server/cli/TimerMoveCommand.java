@@ -1,7 +1,7 @@
 package io.ternmq.server.cli;
 
-import io.ternmq.server.client.Servers;
-import io.ternmq.server.client.WaitingMessages;
+import io.ternmq.server.client.AdminConnection;
+import io.ternmq.server.client.TimerAdminClient;
 import java.time.Instant;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -34,7 +34,7 @@ final class TimerMoveCommand implements Callable<Integer> {
     private final CommonOptions common = new CommonOptions();
 
     @Mixin
-    private final NewTime newTime = new NewTime();
+    private final RescheduleOptions newTime = new RescheduleOptions();
 
     @Parameters(index = "0", paramLabel = "TOPIC", description = "topic of the message")
     private String topic = "";
@@ -48,18 +48,18 @@ final class TimerMoveCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        Names.checkTopic(topic);
+        NameArguments.checkTopic(topic);
         long dueMs = newTime.dueMs(context.clock().time());
-        try (Servers servers = server.open(context)) {
-            var waiting = new WaitingMessages(servers);
+        try (AdminConnection adminConnection = server.open(context)) {
+            var waiting = new TimerAdminClient(adminConnection);
             if (!waiting.move(waiting.get(topic, id), dueMs)) {
                 context.console().err().println("tern timer move: " + id + " was delivered already");
                 return ExitStatus.FAILED;
             }
             context.console()
                     .out()
-                    .println(NewTime.text(topic, id, dueMs, context.clock().time(), common.json()));
-            AuditNote.add(context, servers, "timer move", topic, Map.of("id", id, "to", Instant.ofEpochMilli(dueMs)));
+                    .println(RescheduleOptions.text(topic, id, dueMs, context.clock().time(), common.json()));
+            CommandAudit.add(context, adminConnection, "timer move", topic, Map.of("id", id, "to", Instant.ofEpochMilli(dueMs)));
         }
         return ExitStatus.OK;
     }

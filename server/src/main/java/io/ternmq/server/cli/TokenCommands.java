@@ -3,8 +3,8 @@ package io.ternmq.server.cli;
 import io.ternmq.client.json.JsonObject;
 import io.ternmq.client.json.JsonText;
 import io.ternmq.server.cli.Listing.Column;
-import io.ternmq.server.client.Accounts;
-import io.ternmq.server.client.Servers;
+import io.ternmq.server.client.AccountAdminClient;
+import io.ternmq.server.client.AdminConnection;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;
@@ -55,9 +55,9 @@ final class TokenCommands {
                 new Column("LABEL", "label"),
                 new Column("CREATED", "created"),
                 new Column("EXPIRES", "expires"));
-        try (Servers servers = server.open(context)) {
+        try (AdminConnection adminConnection = server.open(context)) {
             for (JsonObject token :
-                    new Accounts(servers).ask("list-tokens", user, Map.of()).objects("tokens")) {
+                    new AccountAdminClient(adminConnection).request("list-tokens", user, Map.of()).objects("tokens")) {
                 listing.row(
                         token.text("id", ""),
                         token.text("user", ""),
@@ -98,14 +98,14 @@ final class TokenCommands {
                     String expires) {
         Map<String, String> fields = new LinkedHashMap<>(label.isEmpty() ? Map.of() : Map.of("label", label));
         if (expires != null) {
-            long lastsMs = Amounts.duration("--expires", expires, EXPIRY_MIN, EXPIRY_MAX)
+            long lifetimeMs = Amounts.duration("--expires", expires, EXPIRY_MIN, EXPIRY_MAX)
                     .toMillis();
-            fields.put("expires", Long.toString(context.clock().time() + lastsMs));
+            fields.put("expires", Long.toString(context.clock().time() + lifetimeMs));
         }
-        try (Servers servers = server.open(context)) {
-            JsonObject made = new Accounts(servers).ask("create-token", user, fields);
-            String secret = made.text("token", "");
-            String id = made.objects("tokens").get(0).text("id", "");
+        try (AdminConnection adminConnection = server.open(context)) {
+            JsonObject created = new AccountAdminClient(adminConnection).request("create-token", user, fields);
+            String secret = created.text("token", "");
+            String id = created.objects("tokens").get(0).text("id", "");
             context.console()
                     .out()
                     .println(
@@ -127,8 +127,8 @@ final class TokenCommands {
             @Mixin ServerOptions server,
             @Mixin CommonOptions common,
             @Parameters(paramLabel = "TOKEN", description = "token id, as shown by 'tern token list'") String id) {
-        try (Servers servers = server.open(context)) {
-            JsonObject unused = new Accounts(servers).ask("delete-token", id, Map.of());
+        try (AdminConnection adminConnection = server.open(context)) {
+            JsonObject unused = new AccountAdminClient(adminConnection).request("delete-token", id, Map.of());
         }
         context.console()
                 .out()

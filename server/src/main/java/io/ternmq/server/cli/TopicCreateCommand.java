@@ -1,9 +1,9 @@
 package io.ternmq.server.cli;
 
 import io.ternmq.client.json.JsonText;
-import io.ternmq.server.client.Servers;
+import io.ternmq.server.client.AdminConnection;
 import io.ternmq.server.client.TopicSettings;
-import io.ternmq.server.client.Topics;
+import io.ternmq.server.client.TopicAdminClient;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -49,15 +49,15 @@ final class TopicCreateCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        Names.checkTopic(topic);
+        NameArguments.checkTopic(topic);
         UnaryOperator<TopicSettings> change = options.change();
-        try (Servers servers = server.open(context)) {
-            Topics topics = new Topics(servers);
-            Optional<TopicSettings> known = topics.settings(topic);
+        try (AdminConnection adminConnection = server.open(context)) {
+            TopicAdminClient topicAdminClient = new TopicAdminClient(adminConnection);
+            Optional<TopicSettings> known = topicAdminClient.settings(topic);
             TopicSettings before = known.orElse(TopicSettings.NEW);
             TopicSettings after = change.apply(before);
             if (known.isEmpty() || !after.equals(before)) {
-                topics.put(topic, before, after);
+                topicAdminClient.put(topic, before, after);
             }
             known.ifPresent(settings -> context.console()
                     .err()
@@ -69,7 +69,7 @@ final class TopicCreateCommand implements Callable<Integer> {
     }
 
     private void print(TopicSettings settings, boolean created) {
-        Optional<String> type = options.typeNamed();
+        Optional<String> type = options.givenType();
         if (common.json()) {
             Map<String, Object> fields = new LinkedHashMap<>();
             fields.put("topic", topic);

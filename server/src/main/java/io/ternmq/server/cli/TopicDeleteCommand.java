@@ -1,8 +1,8 @@
 package io.ternmq.server.cli;
 
 import io.ternmq.client.json.JsonText;
-import io.ternmq.server.client.Servers;
-import io.ternmq.server.client.Topics;
+import io.ternmq.server.client.AdminConnection;
+import io.ternmq.server.client.TopicAdminClient;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -36,12 +36,12 @@ final class TopicDeleteCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        Names.checkTopic(topic);
-        try (Servers servers = server.open(context)) {
-            var topics = new Topics(servers);
-            topics.get(topic);
-            topics.delete(topic);
-            AuditNote.add(context, servers, "topic delete", topic, Map.of());
+        NameArguments.checkTopic(topic);
+        try (AdminConnection adminConnection = server.open(context)) {
+            var topicAdminClient = new TopicAdminClient(adminConnection);
+            topicAdminClient.get(topic);
+            topicAdminClient.delete(topic);
+            CommandAudit.add(context, adminConnection, "topic delete", topic, Map.of());
         }
         context.console()
                 .out()

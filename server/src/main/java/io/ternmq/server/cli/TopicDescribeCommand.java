@@ -4,9 +4,9 @@ import io.ternmq.Partition;
 import io.ternmq.client.json.JsonText;
 import io.ternmq.client.route.TopicRoute;
 import io.ternmq.engine.OffsetRange;
-import io.ternmq.server.client.Servers;
+import io.ternmq.server.client.AdminConnection;
 import io.ternmq.server.client.TopicSettings;
-import io.ternmq.server.client.Topics;
+import io.ternmq.server.client.TopicAdminClient;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -50,16 +50,16 @@ final class TopicDescribeCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        Names.checkTopic(topic);
-        try (Servers servers = server.open(context)) {
-            Topics topics = new Topics(servers);
-            TopicRoute route = topics.get(topic);
+        NameArguments.checkTopic(topic);
+        try (AdminConnection adminConnection = server.open(context)) {
+            TopicAdminClient topicAdminClient = new TopicAdminClient(adminConnection);
+            TopicRoute route = topicAdminClient.get(topic);
             List<QueueExtent> queues = new ArrayList<>();
             for (Partition queue : route.readable()) {
-                OffsetRange range = servers.await(servers.offsets().range(queue));
+                OffsetRange range = adminConnection.await(adminConnection.offsets().range(queue));
                 queues.add(new QueueExtent(queue, range.begin(), range.end()));
             }
-            print(route, queues, topics.waiting(topic), topics.settings(topic).orElse(TopicSettings.NEW));
+            print(route, queues, topicAdminClient.waiting(topic), topicAdminClient.settings(topic).orElse(TopicSettings.NEW));
         }
         return ExitStatus.OK;
     }

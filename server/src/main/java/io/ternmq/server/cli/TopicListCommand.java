@@ -1,8 +1,8 @@
 package io.ternmq.server.cli;
 
 import io.ternmq.server.cli.Listing.Column;
-import io.ternmq.server.client.Servers;
-import io.ternmq.server.client.Topics;
+import io.ternmq.server.client.AdminConnection;
+import io.ternmq.server.client.TopicAdminClient;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -32,14 +32,14 @@ final class TopicListCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        try (Servers servers = server.open(context)) {
-            var topics = new Topics(servers);
+        try (AdminConnection adminConnection = server.open(context)) {
+            var topicAdminClient = new TopicAdminClient(adminConnection);
             var listing = new Listing(
                     new Column("TOPIC", "topic"),
                     new Column("QUEUES", "queues"),
                     new Column("PERMISSION", "permission"));
-            for (String name : all ? topics.allNames() : topics.names()) {
-                topics.find(name)
+            for (String name : all ? topicAdminClient.allNames() : topicAdminClient.names()) {
+                topicAdminClient.find(name)
                         .ifPresent(route -> listing.row(name, route.readable().size(), PermissionText.of(route)));
             }
             listing.print(common.json(), context.console().out());

@@ -98,7 +98,7 @@ final class TopicOptions {
     }
 
     /** Returns the message type given on this command line, if any. */
-    Optional<String> typeNamed() {
+    Optional<String> givenType() {
         return Optional.ofNullable(type).map(text -> text.toLowerCase(Locale.ROOT));
     }
 

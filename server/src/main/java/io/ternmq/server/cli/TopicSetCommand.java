@@ -1,9 +1,9 @@
 package io.ternmq.server.cli;
 
 import io.ternmq.client.json.JsonText;
-import io.ternmq.server.client.Servers;
+import io.ternmq.server.client.AdminConnection;
 import io.ternmq.server.client.TopicSettings;
-import io.ternmq.server.client.Topics;
+import io.ternmq.server.client.TopicAdminClient;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -47,14 +47,14 @@ final class TopicSetCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        Names.checkTopic(topic);
+        NameArguments.checkTopic(topic);
         UnaryOperator<TopicSettings> change = options.change();
-        try (Servers servers = server.open(context)) {
-            Topics topics = new Topics(servers);
-            TopicSettings before = topics.settings(topic).orElseThrow(() -> topics.missing(topic));
+        try (AdminConnection adminConnection = server.open(context)) {
+            TopicAdminClient topicAdminClient = new TopicAdminClient(adminConnection);
+            TopicSettings before = topicAdminClient.settings(topic).orElseThrow(() -> topicAdminClient.missing(topic));
             TopicSettings after = change.apply(before);
             if (!after.equals(before)) {
-                topics.put(topic, before, after);
+                topicAdminClient.put(topic, before, after);
             }
             print(TopicOptions.fields(before), TopicOptions.fields(after));
         }

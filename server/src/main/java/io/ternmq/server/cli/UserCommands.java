@@ -6,9 +6,9 @@ import io.ternmq.client.json.JsonObject;
 import io.ternmq.client.json.JsonText;
 import io.ternmq.server.TextFile;
 import io.ternmq.server.cli.Listing.Column;
-import io.ternmq.server.client.Accounts;
+import io.ternmq.server.client.AccountAdminClient;
 import io.ternmq.server.client.CredentialsFile;
-import io.ternmq.server.client.Servers;
+import io.ternmq.server.client.AdminConnection;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -56,8 +56,8 @@ final class UserCommands {
                 new Column("PASSWORD", "hasPassword"),
                 new Column("SECRET", "hasSecret"),
                 new Column("GRANTS", "grants"));
-        try (Servers servers = server.open(context)) {
-            for (JsonObject user : new Accounts(servers).users("list", "", Map.of())) {
+        try (AdminConnection adminConnection = server.open(context)) {
+            for (JsonObject user : new AccountAdminClient(adminConnection).users("list", "", Map.of())) {
                 listing.row(
                         user.text("name", ""),
                         user.text("role", ""),
@@ -101,8 +101,8 @@ final class UserCommands {
                     @Nullable
                     Path save) {
         Map<String, String> fields = options.fields(context.console());
-        boolean isMade = !fields.containsKey("secret") && !fields.containsKey("password");
-        if (isMade) {
+        boolean isGenerated = !fields.containsKey("secret") && !fields.containsKey("password");
+        if (isGenerated) {
             fields.put("secret", Secrets.random());
         }
         String secret = fields.get("secret");
@@ -112,25 +112,25 @@ final class UserCommands {
         if (save != null && Files.exists(save)) {
             throw new UsageException("--save: " + save + " (expected: a file that does not exist yet)");
         }
-        Map<String, Object> made;
-        try (Servers servers = server.open(context)) {
-            made = fields(new Accounts(servers).users("create", name, fields).get(0));
+        Map<String, Object> created;
+        try (AdminConnection adminConnection = server.open(context)) {
+            created = fields(new AccountAdminClient(adminConnection).users("create", name, fields).get(0));
         }
         boolean isSaved = save != null && secret != null && save(save, new Credentials(name, secret));
-        if (isMade && !isSaved && secret != null) {
-            made.put("secret", secret);
+        if (isGenerated && !isSaved && secret != null) {
+            created.put("secret", secret);
         }
-        print(common, made, "user " + name + " is created, role " + made.get("role"));
-        if (!common.json() && made.containsKey("secret")) {
+        print(common, created, "user " + name + " is created, role " + created.get("role"));
+        if (!common.json() && created.containsKey("secret")) {
             context.console().out().println("secret  " + secret + "  (it is not shown again)");
         }
         return ExitStatus.OK;
     }
 
     /** Returns false if the file cannot be written, so that the secret is printed instead of lost. */
-    private boolean save(Path file, Credentials who) {
+    private boolean save(Path file, Credentials credentials) {
         try {
-            CredentialsFile.write(file, who);
+            CredentialsFile.write(file, credentials);
             return true;
         } catch (IOException unwritable) {
             context.console().err().println("tern user create: --save: " + unwritable + "; here is the secret instead");
@@ -161,10 +161,10 @@ final class UserCommands {
             throw new UsageException(
                     "nothing to change (expected: --role, --enabled, --secret-file or --password-file)");
         }
-        try (Servers servers = server.open(context)) {
+        try (AdminConnection adminConnection = server.open(context)) {
             print(
                     common,
-                    fields(new Accounts(servers).users("change", name, fields).get(0)),
+                    fields(new AccountAdminClient(adminConnection).users("change", name, fields).get(0)),
                     "user " + name + " is changed");
         }
         return ExitStatus.OK;
@@ -181,10 +181,10 @@ final class UserCommands {
             @Mixin ServerOptions server,
             @Mixin CommonOptions common,
             @Parameters(paramLabel = "USER", description = "user name") String name) {
-        try (Servers servers = server.open(context)) {
+        try (AdminConnection adminConnection = server.open(context)) {
             print(
                     common,
-                    fields(new Accounts(servers).users("delete", name, Map.of()).get(0)),
+                    fields(new AccountAdminClient(adminConnection).users("delete", name, Map.of()).get(0)),
                     "user " + name + " is deleted");
         }
         return ExitStatus.OK;
@@ -208,11 +208,11 @@ final class UserCommands {
             @Parameters(paramLabel = "FILE", description = "RocketMQ's plain_acl.yml") Path file,
             @Option(names = "--dry-run", description = "only show what would be imported") boolean isTrial) {
         PlainAcl found = PlainAcl.read(file);
-        found.notes().forEach(note -> context.console().err().println("not imported: " + note));
+        found.warnings().forEach(warning -> context.console().err().println("not imported: " + warning));
         if (!isTrial) {
-            try (Servers servers = server.open(context)) {
-                var accounts = new Accounts(servers);
-                found.users().forEach(user -> accounts.users("put", user.name(), user.fields()));
+            try (AdminConnection adminConnection = server.open(context)) {
+                var accountAdminClient = new AccountAdminClient(adminConnection);
+                found.users().forEach(user -> accountAdminClient.users("put", user.name(), user.fields()));
             }
         }
         var listing =

@@ -5,9 +5,9 @@ import io.ternmq.AllocationStrategy;
 import io.ternmq.Filter;
 import io.ternmq.Partition;
 import io.ternmq.StartAt;
-import io.ternmq.client.member.Presence;
+import io.ternmq.client.member.ClientRegistration;
 import io.ternmq.client.route.TopicRoute;
-import io.ternmq.engine.MemberTerms;
+import io.ternmq.engine.MemberOptions;
 import io.ternmq.engine.OffsetRange;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -24,25 +24,25 @@ final class AssignedQueues {
 
     private final AllocationStrategy strategy = AllocationStrategies.average();
     private final Map<Partition, QueueProgress> progressByQueue = new TreeMap<>();
-    private final Servers servers;
-    private final MemberTerms terms;
+    private final AdminConnection adminConnection;
+    private final MemberOptions options;
     private final String topic;
-    private final Topics topics;
+    private final TopicAdminClient topicAdminClient;
     /**
      * The queues that existed when this member joined. Newer queues are read from the beginning, so that no message is
      * skipped.
      */
-    private final Set<Partition> firstQueues = new HashSet<>();
+    private final Set<Partition> initialQueues = new HashSet<>();
 
     private boolean hasBegun;
-    private boolean topicIsThere;
+    private boolean topicExists;
 
     /** @param topic the subscribed topic, as opposed to the retry topic */
-    AssignedQueues(Servers servers, MemberTerms terms, String topic) {
-        this.servers = servers;
-        this.terms = terms;
+    AssignedQueues(AdminConnection adminConnection, MemberOptions options, String topic) {
+        this.adminConnection = adminConnection;
+        this.options = options;
         this.topic = topic;
-        this.topics = new Topics(servers);
+        this.topicAdminClient = new TopicAdminClient(adminConnection);
     }
 
     Collection<QueueProgress> all() {
@@ -55,57 +55,57 @@ final class AssignedQueues {
     }
 
     /** Returns whether the topic existed at the last rebalance; its first message may create it. */
-    boolean isTopicThere() {
-        return topicIsThere;
+    boolean topicExists() {
+        return topicExists;
     }
 
     /**
      * Recomputes the assignment.
      *
      * @param clientId this member
-     * @param seat the membership, which knows the other members
+     * @param membership the membership, which knows the other members
      * @return the revoked queues
      */
-    List<QueueProgress> rebalance(String clientId, Presence.Seat seat) {
-        Map<Partition, Filter> mine = new TreeMap<>();
-        for (Map.Entry<String, Filter> wanted : terms.topics().entrySet()) {
+    List<QueueProgress> rebalance(String clientId, ClientRegistration.Membership membership) {
+        Map<Partition, Filter> assigned = new TreeMap<>();
+        for (Map.Entry<String, Filter> wanted : options.topics().entrySet()) {
             List<Partition> queues =
-                    topics.find(wanted.getKey()).map(TopicRoute::readable).orElse(List.of());
+                    topicAdminClient.find(wanted.getKey()).map(TopicRoute::readable).orElse(List.of());
             if (wanted.getKey().equals(topic)) {
-                topicIsThere = !queues.isEmpty();
+                topicExists = !queues.isEmpty();
                 if (!hasBegun) {
-                    firstQueues.addAll(queues);
+                    initialQueues.addAll(queues);
                 }
             }
-            strategy.allocate(clientId, seat.clients(), queues).forEach(queue -> mine.put(queue, wanted.getValue()));
+            strategy.allocate(clientId, membership.clients(), queues).forEach(queue -> assigned.put(queue, wanted.getValue()));
         }
         hasBegun = true;
-        List<QueueProgress> lost = new ArrayList<>();
-        progressByQueue.values().removeIf(progress -> !mine.containsKey(progress.queue()) && lost.add(progress));
-        mine.forEach((queue, filter) -> progressByQueue.computeIfAbsent(queue, added -> begin(added, filter)));
-        return lost;
+        List<QueueProgress> revoked = new ArrayList<>();
+        progressByQueue.values().removeIf(progress -> !assigned.containsKey(progress.queue()) && revoked.add(progress));
+        assigned.forEach((queue, filter) -> progressByQueue.computeIfAbsent(queue, added -> begin(added, filter)));
+        return revoked;
     }
 
     private QueueProgress begin(Partition queue, Filter filter) {
-        OptionalLong committed = servers.await(servers.offsets().committed(terms.group(), queue));
+        OptionalLong committed = adminConnection.await(adminConnection.offsets().committed(options.group(), queue));
         if (committed.isPresent()) {
             return new QueueProgress(queue, filter, committed.getAsLong(), committed.getAsLong());
         }
-        OffsetRange range = servers.await(servers.offsets().range(queue));
-        boolean fromEnd = terms.start() == StartAt.LATEST && firstQueues.contains(queue);
+        OffsetRange range = adminConnection.await(adminConnection.offsets().range(queue));
+        boolean fromEnd = options.start() == StartAt.LATEST && initialQueues.contains(queue);
         return new QueueProgress(queue, filter, fromEnd ? range.end() : range.begin(), -1);
     }
 
     /** Commits the offsets that changed since the last commit. */
-    void commit(Collection<QueueProgress> which) {
+    void commit(Collection<QueueProgress> queues) {
         Map<Partition, Long> offsets = new HashMap<>();
-        for (QueueProgress progress : which) {
+        for (QueueProgress progress : queues) {
             if (progress.offsetToCommit() >= 0) {
                 offsets.put(progress.queue(), progress.offsetToCommit());
             }
         }
-        servers.await(servers.offsets().commit(terms.group(), offsets));
-        for (QueueProgress progress : which) {
+        adminConnection.await(adminConnection.offsets().commit(options.group(), offsets));
+        for (QueueProgress progress : queues) {
             Long offset = offsets.get(progress.queue());
             if (offset != null) {
                 progress.committed(offset);

@@ -1,7 +1,7 @@
 package io.ternmq.server.client;
 
 import io.ternmq.TernMQException;
-import io.ternmq.client.admin.OwnNames;
+import io.ternmq.client.admin.SystemNames;
 import io.ternmq.client.json.JsonText;
 import io.ternmq.protocol.message.PropertyNames;
 import java.nio.charset.StandardCharsets;
@@ -18,13 +18,13 @@ import org.agrona.concurrent.EpochClock;
  */
 public final class AuditTrail {
 
-    public static final String TOPIC = OwnNames.AUDIT_TOPIC;
+    public static final String TOPIC = SystemNames.AUDIT_TOPIC;
 
-    private final Servers servers;
+    private final AdminConnection adminConnection;
     private final EpochClock clock;
 
-    public AuditTrail(Servers servers, EpochClock clock) {
-        this.servers = servers;
+    public AuditTrail(AdminConnection adminConnection, EpochClock clock) {
+        this.adminConnection = adminConnection;
         this.clock = clock;
     }
 
@@ -35,30 +35,30 @@ public final class AuditTrail {
      * @param subject the affected group or topic
      * @return a one-line error; empty on success
      */
-    public Optional<String> note(String action, String subject, Map<String, ?> more) {
+    public Optional<String> record(String action, String subject, Map<String, ?> details) {
         Map<String, Object> line = new LinkedHashMap<>();
         line.put("when", Instant.ofEpochMilli(clock.time()).toString());
-        line.put("who", who());
+        line.put("who", principal());
         line.put("action", action);
         line.put("subject", subject);
-        line.putAll(more);
+        line.putAll(details);
         Map<String, String> properties =
                 Map.of(PropertyNames.KEYS, subject, PropertyNames.TAGS, action.replace(' ', '-'));
         try {
-            var topics = new Topics(servers);
-            if (topics.find(TOPIC).isEmpty()) {
-                topics.put(TOPIC, 1);
+            var topicAdminClient = new TopicAdminClient(adminConnection);
+            if (topicAdminClient.find(TOPIC).isEmpty()) {
+                topicAdminClient.put(TOPIC, 1);
             }
             byte[] body = JsonText.line(line).getBytes(StandardCharsets.UTF_8);
-            new MessageSender(servers, TOPIC).send(new OutgoingMessage(TOPIC, properties, body));
+            new MessageSender(adminConnection, TOPIC).send(new CliMessage(TOPIC, properties, body));
             return Optional.empty();
-        } catch (TernMQException notNoted) {
-            return Optional.of("the command succeeded, but was not recorded in topic " + TOPIC + ": " + notNoted.getMessage());
+        } catch (TernMQException failure) {
+            return Optional.of("the command succeeded, but was not recorded in topic " + TOPIC + ": " + failure.getMessage());
         }
     }
 
     /** Under sudo, returns the invoking user. */
-    private static String who() {
+    private static String principal() {
         String user = System.getenv().getOrDefault("SUDO_USER", System.getProperty("user.name", "?"));
         return user + "@" + ThisHost.name();
     }

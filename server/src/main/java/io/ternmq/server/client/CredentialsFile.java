@@ -1,7 +1,7 @@
 package io.ternmq.server.client;
 
 import io.ternmq.Credentials;
-import io.ternmq.server.OwnersFile;
+import io.ternmq.server.OwnerOnlyFile;
 import io.ternmq.server.TextFile;
 import java.io.IOException;
 import java.io.StringReader;
@@ -61,8 +61,8 @@ public final class CredentialsFile {
      *
      * @throws IOException if it exists or cannot be written
      */
-    public static void write(Path file, Credentials who) throws IOException {
-        OwnersFile.create(
-                file, "user=" + who.accessKey() + "\nsecret=" + who.secretKey().replace("\\", "\\\\") + "\n");
+    public static void write(Path file, Credentials credentials) throws IOException {
+        OwnerOnlyFile.create(
+                file, "user=" + credentials.accessKey() + "\nsecret=" + credentials.secretKey().replace("\\", "\\\\") + "\n");
     }
 }

@@ -16,7 +16,7 @@ public final class DeadLetterQueue {
         this.minOffset = minOffset;
         this.endOffset = endOffset;
         this.marks = marks;
-        marks.nothingBefore(minOffset);
+        marks.advanceFloor(minOffset);
     }
 
     public Partition queue() {
@@ -48,24 +48,24 @@ public final class DeadLetterQueue {
         return marks.floor();
     }
 
-    public boolean isRedriven(ReceivedMessage message) {
-        return marks.isDone(message.queueOffset(), message.position());
+    public boolean isRedriven(MessageDetails message) {
+        return marks.isRedriven(message.queueOffset(), message.position());
     }
 
     /** Returns whether the message can be marked as redriven; false if too many are already marked out of order. */
-    public boolean hasRoomFor(ReceivedMessage message) {
-        return message.queueOffset() <= marks.floor() || marks.hasRoom();
+    public boolean canMark(MessageDetails message) {
+        return message.queueOffset() <= marks.floor() || marks.hasCapacity();
     }
 
     /** Marks a dead letter as redriven. Also called for one marked earlier, once all before it are redriven. */
-    public void redriven(ReceivedMessage message) {
-        marks.done(message.queueOffset(), message.position());
+    public void markRedriven(MessageDetails message) {
+        marks.markRedriven(message.queueOffset(), message.position());
     }
 
     /** Records that there are no messages from {@code from} up to, but excluding, {@code to}. */
-    public void nothing(long from, long to) {
+    public void skipGap(long from, long to) {
         if (marks.floor() == from) {
-            marks.nothingBefore(to);
+            marks.advanceFloor(to);
         }
     }
 

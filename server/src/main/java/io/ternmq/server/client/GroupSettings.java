@@ -16,7 +16,7 @@ public final class GroupSettings {
     private static final String CONSUMING = "consumeEnable";
     private static final String BROADCAST = "consumeBroadcastEnable";
     private static final String ATTRIBUTES = "attributes";
-    private static final int RETRIES_USUAL = 16;
+    private static final int DEFAULT_RETRIES = 16;
 
     private final Map<String, Object> fields;
     private final Map<String, String> attributeChanges;
@@ -27,7 +27,7 @@ public final class GroupSettings {
     }
 
     /** Returns the server's defaults for a new group. */
-    public static GroupSettings usual(String group) {
+    public static GroupSettings defaults(String group) {
         return new GroupSettings(Map.of(NAME, group), Map.of());
     }
 
@@ -47,7 +47,7 @@ public final class GroupSettings {
 
     /** Returns the maximum number of redeliveries of a failed message. */
     public long retries() {
-        return json().number(RETRIES, RETRIES_USUAL);
+        return json().number(RETRIES, DEFAULT_RETRIES);
     }
 
     public GroupSettings withRetries(int count) {

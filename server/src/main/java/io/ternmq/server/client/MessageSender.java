@@ -3,10 +3,10 @@ package io.ternmq.server.client;
 import io.ternmq.Partition;
 import io.ternmq.SendReceipt;
 import io.ternmq.client.message.Bodies;
-import io.ternmq.client.send.Draft;
-import io.ternmq.client.send.SendTerms;
-import io.ternmq.client.send.Sender;
-import io.ternmq.client.send.Stored;
+import io.ternmq.client.send.WireMessage;
+import io.ternmq.client.send.SendContext;
+import io.ternmq.client.send.SendClient;
+import io.ternmq.client.send.RawSendResult;
 import io.ternmq.protocol.message.MessageProperties;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.runtime.message.MessageIds;
@@ -25,71 +25,71 @@ public final class MessageSender {
     /** The command line sends bodies unchanged. */
     private static final int NEVER_COMPRESSED = Integer.MAX_VALUE;
 
-    private final Servers servers;
-    private final Sender sender;
+    private final AdminConnection adminConnection;
+    private final SendClient sendClient;
     private final List<Partition> queues;
     private final MessageIds ids;
     private final AtomicInteger turn = new AtomicInteger();
 
     /** @throws io.ternmq.TernMQException if the topic does not exist and cannot be auto-created, or is not writable */
-    public MessageSender(Servers servers, String topic) {
-        this.servers = servers;
-        this.sender = new Sender(
-                new SendTerms(GROUP, servers.terms().timeoutMs(), servers.routes()),
+    public MessageSender(AdminConnection adminConnection, String topic) {
+        this.adminConnection = adminConnection;
+        this.sendClient = new SendClient(
+                new SendContext(GROUP, adminConnection.options().timeoutMs(), adminConnection.routes()),
                 new Bodies(NEVER_COMPRESSED),
-                servers.terms().clock());
-        this.queues = servers.await(servers.routes().writable(topic));
+                adminConnection.options().clock());
+        this.queues = adminConnection.await(adminConnection.routes().writable(topic));
         this.ids = new MessageIds(
-                () -> Instant.ofEpochMilli(servers.terms().clock().time()));
+                () -> Instant.ofEpochMilli(adminConnection.options().clock().time()));
     }
 
     /** Sends a message and waits until it is stored. */
-    public Stored send(OutgoingMessage message) {
-        return servers.await(sendAsync(message));
+    public RawSendResult send(CliMessage message) {
+        return adminConnection.await(sendAsync(message));
     }
 
-    public CompletableFuture<Stored> sendAsync(OutgoingMessage message) {
-        return send(draft(message));
+    public CompletableFuture<RawSendResult> sendAsync(CliMessage message) {
+        return send(prepare(message));
     }
 
     /** Assigns a queue and an id to a message, which stay the same on retries. */
-    public Draft draft(OutgoingMessage message) {
+    public WireMessage prepare(CliMessage message) {
         String own = message.properties().get(PropertyNames.UNIQUE_KEY);
         String id = own == null ? ids.next() : own;
         Map<String, String> properties = new LinkedHashMap<>(message.properties());
         properties.put(PropertyNames.UNIQUE_KEY, id);
-        return new Draft(
+        return new WireMessage(
                 nextQueue(),
                 id,
                 MessageProperties.format(properties),
                 message.body(),
                 message.flag(),
                 message.sysFlag(),
-                servers.terms().clock().time());
+                adminConnection.options().clock().time());
     }
 
-    public CompletableFuture<Stored> send(Draft draft) {
-        return sender.send(draft);
+    public CompletableFuture<RawSendResult> send(WireMessage wireMessage) {
+        return sendClient.send(wireMessage);
     }
 
     /**
      * Retries a failed send, unless the first attempt stored the message after all. The queue may have moved to
      * another server meanwhile.
      */
-    public CompletableFuture<Stored> sendUnlessStored(Draft draft) {
-        Partition queue = draft.partition();
-        servers.routes().forget(queue.topic());
-        return servers.routes()
+    public CompletableFuture<RawSendResult> sendUnlessStored(WireMessage wireMessage) {
+        Partition queue = wireMessage.partition();
+        adminConnection.routes().invalidate(queue.topic());
+        return adminConnection.routes()
                 .writable(queue.topic())
-                .thenCompose(queues -> new MessageSearch(servers).byUniqueKey(queue, draft.id()))
+                .thenCompose(queues -> new MessageSearch(adminConnection).byUniqueKey(queue, wireMessage.id()))
                 .thenCompose(found -> found.isPresent()
                         ? CompletableFuture.completedFuture(stored(found.get(), queue))
-                        : send(draft));
+                        : send(wireMessage));
     }
 
-    private static Stored stored(ReceivedMessage message, Partition queue) {
+    private static RawSendResult stored(MessageDetails message, Partition queue) {
         Partition where = new Partition(queue.topic(), queue.broker(), message.queueId());
-        return new Stored(
+        return new RawSendResult(
                 new SendReceipt(message.id(), where, message.queueOffset(), Optional.empty()), message.offsetId());
     }
 

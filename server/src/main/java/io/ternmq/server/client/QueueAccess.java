@@ -3,8 +3,8 @@ package io.ternmq.server.client;
 import io.ternmq.Health;
 import io.ternmq.InvalidRequestException;
 import io.ternmq.Partition;
-import io.ternmq.client.offset.Reading;
-import io.ternmq.client.send.Stored;
+import io.ternmq.client.offset.PullClient;
+import io.ternmq.client.send.RawSendResult;
 import io.ternmq.engine.OffsetRange;
 import io.ternmq.server.NearestWord;
 import java.time.Duration;
@@ -23,13 +23,13 @@ import org.jspecify.annotations.Nullable;
 public interface QueueAccess extends AutoCloseable {
 
     /** A message ready to send. On retries it keeps its id and is stored only once. */
-    interface Letter {
+    interface PreparedSend {
 
         /** Sends the message; the future completes when it is stored. */
-        CompletableFuture<Stored> send();
+        CompletableFuture<RawSendResult> send();
 
         /** Retries a failed send, unless the earlier attempt stored the message after all. */
-        CompletableFuture<Stored> sendUnlessStored();
+        CompletableFuture<RawSendResult> sendUnlessStored();
     }
 
     /** A group member that receives messages one at a time. Only {@link #wakeUp} is thread-safe. */
@@ -43,10 +43,10 @@ public interface QueueAccess extends AutoCloseable {
          * @return null on timeout or after {@link #wakeUp}
          */
         @Nullable
-        ReceivedMessage next(Duration timeout);
+        MessageDetails next(Duration timeout);
 
         /** Acknowledges the last message returned. */
-        void done();
+        void acknowledge();
 
         /** Makes a blocked {@link #next} return soon. Thread-safe. */
         void wakeUp();
@@ -79,11 +79,11 @@ public interface QueueAccess extends AutoCloseable {
 
     /** Returns the exception for an unknown topic, with a spelling suggestion from {@code known}. */
     static InvalidRequestException missing(String topic, List<String> known) {
-        String meant = NearestWord.of(topic, known)
+        String suggestion = NearestWord.of(topic, known)
                 .map(name -> "; did you mean '" + name + "'?")
                 .orElse("");
         return new InvalidRequestException(
-                "topic '" + topic + "' does not exist" + meant + " (expected: one that 'tern topic list' shows)");
+                "topic '" + topic + "' does not exist" + suggestion + " (expected: one that 'tern topic list' shows)");
     }
 
     /** Returns a queue's first retained offset and its end offset (exclusive). */
@@ -93,22 +93,22 @@ public interface QueueAccess extends AutoCloseable {
     long offsetAt(Partition queue, Instant time);
 
     /** Reads up to {@code countMax} messages without waiting. */
-    Reading.Found<ReceivedMessage> read(Partition queue, long offset, int countMax);
+    PullClient.Found<MessageDetails> read(Partition queue, long offset, int countMax);
 
     /** Finds messages by key; {@code countMax} is approximate. */
-    List<ReceivedMessage> byKey(String topic, String key, int countMax);
+    List<MessageDetails> byKey(String topic, String key, int countMax);
 
-    Optional<ReceivedMessage> byId(String topic, String id);
+    Optional<MessageDetails> byId(String topic, String id);
 
     /** Returns a function that assigns each message a queue and an id. The topic must exist or be auto-creatable. */
-    Function<OutgoingMessage, Letter> sender(String topic);
+    Function<CliMessage, PreparedSend> sender(String topic);
 
     /**
      * Creates a group member that has not joined yet. Close it before this object.
      *
      * @param notices receives a line when an operation fails and is retried
      */
-    Member member(GroupMember.Wish wish, Consumer<String> notices);
+    Member member(CliConsumer.Subscription subscription, Consumer<String> notices);
 
     @Override
     void close();

@@ -14,7 +14,7 @@ final class QueueProgress {
     private long committedOffset;
     private long retryAtMs;
     private int readyCount;
-    private @Nullable Object pullUnderWay;
+    private @Nullable Object pullInFlight;
 
     QueueProgress(Partition queue, Filter filter, long startOffset, long committedOffset) {
         this.queue = queue;
@@ -38,26 +38,26 @@ final class QueueProgress {
 
     /** Returns whether a pull may start: none is in flight, no message is buffered, and the backoff is over. */
     boolean mayPull(long nowMs) {
-        return pullUnderWay == null && readyCount == 0 && nowMs >= retryAtMs;
+        return pullInFlight == null && readyCount == 0 && nowMs >= retryAtMs;
     }
 
     /** Returns a token that identifies this pull's response. */
     Object beginPull() {
         Object ticket = new Object();
-        pullUnderWay = ticket;
+        pullInFlight = ticket;
         return ticket;
     }
 
     /** Returns false for a stale response, whose pull started before a seek. */
     boolean endPull(Object ticket) {
-        boolean expected = pullUnderWay == ticket;
+        boolean expected = pullInFlight == ticket;
         if (expected) {
-            pullUnderWay = null;
+            pullInFlight = null;
         }
         return expected;
     }
 
-    void pullAgainAt(long timeMs) {
+    void retryAt(long timeMs) {
         retryAtMs = timeMs;
     }
 
@@ -71,7 +71,7 @@ final class QueueProgress {
     }
 
     /** Records that a buffered message was delivered. */
-    void taken() {
+    void onDelivered() {
         readyCount--;
     }
 
@@ -80,11 +80,11 @@ final class QueueProgress {
     }
 
     /** Moves to another offset and invalidates the pull in flight. */
-    void moveTo(long offset) {
+    void seek(long offset) {
         pullOffset = offset;
         consumedOffset = offset;
         readyCount = 0;
-        pullUnderWay = null;
+        pullInFlight = null;
     }
 
     /** Returns the offset to commit, or -1 if it is already committed. */

@@ -1,7 +1,7 @@
 package io.ternmq.server.client;
 
 import io.ternmq.InvalidRequestException;
-import io.ternmq.client.send.Stored;
+import io.ternmq.client.send.RawSendResult;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.message.SysFlag;
 import java.util.HashMap;
@@ -18,7 +18,7 @@ public final class Redriver {
     public static final String REDRIVEN_FROM = "REDRIVEN_FROM";
 
     /** The properties removed on redrive: retry state, and anything that would delay delivery. */
-    private static final Set<String> LEFT_BEHIND = Set.of(
+    private static final Set<String> REMOVED_PROPERTIES = Set.of(
             PropertyNames.RETRY_TOPIC,
             PropertyNames.ORIGIN_MESSAGE_ID,
             PropertyNames.DEAD_LETTER_ORIGIN_TOPIC,
@@ -39,26 +39,26 @@ public final class Redriver {
             PropertyNames.FAILURE_MS);
 
     private final Map<String, Optional<MessageSender>> senderByTopic = new HashMap<>();
-    private final Servers servers;
+    private final AdminConnection adminConnection;
     private final Optional<String> newTopic;
-    private final UnaryOperator<OutgoingMessage> change;
+    private final UnaryOperator<CliMessage> change;
 
-    public Redriver(Servers servers) {
-        this(servers, Optional.empty(), message -> message);
+    public Redriver(AdminConnection adminConnection) {
+        this(adminConnection, Optional.empty(), message -> message);
     }
 
     /**
      * @param newTopic overrides the original topic
      * @param change applied to each message before it is sent
      */
-    public Redriver(Servers servers, Optional<String> newTopic, UnaryOperator<OutgoingMessage> change) {
-        this.servers = servers;
+    public Redriver(AdminConnection adminConnection, Optional<String> newTopic, UnaryOperator<CliMessage> change) {
+        this.adminConnection = adminConnection;
         this.newTopic = newTopic;
         this.change = change;
     }
 
     /** Returns why a dead letter cannot be redriven; empty if it can. */
-    public Optional<String> obstacle(ReceivedMessage dead) {
+    public Optional<String> validate(MessageDetails dead) {
         Optional<String> topic = destination(dead);
         if (topic.isEmpty()) {
             return Optional.of("its original topic is unknown");
@@ -69,27 +69,27 @@ public final class Redriver {
     }
 
     /**
-     * Resends a dead letter that passed {@link #obstacle}, and waits until it is stored.
+     * Resends a dead letter that passed {@link #validate}, and waits until it is stored.
      *
      * @throws io.ternmq.TernMQException if the server rejects it or does not respond; it may have been stored anyway
      */
-    public Stored redrive(ReceivedMessage dead) {
+    public RawSendResult redrive(MessageDetails dead) {
         String topic = destination(dead).orElse("");
         MessageSender sender =
                 sender(topic).orElseThrow(() -> new InvalidRequestException("topic '" + topic + "' does not exist"));
-        return sender.send(change.apply(again(dead, topic)));
+        return sender.send(change.apply(toRedriveMessage(dead, topic)));
     }
 
-    private Optional<String> destination(ReceivedMessage dead) {
+    private Optional<String> destination(MessageDetails dead) {
         return newTopic.or(() -> originTopic(dead.properties()));
     }
 
-    static OutgoingMessage again(ReceivedMessage dead, String topic) {
+    static CliMessage toRedriveMessage(MessageDetails dead, String topic) {
         Map<String, String> properties = new LinkedHashMap<>(dead.properties());
-        properties.keySet().removeAll(LEFT_BEHIND);
+        properties.keySet().removeAll(REMOVED_PROPERTIES);
         properties.put(REDRIVEN_FROM, dead.offsetId());
         int sysFlag = dead.stored().sysFlag() & (SysFlag.COMPRESSED | SysFlag.MULTI_TAGS | SysFlag.COMPRESSION_MASK);
-        return new OutgoingMessage(
+        return new CliMessage(
                 topic, properties, dead.stored().body(), dead.stored().flag(), sysFlag);
     }
 
@@ -102,7 +102,7 @@ public final class Redriver {
     private Optional<MessageSender> sender(String topic) {
         Optional<MessageSender> known = senderByTopic.get(topic);
         if (known == null) {
-            known = new Topics(servers).find(topic).map(route -> new MessageSender(servers, topic));
+            known = new TopicAdminClient(adminConnection).find(topic).map(route -> new MessageSender(adminConnection, topic));
             senderByTopic.put(topic, known);
         }
         return known;

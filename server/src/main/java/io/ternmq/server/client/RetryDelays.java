@@ -27,7 +27,7 @@ public sealed interface RetryDelays {
      * @param maxMs the maximum delay
      * @param multiplier 1 or more
      */
-    record Growing(long initialMs, long maxMs, long multiplier) implements RetryDelays {
+    record Exponential(long initialMs, long maxMs, long multiplier) implements RetryDelays {
         @Override
         public Map<String, Object> toMap() {
             Map<String, Object> policy = Map.of("initial", initialMs, "max", maxMs, "multiplier", multiplier);
@@ -38,7 +38,7 @@ public sealed interface RetryDelays {
     /** An explicit list of at least one delay; the last one repeats. */
     record Listed(List<Long> delaysMs) implements RetryDelays {
         /** RocketMQ's consumers never use the first two entries of the list. */
-        static final int NEVER_ASKED_FOR = 2;
+        static final int UNUSED_LEVELS = 2;
 
         public Listed {
             delaysMs = List.copyOf(delaysMs);
@@ -46,7 +46,7 @@ public sealed interface RetryDelays {
 
         @Override
         public Map<String, Object> toMap() {
-            List<Long> next = new ArrayList<>(Collections.nCopies(NEVER_ASKED_FOR, delaysMs.get(0)));
+            List<Long> next = new ArrayList<>(Collections.nCopies(UNUSED_LEVELS, delaysMs.get(0)));
             next.addAll(delaysMs);
             return Map.of("type", "CUSTOMIZED", "customizedRetryPolicy", Map.of("next", next));
         }
@@ -59,7 +59,7 @@ public sealed interface RetryDelays {
     static RetryDelays of(JsonObject json) {
         JsonObject growing = json.object("exponentialRetryPolicy");
         if (json.text("type", "").equals("EXPONENTIAL") && !growing.names().isEmpty()) {
-            return new Growing(
+            return new Exponential(
                     growing.number("initial", 5_000),
                     growing.number("max", 7_200_000),
                     growing.number("multiplier", 2));
@@ -69,6 +69,6 @@ public sealed interface RetryDelays {
                 .toList();
         return next.isEmpty()
                 ? CLASSIC
-                : new Listed(next.subList(Math.min(Listed.NEVER_ASKED_FOR, next.size() - 1), next.size()));
+                : new Listed(next.subList(Math.min(Listed.UNUSED_LEVELS, next.size() - 1), next.size()));
     }
 }

@@ -2,10 +2,10 @@ package io.ternmq.server.client;
 
 import io.ternmq.Health;
 import io.ternmq.Partition;
-import io.ternmq.client.offset.Reading;
+import io.ternmq.client.offset.PullClient;
 import io.ternmq.client.route.TopicRoute;
-import io.ternmq.client.send.Draft;
-import io.ternmq.client.send.Stored;
+import io.ternmq.client.send.WireMessage;
+import io.ternmq.client.send.RawSendResult;
 import io.ternmq.engine.OffsetRange;
 import java.time.Instant;
 import java.util.List;
@@ -17,81 +17,81 @@ import java.util.function.Function;
 /** {@link QueueAccess} for a server or cluster. */
 public final class ServerQueue implements QueueAccess {
 
-    private final Servers servers;
-    private final Topics topics;
+    private final AdminConnection adminConnection;
+    private final TopicAdminClient topicAdminClient;
 
-    /** @param servers closed with this object */
-    public ServerQueue(Servers servers) {
-        this.servers = servers;
-        this.topics = new Topics(servers);
+    /** @param adminConnection closed with this object */
+    public ServerQueue(AdminConnection adminConnection) {
+        this.adminConnection = adminConnection;
+        this.topicAdminClient = new TopicAdminClient(adminConnection);
     }
 
-    private record ServerLetter(MessageSender sender, Draft draft) implements Letter {
+    private record ServerSend(MessageSender sender, WireMessage draft) implements PreparedSend {
 
         @Override
-        public CompletableFuture<Stored> send() {
+        public CompletableFuture<RawSendResult> send() {
             return sender.send(draft);
         }
 
         @Override
-        public CompletableFuture<Stored> sendUnlessStored() {
+        public CompletableFuture<RawSendResult> sendUnlessStored() {
             return sender.sendUnlessStored(draft);
         }
     }
 
     @Override
     public Health health() {
-        return servers.await(servers.admin().health());
+        return adminConnection.await(adminConnection.admin().health());
     }
 
     @Override
     public List<String> topics() {
-        return topics.names();
+        return topicAdminClient.names();
     }
 
     @Override
     public List<Partition> find(String topic) {
-        return topics.find(topic).map(TopicRoute::readable).orElse(List.of());
+        return topicAdminClient.find(topic).map(TopicRoute::readable).orElse(List.of());
     }
 
     @Override
     public OffsetRange range(Partition queue) {
-        return servers.await(servers.offsets().range(queue));
+        return adminConnection.await(adminConnection.offsets().range(queue));
     }
 
     @Override
     public long offsetAt(Partition queue, Instant time) {
-        return servers.await(servers.offsets().at(queue, time));
+        return adminConnection.await(adminConnection.offsets().at(queue, time));
     }
 
     @Override
-    public Reading.Found<ReceivedMessage> read(Partition queue, long offset, int countMax) {
-        return servers.read(queue, offset, countMax);
+    public PullClient.Found<MessageDetails> read(Partition queue, long offset, int countMax) {
+        return adminConnection.read(queue, offset, countMax);
     }
 
     @Override
-    public List<ReceivedMessage> byKey(String topic, String key, int countMax) {
-        return new MessageSearch(servers).byKey(topic, key, countMax);
+    public List<MessageDetails> byKey(String topic, String key, int countMax) {
+        return new MessageSearch(adminConnection).byKey(topic, key, countMax);
     }
 
     @Override
-    public Optional<ReceivedMessage> byId(String topic, String id) {
-        return new MessageSearch(servers).byId(topic, id);
+    public Optional<MessageDetails> byId(String topic, String id) {
+        return new MessageSearch(adminConnection).byId(topic, id);
     }
 
     @Override
-    public Function<OutgoingMessage, Letter> sender(String topic) {
-        MessageSender sender = new MessageSender(servers, topic);
-        return message -> new ServerLetter(sender, sender.draft(message));
+    public Function<CliMessage, PreparedSend> sender(String topic) {
+        MessageSender sender = new MessageSender(adminConnection, topic);
+        return message -> new ServerSend(sender, sender.prepare(message));
     }
 
     @Override
-    public Member member(GroupMember.Wish wish, Consumer<String> notices) {
-        return new GroupMember(servers, wish, notices);
+    public Member member(CliConsumer.Subscription subscription, Consumer<String> notices) {
+        return new CliConsumer(adminConnection, subscription, notices);
     }
 
     @Override
     public void close() {
-        servers.close();
+        adminConnection.close();
     }
 }

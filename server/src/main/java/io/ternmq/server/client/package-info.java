@@ -6,7 +6,7 @@
  *                     └──────────────┴──────┬──────┴──────────┴──────────────┘
  *                                     AdminConnection ──► module client
  * </pre>
- * Start at {@link io.ternmq.server.client.Servers}.
+ * Start at {@link io.ternmq.server.client.AdminConnection}.
  */
 @NullMarked
 package io.ternmq.server.client;

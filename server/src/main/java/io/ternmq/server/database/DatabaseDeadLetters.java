@@ -4,10 +4,10 @@ import io.ternmq.InvalidRequestException;
 import io.ternmq.Message;
 import io.ternmq.Partition;
 import io.ternmq.engine.OffsetRange;
-import io.ternmq.engine.ReadAnswer;
+import io.ternmq.engine.ReadResponse;
 import io.ternmq.engine.StoredMessage;
-import io.ternmq.server.client.DeadLetters;
-import io.ternmq.server.client.ReceivedMessage;
+import io.ternmq.server.client.DeadLetterAdminClient;
+import io.ternmq.server.client.MessageDetails;
 import io.ternmq.server.client.Redriver;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,7 +19,7 @@ public final class DatabaseDeadLetters {
 
     private static final int READ_COUNT = 256;
 
-    private final DatabaseQueue queue;
+    private final DatabaseQueueAccess queue;
     private final Partition partition;
 
     @FunctionalInterface
@@ -29,13 +29,13 @@ public final class DatabaseDeadLetters {
          * @param message as stored; its topic is the original topic
          * @param shown the same message in display form
          */
-        void visit(StoredMessage message, ReceivedMessage shown, boolean redriven);
+        void visit(StoredMessage message, MessageDetails shown, boolean redriven);
     }
 
     /** @throws InvalidRequestException if the group has no dead letters */
-    public DatabaseDeadLetters(DatabaseQueue queue, String group) {
+    public DatabaseDeadLetters(DatabaseQueueAccess queue, String group) {
         this.queue = queue;
-        this.partition = queue.find(DeadLetters.topic(group)).stream()
+        this.partition = queue.find(DeadLetterAdminClient.topic(group)).stream()
                 .findFirst()
                 .orElseThrow(() -> new InvalidRequestException(
                         "group '" + group + "' has no dead letters (expected: one that 'tern dlq list' shows)"));
@@ -63,27 +63,27 @@ public final class DatabaseDeadLetters {
      * @param from the first offset
      * @param onlyLeft whether to skip redriven ones
      */
-    public void each(long from, boolean onlyLeft, int countMax, Visitor visitor) {
+    public void forEach(long from, boolean onlyLeft, int countMax, Visitor visitor) {
         OffsetRange range = queue.range(partition);
         long offset = Math.max(from, range.begin());
         int count = 0;
         while (offset < range.end()) {
-            ReadAnswer answer = queue.stored(partition, offset, READ_COUNT);
-            Set<Long> redriven = redriven(offset, answer.nextOffset());
-            for (StoredMessage message : answer.messages()) {
+            ReadResponse response = queue.stored(partition, offset, READ_COUNT);
+            Set<Long> redriven = redriven(offset, response.nextOffset());
+            for (StoredMessage message : response.messages()) {
                 boolean isRedriven = redriven.contains(message.offset());
                 if (message.offset() >= range.end() || count == countMax) {
                     return;
                 }
                 if (!isRedriven || !onlyLeft) {
                     count++;
-                    visitor.visit(message, StoredMessages.shown(message), isRedriven);
+                    visitor.visit(message, CliMessageConverter.toDetails(message), isRedriven);
                 }
             }
-            if (answer.nextOffset() <= offset) {
+            if (response.nextOffset() <= offset) {
                 return;
             }
-            offset = answer.nextOffset();
+            offset = response.nextOffset();
         }
     }
 
@@ -92,11 +92,11 @@ public final class DatabaseDeadLetters {
      *
      * @throws InvalidRequestException if there is none
      */
-    public void show(long offset, Visitor visitor) {
+    public void visitAt(long offset, Visitor visitor) {
         StoredMessage message = at(offset);
         visitor.visit(
                 message,
-                StoredMessages.shown(message),
+                CliMessageConverter.toDetails(message),
                 redriven(offset, offset + 1).contains(offset));
     }
 
@@ -120,7 +120,7 @@ public final class DatabaseDeadLetters {
      */
     public StoredMessage withId(String id) {
         List<StoredMessage> found = new ArrayList<>();
-        each(0, false, Integer.MAX_VALUE, (message, shown, redriven) -> {
+        forEach(0, false, Integer.MAX_VALUE, (message, shown, redriven) -> {
             if (message.id().equals(id)) {
                 found.clear();
                 found.add(message);
@@ -158,7 +158,7 @@ public final class DatabaseDeadLetters {
             return "topic '" + topic + "' does not exist";
         }
         Message again =
-                StoredMessages.again(dead, topic).property(Redriver.REDRIVEN_FROM, partition + "/" + dead.offset());
+                CliMessageConverter.toRedriveMessage(dead, topic).property(Redriver.REDRIVEN_FROM, partition + "/" + dead.offset());
         return queue.await(queue.tools().redrive(dead, change.apply(again), onlyOnce)) ? "" : "it was redriven before";
     }
 }

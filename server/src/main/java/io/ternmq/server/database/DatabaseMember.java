@@ -7,10 +7,10 @@ import io.ternmq.TernMQ;
 import io.ternmq.TernMQException;
 import io.ternmq.UnavailableException;
 import io.ternmq.runtime.message.Received;
-import io.ternmq.server.client.GroupMember;
-import io.ternmq.server.client.Outage;
+import io.ternmq.server.client.CliConsumer;
+import io.ternmq.server.client.OutageReporter;
 import io.ternmq.server.client.QueueAccess;
-import io.ternmq.server.client.ReceivedMessage;
+import io.ternmq.server.client.MessageDetails;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
@@ -27,58 +27,58 @@ final class DatabaseMember implements QueueAccess.Member {
     private static final Duration WAIT_MAX = Duration.ofMillis(500);
 
     private final TernMQ queue;
-    private final GroupMember.Wish wish;
+    private final CliConsumer.Subscription subscription;
     private final Consumer<String> notices;
-    private final Outage outage;
+    private final OutageReporter outageReporter;
     private @Nullable Receiver receiver;
     private @Nullable Lease current;
 
-    DatabaseMember(TernMQ queue, GroupMember.Wish wish, Consumer<String> notices, NanoClock nanoClock) {
+    DatabaseMember(TernMQ queue, CliConsumer.Subscription subscription, Consumer<String> notices, NanoClock nanoClock) {
         this.queue = queue;
-        this.wish = wish;
+        this.subscription = subscription;
         this.notices = notices;
-        this.outage = new Outage(notices, nanoClock);
+        this.outageReporter = new OutageReporter(notices, nanoClock);
     }
 
     @Override
     public void join() {
-        receiver = queue.receiver(wish.group(), wish.topic())
-                .filter(wish.filter())
-                .startAt(wish.startAt())
+        receiver = queue.receiver(subscription.group(), subscription.topic())
+                .filter(subscription.filter())
+                .startAt(subscription.startAt())
                 .open();
     }
 
     @Override
-    public @Nullable ReceivedMessage next(Duration timeout) {
-        done();
+    public @Nullable MessageDetails next(Duration timeout) {
+        acknowledge();
         Receiver open = receiver;
         if (open == null) {
             throw new IllegalStateException("not joined (expected: join() first)");
         }
         try {
             List<Lease> leases = open.receive(1, INVISIBLE, timeout.compareTo(WAIT_MAX) < 0 ? timeout : WAIT_MAX);
-            outage.isOver();
+            outageReporter.onSuccess();
             if (leases.isEmpty()) {
                 return null;
             }
             current = leases.get(0);
-            return StoredMessages.shown(((Received) current.message()).stored());
-        } catch (UnavailableException | OutcomeUnknownException away) {
-            outage.failed(String.valueOf(away.getMessage()));
+            return CliMessageConverter.toDetails(((Received) current.message()).stored());
+        } catch (UnavailableException | OutcomeUnknownException unavailable) {
+            outageReporter.onFailure(String.valueOf(unavailable.getMessage()));
             LockSupport.parkNanos(WAIT_MAX.toNanos());
             return null;
         }
     }
 
     @Override
-    public void done() {
+    public void acknowledge() {
         Lease lease = current;
         current = null;
         if (lease != null) {
             try {
                 lease.ack();
-            } catch (TernMQException notTold) {
-                notices.accept("message " + lease.message().id() + " may be redelivered: " + notTold.getMessage());
+            } catch (TernMQException failure) {
+                notices.accept("message " + lease.message().id() + " may be redelivered: " + failure.getMessage());
             }
         }
     }
@@ -99,9 +99,9 @@ final class DatabaseMember implements QueueAccess.Member {
             if (lease != null) {
                 lease.nack(Duration.ZERO);
             }
-        } catch (TernMQException notTold) {
+        } catch (TernMQException failure) {
             notices.accept(
-                    "a message will be redelivered after " + INVISIBLE.toMinutes() + " minutes: " + notTold.getMessage());
+                    "a message will be redelivered after " + INVISIBLE.toMinutes() + " minutes: " + failure.getMessage());
         }
     }
 }

@@ -61,7 +61,7 @@ public final class JsonBodyConverter implements BodyConverter {
 
     @Override
     public Object read(byte[] body, Type type) throws Exception {
-        ObjectMapper reads = mapper.get();
-        return reads.readValue(body, reads.constructType(type));
+        ObjectMapper current = mapper.get();
+        return current.readValue(body, current.constructType(type));
     }
 }

@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 final class RunningHandlers {
 
     /** The initial timeout, in real time. */
-    private static final long PATIENCE_MS = 500;
+    private static final long TIMEOUT_MS = 500;
 
     private final Set<Running> running = ConcurrentHashMap.newKeySet();
 
@@ -20,20 +20,20 @@ final class RunningHandlers {
 
         private final Thread thread = Thread.currentThread();
         private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
-        private volatile long patienceMs = PATIENCE_MS;
+        private volatile long timeoutMs = TIMEOUT_MS;
 
-        CompletableFuture<Boolean> endedOrLate() {
+        CompletableFuture<Boolean> finishedOrTimedOut() {
             return ended.copy()
-                    .completeOnTimeout(false, patienceMs, TimeUnit.MILLISECONDS)
+                    .completeOnTimeout(false, timeoutMs, TimeUnit.MILLISECONDS)
                     .thenApply(hasEnded -> {
-                        patienceMs = hasEnded ? patienceMs : patienceMs / 2;
+                        timeoutMs = hasEnded ? timeoutMs : timeoutMs / 2;
                         return hasEnded;
                     });
         }
     }
 
     /** Registers a handler on the current thread and returns the action to run when it finishes. */
-    Runnable begun() {
+    Runnable register() {
         Running handler = new Running();
         running.add(handler);
         return () -> {
@@ -43,10 +43,10 @@ final class RunningHandlers {
     }
 
     /** Waits for the running handlers, except the caller's own and those that time out. */
-    void awaitEnds() {
+    void awaitAll() {
         CompletableFuture.allOf(running.stream()
                         .filter(handler -> handler.thread != Thread.currentThread())
-                        .map(Running::endedOrLate)
+                        .map(Running::finishedOrTimedOut)
                         .toArray(CompletableFuture<?>[]::new))
                 .join();
     }

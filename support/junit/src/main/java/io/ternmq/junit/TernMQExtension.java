@@ -68,7 +68,7 @@ final class TernMQExtension implements ParameterResolver, AfterEachCallback {
 
     private static final class TestQueue implements AutoCloseable {
 
-        private final TurnedTime time = new TurnedTime();
+        private final ManualClock time = new ManualClock();
         private final TernMQ mq = EmbeddedProvider.open(Address.parse("mem:"), options(), time);
 
         /**

@@ -16,7 +16,7 @@ public interface TestClock {
      * @return a new manual clock
      */
     static TestClock standing() {
-        return new TurnedTime();
+        return new ManualClock();
     }
 
     /** Returns the queue's current time. */

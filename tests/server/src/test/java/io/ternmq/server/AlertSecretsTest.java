@@ -68,7 +68,7 @@ class AlertSecretsTest {
         }
         assertThat(allFiles()).contains("sealedUrl").doesNotContain("robot-key", "bearer-secret");
 
-        Path key = DataFolder.secretKey(data);
+        Path key = DataDirectory.secretKey(data);
         Path aside = Files.move(key, data.resolve("aside"));
         try (ServerFixture server = start()) {
             assertThat(request(server, "GET", "", "")).contains("ops", "key file: missing");
@@ -91,7 +91,7 @@ class AlertSecretsTest {
             assertThat(request(server, "PUT", "/ops", "{\"kind\": \"webhook\"}"))
                     .contains("ops");
         }
-        assertThat(DataFolder.secretKey(data)).as("the put has encrypted it").exists();
+        assertThat(DataDirectory.secretKey(data)).as("the put has encrypted it").exists();
         try (ServerFixture server = start()) {
             assertThat(request(server, "POST", "/ops/test", "")).contains("\"delivered\":true");
         }
@@ -110,7 +110,7 @@ class AlertSecretsTest {
     private void store(String channel) throws IOException {
         try (Shard shard = Shard.open(
                 EngineSettings.shard(ServerFixture.settings(data, "log.segment-size=1MiB")),
-                DiskDirectory.open(DataFolder.shard(data)),
+                DiskDirectory.open(DataDirectory.shard(data)),
                 SystemEpochClock.INSTANCE,
                 SystemNanoClock.INSTANCE,
                 new ShardListener() {})) {
@@ -121,7 +121,7 @@ class AlertSecretsTest {
                     new CommittedReplies(),
                     SystemEpochClock.INSTANCE)) {
                 SettingKey key = new SettingKey(SettingKey.ALERTS + "_CHANNEL", "ops");
-                String unused = new ShardAccess(broker).ask(outcome -> StateCommands.putSetting(key, channel, outcome));
+                String unused = new ShardAccess(broker).execute(outcome -> StateCommands.putSetting(key, channel, outcome));
             }
         }
     }

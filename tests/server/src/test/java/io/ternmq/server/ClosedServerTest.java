@@ -24,9 +24,9 @@ import io.ternmq.client.wire.Connections;
 import io.ternmq.protocol.remoting.HostPort;
 import io.ternmq.protocol.remoting.RequestCode;
 import io.ternmq.protocol.remoting.ResponseCode;
-import io.ternmq.server.client.Accounts;
+import io.ternmq.server.client.AccountAdminClient;
 import io.ternmq.server.client.CredentialsFile;
-import io.ternmq.server.client.Servers;
+import io.ternmq.server.client.AdminConnection;
 import java.io.IOException;
 import java.lang.reflect.Field;
 import java.nio.charset.StandardCharsets;
@@ -78,14 +78,14 @@ class ClosedServerTest {
     static void startServer() throws Exception {
         server = ServerFixture.start(folder, "access=required");
         Credentials admin = CredentialsFile.read(folder.resolve("admin.credentials"));
-        try (Servers servers = new Servers(new Servers.Terms(
+        try (AdminConnection adminConnection = new AdminConnection(new AdminConnection.Options(
                 ServerList.of(List.of(address())),
                 Duration.ofMillis(TIMEOUT_MS),
                 SystemEpochClock.INSTANCE,
                 SystemNanoClock.INSTANCE,
                 Optional.of(admin),
                 Optional.empty()))) {
-            assertThat(new Accounts(servers).users("create", "newcomer", Map.of("secret", "newcomers-secret")))
+            assertThat(new AccountAdminClient(adminConnection).users("create", "newcomer", Map.of("secret", "newcomers-secret")))
                     .hasSize(1);
         }
     }

@@ -40,11 +40,11 @@ class ClusterFoundingTest {
     @Test
     void aNodeThatWaitsForTheOthersCanBeStopped() throws Exception {
         List<Integer> ports = NodePorts.find(2);
-        Settings settings =
+        ServerConfig serverConfig =
                 settings("waits", ports.get(0), "127.0.0.1:" + ports.get(0) + ",127.0.0.1:" + ports.get(1), 1);
         var asked = new CountDownLatch(2);
         var answers = new AtomicBoolean();
-        CompletableFuture<Throwable> start = start(settings, () -> {
+        CompletableFuture<Throwable> start = start(serverConfig, () -> {
             answers.set(isAnswered(ports.get(0))); // whoever starts the others may wait for that
             asked.countDown();
             return asked.getCount() == 0;
@@ -67,14 +67,14 @@ class ClusterFoundingTest {
         return start(settings(name, port, nodes, shards), () -> false);
     }
 
-    private static CompletableFuture<Throwable> start(Settings settings, BooleanSupplier stopped) {
+    private static CompletableFuture<Throwable> start(ServerConfig serverConfig, BooleanSupplier stopped) {
         return CompletableFuture.supplyAsync(
                 () -> catchThrowable(
-                        () -> ClusteredServer.start(settings, stopped).close()),
+                        () -> ClusteredServer.start(serverConfig, stopped).close()),
                 task -> new Thread(task).start());
     }
 
-    private Settings settings(String name, int port, String nodes, int shards) {
+    private ServerConfig settings(String name, int port, String nodes, int shards) {
         return ServerFixture.settings(
                 folder.resolve(name),
                 "broker.port=" + port,

@@ -27,7 +27,7 @@ class ClusterGrowthTest {
                 ClusteredServer second = start(
                         "second",
                         ports.get(1),
-                        "cluster.join=" + first.place().cluster().own())) {
+                        "cluster.join=" + first.config().cluster().own())) {
             assertThat(folder.resolve("second").resolve("cluster").resolve("node"))
                     .content()
                     .contains("replica=none");
@@ -40,7 +40,7 @@ class ClusterGrowthTest {
     /** @return what the nodes are that have the shard, as any node says */
     private static List<String> roles(ClusteredServer asked) throws IOException {
         try (ShardsControl cluster =
-                ShardsControl.connect(asked.place().cluster().own(), null)) {
+                ShardsControl.connect(asked.config().cluster().own(), null)) {
             return cluster.shards().get(0).nodes().stream()
                     .map(NodeView::role)
                     .sorted()

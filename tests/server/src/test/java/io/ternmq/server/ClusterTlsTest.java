@@ -60,7 +60,7 @@ class ClusterTlsTest {
                 "tls.key=" + pem.key(),
                 "tls.client-authorities=" + pem.certificate(),
                 "tls.required=true"))) {
-            assertThat(server.place()).isNotNull();
+            assertThat(server.config()).isNotNull();
             await("HTTP").atMost(LONGEST).ignoreExceptions().until(() -> {
                 String topics = topics(httpPort);
                 return topics.contains("\"items\"") && !topics.contains("\"missing\"");

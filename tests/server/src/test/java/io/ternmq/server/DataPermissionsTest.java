@@ -42,10 +42,10 @@ class DataPermissionsTest {
     void clusterNode() throws IOException {
         Path data = directory.resolve("data");
         int port = NodePorts.find(1).get(0);
-        Settings settings = ServerFixture.settings(data, "broker.port=" + port, "cluster.nodes=127.0.0.1:" + port);
-        ClusteredServer.start(settings, () -> false).close();
+        ServerConfig serverConfig = ServerFixture.settings(data, "broker.port=" + port, "cluster.nodes=127.0.0.1:" + port);
+        ClusteredServer.start(serverConfig, () -> false).close();
 
-        Path cluster = DataFolder.cluster(data);
+        Path cluster = DataDirectory.cluster(data);
         assertThat(cluster).isNotEmptyDirectory();
         assertOwnerOnly(data, path -> !path.startsWith(cluster) || path.equals(cluster));
     }

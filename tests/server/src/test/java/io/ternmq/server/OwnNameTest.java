@@ -60,8 +60,8 @@ class OwnNameTest {
 
     @Test
     void canBeStoppedWhileItWaits() {
-        OwnName own = new OwnName(this::find, () -> seconds++);
-        assertThatThrownBy(() -> own.awaitKnown(settings("server.advertise=mq-0"), () -> seconds == 2))
+        AdvertisedHostResolver own = new AdvertisedHostResolver(this::find, () -> seconds++);
+        assertThatThrownBy(() -> own.awaitResolved(settings("server.advertise=mq-0"), () -> seconds == 2))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("stopped while waiting");
     }
@@ -69,18 +69,18 @@ class OwnNameTest {
     @Test
     void aNodeAnswersHttpByTheNamesOfAllNodesSinceTheyHandRequestsOn() {
         var tls = new ServerTls(Optional.empty(), false);
-        Settings settings = settings("cluster.nodes=mq-0:10911,MQ-1:10911");
-        assertThat(EngineSettings.http(settings, tls, 10911, 0, ClusterShards.NONE)
+        ServerConfig serverConfig = settings("cluster.nodes=mq-0:10911,MQ-1:10911");
+        assertThat(EngineSettings.http(serverConfig, tls, 10911, 0, ClusterShards.NONE)
                         .hostNames())
                 .contains("mq-0", "mq-1");
     }
 
-    private void await(Runnable afterASecond, Settings settings) throws IOException {
-        new OwnName(this::find, () -> {
+    private void await(Runnable afterASecond, ServerConfig serverConfig) throws IOException {
+        new AdvertisedHostResolver(this::find, () -> {
                     seconds++;
                     afterASecond.run();
                 })
-                .awaitKnown(settings, () -> false);
+                .awaitResolved(serverConfig, () -> false);
     }
 
     private void known(String host, InetAddress address) {
@@ -95,7 +95,7 @@ class OwnNameTest {
         return address;
     }
 
-    private static Settings settings(String... keysAndValues) {
+    private static ServerConfig settings(String... keysAndValues) {
         var reader = new SettingsReader();
         for (String keyAndValue : keysAndValues) {
             int equals = keyAndValue.indexOf('=');

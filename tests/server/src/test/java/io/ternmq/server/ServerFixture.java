@@ -23,7 +23,7 @@ public final class ServerFixture implements AutoCloseable {
     }
 
     /** Everything on one port, with more settings as {@code key=value}. */
-    public static Settings settings(Path dataDir, String... settings) {
+    public static ServerConfig settings(Path dataDir, String... settings) {
         var reader = new SettingsReader()
                 .value(ServerSetting.DATA_DIR, dataDir.toString(), "test")
                 .value(ServerSetting.NAME_SERVER_PORT, "0", "test")

@@ -18,12 +18,12 @@ class SettingsReaderTest {
 
     @Test
     void hasADefaultForEverything() {
-        Settings settings = reader.settings();
+        ServerConfig serverConfig = reader.settings();
         assertThat(ServerSetting.all())
                 .allSatisfy(
-                        setting -> assertThat((Object) settings.get(setting)).isNotNull());
-        assertThat(settings.get(ServerSetting.HOST)).isEqualTo("127.0.0.1");
-        assertThat(settings.get(ServerSetting.FLUSH)).isEqualTo(FlushMode.SYNC);
+                        setting -> assertThat((Object) serverConfig.get(setting)).isNotNull());
+        assertThat(serverConfig.get(ServerSetting.HOST)).isEqualTo("127.0.0.1");
+        assertThat(serverConfig.get(ServerSetting.FLUSH)).isEqualTo(FlushMode.SYNC);
     }
 
     @Test

@@ -90,7 +90,7 @@ class TernServerTest {
     @Test
     void namesAFolderThatAnotherServerUses() {
         try (var first = ServerFixture.start(folder)) {
-            assertThat(first.server().recoveryReport().damagedRecords()).isZero();
+            assertThat(first.server().recoveryReport().corruptRecords()).isZero();
             assertThatThrownBy(() -> ServerFixture.start(folder))
                     .isInstanceOf(UncheckedIOException.class)
                     .hasCauseInstanceOf(DirectoryLockedException.class)

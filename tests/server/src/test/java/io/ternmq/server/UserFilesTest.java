@@ -7,7 +7,7 @@ import io.ternmq.Credentials;
 import io.ternmq.Message;
 import io.ternmq.TernMQ;
 import io.ternmq.Tls;
-import io.ternmq.http.guard.Token;
+import io.ternmq.http.guard.ServerToken;
 import io.ternmq.server.client.CredentialsFile;
 import io.ternmq.tls.PemFiles;
 import java.io.IOException;
@@ -42,7 +42,7 @@ class UserFilesTest {
         assertThat(new SecretKeyFile(write("\uFEFF" + Base64.getEncoder().encodeToString(key) + "\r\n", charset))
                         .find())
                 .isEqualTo(key);
-        assertThat(Token.keptIn(write("\uFEFF0123456789abcdef\r\n", charset)).is("0123456789abcdef"))
+        assertThat(ServerToken.loadOrCreate(write("\uFEFF0123456789abcdef\r\n", charset)).matches("0123456789abcdef"))
                 .isTrue();
     }
 

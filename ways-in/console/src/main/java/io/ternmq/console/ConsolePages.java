@@ -21,11 +21,11 @@ import org.jspecify.annotations.Nullable;
  * indefinitely and never mix versions. Loaded on the first request. Thread-safe.
  */
 public final class ConsolePages implements Pages {
-    private static final String FIRST_PAGE = "index.html";
+    private static final String INDEX_PAGE = "index.html";
     /** Must run before the first paint, so it is not a module. */
-    private static final String BEFORE_ALL = "theme.js";
+    private static final String THEME_SCRIPT = "theme.js";
 
-    private static final String FOLDER = "/console/";
+    private static final String PATH_PREFIX = "/console/";
     private static final int TAG_CHARS = 16;
 
     /** Relative to this package's resources. */
@@ -90,7 +90,7 @@ public final class ConsolePages implements Pages {
 
     @Override
     public @Nullable File find(String path) {
-        return path.equals("/") || path.startsWith(FOLDER) ? Loaded.FILES.get(path) : null;
+        return path.equals("/") || path.startsWith(PATH_PREFIX) ? Loaded.FILES.get(path) : null;
     }
 
     private static Map<String, File> load() {
@@ -99,21 +99,21 @@ public final class ConsolePages implements Pages {
         LIBRARY_FILES.forEach(file -> contents.put(file.name, read(file)));
         String tag = tag(contents);
         Map<String, File> files = new HashMap<>();
-        contents.forEach((name, bytes) -> files.put(FOLDER + tag + '/' + name, new File(type(name), bytes, tag, true)));
-        byte[] firstPage = firstPage(FOLDER.substring(1) + tag + '/').getBytes(StandardCharsets.UTF_8);
-        files.put("/", new File(type(FIRST_PAGE), firstPage, tag(Map.of(FIRST_PAGE, firstPage)), false));
+        contents.forEach((name, bytes) -> files.put(PATH_PREFIX + tag + '/' + name, new File(type(name), bytes, tag, true)));
+        byte[] indexPage = indexPage(PATH_PREFIX.substring(1) + tag + '/').getBytes(StandardCharsets.UTF_8);
+        files.put("/", new File(type(INDEX_PAGE), indexPage, tag(Map.of(INDEX_PAGE, indexPage)), false));
         return files;
     }
 
-    /** @param folder the path prefix of the other files, relative to the page */
-    private static String firstPage(String folder) {
-        String early = FILES.stream()
-                .filter(name -> name.endsWith(".js") && !name.equals(BEFORE_ALL))
-                .map(name -> "<link rel=\"modulepreload\" href=\"" + folder + name + "\">")
+    /** @param prefix the path prefix of the other files, relative to the page */
+    private static String indexPage(String prefix) {
+        String preloads = FILES.stream()
+                .filter(name -> name.endsWith(".js") && !name.equals(THEME_SCRIPT))
+                .map(name -> "<link rel=\"modulepreload\" href=\"" + prefix + name + "\">")
                 .collect(Collectors.joining("\n"));
-        return new String(read(ConsolePages.class, FIRST_PAGE), StandardCharsets.UTF_8)
-                .replace("<!-- modules -->", early)
-                .replace("{files}/", folder);
+        return new String(read(ConsolePages.class, INDEX_PAGE), StandardCharsets.UTF_8)
+                .replace("<!-- modules -->", preloads)
+                .replace("{files}/", prefix);
     }
 
     private static byte[] read(LibraryFile file) {
@@ -129,16 +129,16 @@ public final class ConsolePages implements Pages {
                 "/META-INF/resources/webjars/" + file.library + '/' + about.getProperty("version") + '/' + file.path);
     }
 
-    private static byte[] read(Class<?> beside, String name) {
-        try (InputStream in = open(beside, name)) {
+    private static byte[] read(Class<?> anchor, String name) {
+        try (InputStream in = open(anchor, name)) {
             return in.readAllBytes();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
-    private static InputStream open(Class<?> beside, String name) {
-        InputStream in = beside.getResourceAsStream(name);
+    private static InputStream open(Class<?> anchor, String name) {
+        InputStream in = anchor.getResourceAsStream(name);
         if (in == null) {
             throw new IllegalStateException("console: " + name + " is missing on the class path");
         }

@@ -18,8 +18,8 @@ import io.ternmq.broker.memory.MemoryAccount;
 import io.ternmq.broker.memory.MemoryUse;
 import io.ternmq.broker.request.MemoryLimit;
 import io.ternmq.broker.traffic.ClientThrottles;
-import io.ternmq.grpc.call.CallConnection;
-import io.ternmq.grpc.call.CallCount;
+import io.ternmq.grpc.call.GrpcConnection;
+import io.ternmq.grpc.call.CallLimiter;
 import io.ternmq.grpc.call.CallLoop;
 import io.ternmq.grpc.call.InboundBytes;
 import io.ternmq.grpc.tls.TlsContexts;
@@ -43,7 +43,7 @@ public final class GrpcServer implements AutoCloseable {
     private static final long CLIENT_PING_MS_MIN = 5_000;
 
     private static final long PING_MS = 60_000;
-    private static final long PING_ANSWER_MS_MAX = 20_000;
+    private static final long PING_TIMEOUT_MS = 20_000;
     private static final long CLOSE_MS_MAX = 2_000;
     private static final int BACKLOG = 1_024;
 
@@ -54,12 +54,12 @@ public final class GrpcServer implements AutoCloseable {
     private static final DecompressorRegistry UNCOMPRESSED =
             DecompressorRegistry.emptyInstance().with(Codec.Identity.NONE, false);
 
-    private final ClientFaults clientFaults;
-    private final Transport transport;
+    private final ClientErrorLogFilter clientErrorLogFilter;
+    private final GrpcTransport grpcTransport;
     private final Map<EventLoop, CallLoop> loops = new ConcurrentHashMap<>();
-    private final Map<CallConnection, Boolean> connections = new ConcurrentHashMap<>();
+    private final Map<GrpcConnection, Boolean> connections = new ConcurrentHashMap<>();
     private final AtomicInteger connectionCount = new AtomicInteger();
-    private volatile boolean isOver;
+    private volatile boolean isClosing;
     private final GrpcSettings settings;
     private final MemoryLimit memory;
     private final MemoryAccount account;
@@ -75,10 +75,10 @@ public final class GrpcServer implements AutoCloseable {
         this.account = broker.memory();
         this.clock = broker.clock();
         this.authentication = broker.authentication();
-        RateLimitedLog complaints = new RateLimitedLog(LOG, broker::timeMs);
-        this.clientFaults = ClientFaults.keepOut(line -> complaints.warn("garbage", line));
-        this.transport = Transport.open(Runtime.getRuntime().availableProcessors());
-        for (EventExecutor executor : transport.group()) {
+        RateLimitedLog warnings = new RateLimitedLog(LOG, broker::timeMs);
+        this.clientErrorLogFilter = ClientErrorLogFilter.install(line -> warnings.warn("garbage", line));
+        this.grpcTransport = GrpcTransport.open(Runtime.getRuntime().availableProcessors());
+        for (EventExecutor executor : grpcTransport.group()) {
             EventLoop loop = (EventLoop) executor;
             loops.put(
                     loop,
@@ -90,15 +90,15 @@ public final class GrpcServer implements AutoCloseable {
         this.negotiator = new TlsOrPlain(
                 new TlsContexts(settings.tls(), clock),
                 settings.tls().isRequired(),
-                broker.readers()::runAside,
-                this::arrived);
+                broker.readers()::offload,
+                this::onNewConnection);
         GrpcLimits limits = settings.limits();
         InboundBytes inbound = new InboundBytes(limits.inboundBytesMax(), limits.busyBytesMax(), account);
-        CallCount calls = new CallCount(limits.callsMax(), account);
+        CallLimiter calls = new CallLimiter(limits.callsMax(), account);
         this.server = NettyServerBuilder.forAddress(new InetSocketAddress(settings.host(), settings.port()))
-                .bossEventLoopGroup(transport.group())
-                .workerEventLoopGroup(transport.group())
-                .channelType(transport.channelType())
+                .bossEventLoopGroup(grpcTransport.group())
+                .workerEventLoopGroup(grpcTransport.group())
+                .channelType(grpcTransport.channelType())
                 .withOption(ChannelOption.SO_BACKLOG, BACKLOG)
                 .withChildOption(ChannelOption.TCP_NODELAY, true)
                 .directExecutor()
@@ -114,7 +114,7 @@ public final class GrpcServer implements AutoCloseable {
                 .permitKeepAliveTime(CLIENT_PING_MS_MIN, TimeUnit.MILLISECONDS)
                 .permitKeepAliveWithoutCalls(true)
                 .keepAliveTime(PING_MS, TimeUnit.MILLISECONDS)
-                .keepAliveTimeout(PING_ANSWER_MS_MAX, TimeUnit.MILLISECONDS)
+                .keepAliveTimeout(PING_TIMEOUT_MS, TimeUnit.MILLISECONDS)
                 .addService(MessagingMethods.define(settings, broker, inbound))
                 .build();
     }
@@ -144,36 +144,36 @@ public final class GrpcServer implements AutoCloseable {
      * Closes all current and future connections so that clients fail over to another node. Later responses are
      * discarded. Non-blocking; callable from any thread.
      */
-    public void hangUp() {
-        isOver = true;
-        connections.keySet().forEach(CallConnection::close);
+    public void disconnectClients() {
+        isClosing = true;
+        connections.keySet().forEach(GrpcConnection::close);
     }
 
     /** Stops accepting connections, then closes all open ones. In-flight calls get no response. */
     @Override
     public void close() {
         server.shutdown();
-        hangUp();
+        disconnectClients();
         server.shutdownNow();
-        transport
+        grpcTransport
                 .group()
                 .shutdownGracefully(0, CLOSE_MS_MAX, TimeUnit.MILLISECONDS)
                 .awaitUninterruptibly();
-        clientFaults.close();
+        clientErrorLogFilter.close();
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // An excess connection is just closed; nothing depends on the result.
-    private Attributes arrived(Channel channel) {
+    private Attributes onNewConnection(Channel channel) {
         CallLoop loop = Objects.requireNonNull(loops.get(channel.eventLoop()));
         ClientThrottles throttles = new ClientThrottles(settings.sendRate(), clock.time());
-        CallConnection connection = new CallConnection(channel, loop, throttles, memory.newShare(), authentication);
+        GrpcConnection connection = new GrpcConnection(channel, loop, throttles, memory.newShare(), authentication);
         connections.put(connection, true);
         Charge charge = account.newCharge(MemoryUse.CONNECTIONS);
         if (!charge.tryAdd(CONNECTION_BYTES)) {
             String unused = account.reportRejection(MemoryUse.CONNECTIONS);
             connection.close();
         }
-        if (connectionCount.incrementAndGet() > settings.limits().connectionsMax() || isOver) {
+        if (connectionCount.incrementAndGet() > settings.limits().connectionsMax() || isClosing) {
             connection.close();
         }
         channel.closeFuture().addListener(closed -> {
@@ -182,6 +182,6 @@ public final class GrpcServer implements AutoCloseable {
             connectionCount.decrementAndGet();
             charge.resize(0);
         });
-        return Attributes.newBuilder().set(CallConnection.KEY, connection).build();
+        return Attributes.newBuilder().set(GrpcConnection.KEY, connection).build();
     }
 }

@@ -6,15 +6,15 @@ import io.grpc.MethodDescriptor;
 import io.grpc.ServerServiceDefinition;
 import io.ternmq.broker.access.Broker;
 import io.ternmq.broker.access.ConsumerRules;
-import io.ternmq.broker.receive.Receiving;
-import io.ternmq.broker.send.SendTerms;
-import io.ternmq.broker.send.Sending;
-import io.ternmq.grpc.call.BoundedRequests;
-import io.ternmq.grpc.call.Call;
+import io.ternmq.broker.receive.ConsumeService;
+import io.ternmq.broker.send.ProduceOptions;
+import io.ternmq.broker.send.ProduceService;
+import io.ternmq.grpc.call.BoundedRequestMarshaller;
+import io.ternmq.grpc.call.GrpcCall;
 import io.ternmq.grpc.call.InboundBytes;
 import io.ternmq.grpc.call.UnaryMethod;
 import io.ternmq.grpc.client.ClientSessions;
-import io.ternmq.grpc.client.PresenceHandlers;
+import io.ternmq.grpc.client.HeartbeatHandlers;
 import io.ternmq.grpc.client.TelemetryMethod;
 import io.ternmq.grpc.client.TransactionProducers;
 import io.ternmq.grpc.pull.OffsetHandlers;
@@ -24,7 +24,7 @@ import io.ternmq.grpc.receive.ReceiveHandler;
 import io.ternmq.grpc.route.RouteHandlers;
 import io.ternmq.grpc.send.SendHandler;
 import io.ternmq.grpc.transaction.EndTransactionHandler;
-import io.ternmq.grpc.transaction.OrphanCourier;
+import io.ternmq.grpc.transaction.GrpcTransactionCheckSender;
 import io.ternmq.grpc.transaction.RecallHandler;
 import io.ternmq.protocol.message.HostAddress;
 import java.net.InetSocketAddress;
@@ -39,7 +39,7 @@ final class MessagingMethods {
     private final InboundBytes inbound;
     private final ClientSessions sessions;
     private final ConsumerRules rules;
-    private final Receiving receiving;
+    private final ConsumeService consumeService;
 
     private MessagingMethods(GrpcSettings settings, Broker broker, InboundBytes inbound) {
         this.settings = settings;
@@ -48,7 +48,7 @@ final class MessagingMethods {
         this.sessions = new ClientSessions(
                 settings.limits().sessionsMax(), settings.limits().roleCharsMax());
         this.rules = new ConsumerRules(broker, settings.creation());
-        this.receiving = new Receiving(broker, rules);
+        this.consumeService = new ConsumeService(broker, rules);
     }
 
     static ServerServiceDefinition define(GrpcSettings settings, Broker broker, InboundBytes inbound) {
@@ -58,14 +58,14 @@ final class MessagingMethods {
         methods.sends();
         methods.receives();
         methods.pulls();
-        methods.refused();
+        methods.unsupported();
         return methods.service.build();
     }
 
     private void clients() {
-        PresenceHandlers presence = new PresenceHandlers(broker, sessions);
+        HeartbeatHandlers presence = new HeartbeatHandlers(broker, sessions);
         service.addMethod(
-                BoundedRequests.of(MessagingServiceGrpc.getTelemetryMethod()),
+                BoundedRequestMarshaller.of(MessagingServiceGrpc.getTelemetryMethod()),
                 new TelemetryMethod(broker, settings.creation(), sessions));
         add(MessagingServiceGrpc.getHeartbeatMethod(), presence::heartbeat);
         add(MessagingServiceGrpc.getNotifyClientTerminationMethod(), presence::termination);
@@ -80,42 +80,42 @@ final class MessagingMethods {
 
     private void sends() {
         HostAddress address = HostAddress.of(new InetSocketAddress(settings.advertisedHost(), settings.port()));
-        Sending sending = new Sending(broker, new SendTerms(address, "", false));
+        ProduceService produceService = new ProduceService(broker, new ProduceOptions(address, "", false));
         SendHandler sends = new SendHandler(
-                broker::timeMs, sending, settings.brokerName(), inbound, new TransactionProducers(broker, sessions));
-        broker.questions().askThrough(new OrphanCourier());
+                broker::timeMs, produceService, settings.brokerName(), inbound, new TransactionProducers(broker, sessions));
+        broker.transactionChecks().register(new GrpcTransactionCheckSender());
         add(MessagingServiceGrpc.getSendMessageMethod(), sends::send);
-        add(MessagingServiceGrpc.getEndTransactionMethod(), new EndTransactionHandler(sending)::end);
+        add(MessagingServiceGrpc.getEndTransactionMethod(), new EndTransactionHandler(produceService)::end);
         add(MessagingServiceGrpc.getRecallMessageMethod(), new RecallHandler(broker, settings.brokerName())::recall);
     }
 
     private void receives() {
-        LeaseHandlers leases = new LeaseHandlers(receiving.settling());
+        LeaseHandlers leases = new LeaseHandlers(consumeService.settlements());
         add(
                 MessagingServiceGrpc.getReceiveMessageMethod(),
-                new ReceiveHandler(receiving, rules, sessions, broker.clock())::receive);
+                new ReceiveHandler(consumeService, rules, sessions, broker.clock())::receive);
         add(MessagingServiceGrpc.getAckMessageMethod(), leases::acknowledge);
         add(MessagingServiceGrpc.getChangeInvisibleDurationMethod(), leases::change);
         add(MessagingServiceGrpc.getForwardMessageToDeadLetterQueueMethod(), leases::forward);
     }
 
     private void pulls() {
-        OffsetHandlers offsets = new OffsetHandlers(receiving, rules, sessions);
-        add(MessagingServiceGrpc.getPullMessageMethod(), new PullHandler(receiving, sessions)::pull);
+        OffsetHandlers offsets = new OffsetHandlers(consumeService, rules, sessions);
+        add(MessagingServiceGrpc.getPullMessageMethod(), new PullHandler(consumeService, sessions)::pull);
         add(MessagingServiceGrpc.getUpdateOffsetMethod(), offsets::update);
         add(MessagingServiceGrpc.getGetOffsetMethod(), offsets::get);
         add(MessagingServiceGrpc.getQueryOffsetMethod(), offsets::query);
     }
 
     /** Registers the methods that need lite topics, which are not supported. */
-    private void refused() {
+    private void unsupported() {
         add(
                 MessagingServiceGrpc.getSyncLiteSubscriptionMethod(),
-                (call, request) ->
-                        call.refuse(Code.UNSUPPORTED, "SyncLiteSubscription is not supported by this server"));
+                (grpcCall, request) ->
+                        grpcCall.reject(Code.UNSUPPORTED, "SyncLiteSubscription is not supported by this server"));
     }
 
-    private <Q, R> void add(MethodDescriptor<Q, R> method, BiConsumer<Call<R>, Q> handler) {
-        service.addMethod(BoundedRequests.of(method), new UnaryMethod<>(method, handler));
+    private <Q, R> void add(MethodDescriptor<Q, R> method, BiConsumer<GrpcCall<R>, Q> handler) {
+        service.addMethod(BoundedRequestMarshaller.of(method), new UnaryMethod<>(method, handler));
     }
 }

@@ -25,7 +25,7 @@ import io.ternmq.broker.catalog.RetryPolicy;
 import io.ternmq.broker.catalog.TopicConfig;
 import io.ternmq.broker.command.Command;
 import io.ternmq.broker.command.Outcome;
-import io.ternmq.broker.command.Refusal;
+import io.ternmq.broker.command.ErrorCode;
 import io.ternmq.broker.command.StateCommands;
 import io.ternmq.broker.member.Membership;
 import io.ternmq.broker.request.CommittedReplies;
@@ -76,8 +76,8 @@ final class GrpcFixture implements AutoCloseable {
                     clock,
                     new ShardListener() {
                         @Override
-                        public void batchAnswered() {
-                            replies.handOver();
+                        public void batchCompleted() {
+                            replies.flush();
                         }
                     });
         } catch (IOException e) {
@@ -126,12 +126,12 @@ final class GrpcFixture implements AutoCloseable {
         var answer = new CompletableFuture<T>();
         shard.submit(command.apply(new Outcome<>() {
             @Override
-            public void committed(T result) {
+            public void onCommitted(T result) {
                 answer.complete(result);
             }
 
             @Override
-            public void refused(Refusal refusal, String detail) {
+            public void onRejected(ErrorCode errorCode, String detail) {
                 answer.completeExceptionally(new IllegalStateException(detail));
             }
         }));

@@ -62,14 +62,14 @@ class TransactionProducersTest {
                         .getCode())
                 .isEqualTo(Code.OK);
 
-        for (long passedMs = 0; passedMs <= Membership.SILENCE_MS_MAX; passedMs += HEARTBEAT_MS) {
+        for (long passedMs = 0; passedMs <= Membership.HEARTBEAT_TIMEOUT_MS; passedMs += HEARTBEAT_MS) {
             fixture.clock.advance(HEARTBEAT_MS);
             assertThat(client.heartbeat(HeartbeatRequest.getDefaultInstance())
                             .getStatus()
                             .getCode())
                     .isEqualTo(Code.OK);
         }
-        assertThat(fixture.membership.removeSilent()).isZero();
+        assertThat(fixture.membership.removeExpired()).isZero();
 
         int known = commands.size();
         await().until(() -> {

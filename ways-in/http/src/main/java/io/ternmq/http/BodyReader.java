@@ -190,6 +190,6 @@ final class BodyReader {
         if (request.version() != HttpVersion.HTTP_2) { // HTTP/2 has no Connection header
             context.response().putHeader(HttpHeaders.CONNECTION, HttpHeaders.CLOSE);
         }
-        Routes.problem(context, problem);
+        HttpRoutes.problem(context, problem);
     }
 }

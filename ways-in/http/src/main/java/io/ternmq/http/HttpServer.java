@@ -7,12 +7,12 @@ import io.ternmq.broker.access.CannotListenException;
 import io.ternmq.broker.access.ConsumerRules;
 import io.ternmq.broker.access.RateLimitedLog;
 import io.ternmq.broker.account.Account;
-import io.ternmq.broker.manage.Management;
+import io.ternmq.broker.manage.AdminExecutor;
 import io.ternmq.broker.memory.MemoryAccount;
 import io.ternmq.broker.memory.MemoryUse;
-import io.ternmq.broker.receive.Receiving;
-import io.ternmq.broker.send.SendTerms;
-import io.ternmq.broker.send.Sending;
+import io.ternmq.broker.receive.ConsumeService;
+import io.ternmq.broker.send.ProduceOptions;
+import io.ternmq.broker.send.ProduceService;
 import io.ternmq.http.api.AlertResource;
 import io.ternmq.http.api.AttentionResource;
 import io.ternmq.http.api.AuditResource;
@@ -20,7 +20,7 @@ import io.ternmq.http.api.ClusterResource;
 import io.ternmq.http.api.DeadLetterResource;
 import io.ternmq.http.api.DefinitionResource;
 import io.ternmq.http.api.EventResource;
-import io.ternmq.http.api.FormerPaths;
+import io.ternmq.http.api.CompatibilityRoutes;
 import io.ternmq.http.api.GroupResource;
 import io.ternmq.http.api.HealthResource;
 import io.ternmq.http.api.HistoryResource;
@@ -36,33 +36,33 @@ import io.ternmq.http.api.TopicGroupResource;
 import io.ternmq.http.api.TopicResource;
 import io.ternmq.http.api.TraceResource;
 import io.ternmq.http.api.UserResource;
-import io.ternmq.http.api.WaitingResource;
+import io.ternmq.http.api.PendingMessageResource;
 import io.ternmq.http.call.AdminRequests;
-import io.ternmq.http.call.Call;
-import io.ternmq.http.call.Callers;
+import io.ternmq.http.call.HttpCall;
+import io.ternmq.http.call.HttpCallers;
 import io.ternmq.http.call.HttpMemory;
 import io.ternmq.http.call.Operation;
-import io.ternmq.http.call.Shape;
-import io.ternmq.http.guard.Guard;
-import io.ternmq.http.guard.Sessions;
-import io.ternmq.http.guard.Token;
-import io.ternmq.http.guard.Visitors;
+import io.ternmq.http.call.ResponseSchema;
+import io.ternmq.http.guard.CrossSiteFilter;
+import io.ternmq.http.guard.SessionCookies;
+import io.ternmq.http.guard.ServerToken;
+import io.ternmq.http.guard.HttpAuthenticator;
 import io.ternmq.http.history.History;
-import io.ternmq.http.messaging.OrderStore;
-import io.ternmq.http.messaging.PlainSendHandler;
-import io.ternmq.http.messaging.PlainSends;
+import io.ternmq.http.messaging.HttpSendExecutor;
+import io.ternmq.http.messaging.FastPathHandler;
+import io.ternmq.http.messaging.FastPathContext;
 import io.ternmq.http.messaging.SendResource;
 import io.ternmq.http.messaging.SendRouter;
 import io.ternmq.http.messaging.ShardSendResource;
-import io.ternmq.http.messaging.TakeResource;
+import io.ternmq.http.messaging.ReceiveResource;
 import io.ternmq.http.metrics.Metrics;
 import io.ternmq.http.openapi.OpenApi;
 import io.ternmq.http.page.PageRoute;
 import io.ternmq.http.shards.ClusterApi;
 import io.ternmq.http.shards.ClusterShards;
-import io.ternmq.http.shards.ShardPass;
+import io.ternmq.http.shards.ShardToken;
 import io.ternmq.protocol.message.HostAddress;
-import io.ternmq.tls.TlsOrPlain;
+import io.ternmq.tls.TlsDetector;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
@@ -95,7 +95,7 @@ public final class HttpServer implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(HttpServer.class);
     private static final int LOOPS_MAX = 2;
-    private static final long ANSWER_S_MAX = 10;
+    private static final long BIND_S_MAX = 10;
     /**
      * Generous, because class loading can block an event loop for a long time on a busy machine, and an abandoned
      * close leaves the ports bound.
@@ -112,45 +112,45 @@ public final class HttpServer implements AutoCloseable {
 
     private final Vertx vertx;
     private final Broker broker;
-    private final Management management;
-    private final Services services;
-    private final TlsOrPlain tls;
+    private final AdminExecutor adminExecutor;
+    private final BackgroundServices backgroundServices;
+    private final TlsDetector tls;
 
     private final List<Integer> ports = new ArrayList<>();
     /** Null until the first request. */
-    private volatile @Nullable PlainSends plainSends;
+    private volatile @Nullable FastPathContext fastPathContext;
 
     /** The operations for the OpenAPI document; in a multi-shard cluster they have additional parameters. */
-    private volatile List<Operation> described = List.of();
+    private volatile List<Operation> documentedOperations = List.of();
 
-    private final ShardPass pass;
+    private final ShardToken pass;
     private @Nullable ClusterApi clusterApi;
 
-    private HttpServer(VertxOptions options, HttpSettings settings, Broker broker, Services services) {
-        RateLimitedLog complaints = new RateLimitedLog(LOG, broker::timeMs);
-        this.tls = new TlsOrPlain(
+    private HttpServer(VertxOptions options, HttpSettings settings, Broker broker, BackgroundServices backgroundServices) {
+        RateLimitedLog warnings = new RateLimitedLog(LOG, broker::timeMs);
+        this.tls = new TlsDetector(
                 settings.tls(),
                 List.of("h2", "http/1.1"),
                 broker::timeMs,
-                broker.readers()::runAside,
-                line -> complaints.warn("plain text", line));
+                broker.readers()::offload,
+                line -> warnings.warn("plain text", line));
         this.vertx = Vertx.builder()
                 .with(options)
-                .withTransport(new FirstHandlerTransport(this::admits, this::firstHandler))
+                .withTransport(new FirstHandlerTransport(this::tryAccept, this::firstHandler))
                 .build();
         this.broker = broker;
-        this.services = services;
-        this.management = services.management();
-        this.pass = new ShardPass(settings.identity().broker(), broker.authentication(), management::timeMs);
+        this.backgroundServices = backgroundServices;
+        this.adminExecutor = backgroundServices.management();
+        this.pass = new ShardToken(settings.identity().broker(), broker.authentication(), adminExecutor::timeMs);
     }
 
     /**
      * Starts the server.
      *
-     * @param services not closed when the server closes
+     * @param backgroundServices not closed when the server closes
      * @throws CannotListenException if a port is in use and fallback is disabled, or the address is not local
      */
-    public static HttpServer start(HttpSettings settings, Broker broker, Services services) {
+    public static HttpServer start(HttpSettings settings, Broker broker, BackgroundServices backgroundServices) {
         VertxOptions options = new VertxOptions()
                 .setEventLoopPoolSize(Math.min(LOOPS_MAX, Runtime.getRuntime().availableProcessors()))
                 .setWorkerPoolSize(1)
@@ -158,101 +158,101 @@ public final class HttpServer implements AutoCloseable {
                 .setMaxEventLoopExecuteTimeUnit(TimeUnit.MILLISECONDS)
                 .setMaxEventLoopExecuteTime(BLOCKED_CHECK_MS) // the first request loads many classes
                 .setBlockedThreadCheckInterval(BLOCKED_CHECK_MS); // the default of 1 s would keep waking an idle server
-        HttpServer server = new HttpServer(options, settings, broker, services);
+        HttpServer server = new HttpServer(options, settings, broker, backgroundServices);
         try {
             server.listen(settings);
             return server;
-        } catch (RuntimeException cannotServe) {
+        } catch (RuntimeException failure) {
             server.close();
-            throw cannotServe;
+            throw failure;
         }
     }
 
     private void listen(HttpSettings settings) {
-        Token token = isOpenToOthers(settings.host()) ? token(settings.tokenFolder()) : null;
-        History history = new History(broker, settings.folder().resolve("history"));
-        management.every(History.EVERY_MS, history::look);
-        services.alerts()
-                .lookAlsoAt(() ->
-                        hasSeveral(settings.shards()) ? clusterApi(settings).otherReadings() : List.of());
-        Handler<HttpServerRequest> router = new FirstAsked(() -> router(settings, token, history));
+        ServerToken serverToken = isRemotelyReachable(settings.host()) ? token(settings.tokenDirectory()) : null;
+        History history = new History(broker, settings.dataDirectory().resolve("history"));
+        adminExecutor.schedulePeriodic(History.EVERY_MS, history::sample);
+        backgroundServices.alerts()
+                .setPeerReadings(() ->
+                        isMultiShard(settings.shards()) ? clusterApi(settings).peerReadings() : List.of());
+        Handler<HttpServerRequest> router = new LazyRequestHandler(() -> router(settings, serverToken, history));
         for (int port : settings.ports()) {
             ports.add(listen(settings, port, router));
         }
     }
 
-    private Router router(HttpSettings settings, @Nullable Token token, History history) {
-        Sessions sessions =
-                new Sessions(token == null ? Token.random() : token.secret(), management::timeMs, this::proof);
-        Guard guard = new Guard(settings.hostNames());
-        Visitors visitors = new Visitors(token, sessions, broker.authentication());
-        Sending sending = new Sending(broker, terms(settings));
-        SendRouter router = hasSeveral(settings.shards()) ? clusterApi(settings).sends() : SendRouter.ALL_HERE;
-        List<Operation> own = operations(settings, history, sending, router);
-        own.addAll(new LoginResource(sessions, visitors, token, broker.authentication()).operations());
+    private Router router(HttpSettings settings, @Nullable ServerToken serverToken, History history) {
+        SessionCookies sessionCookies =
+                new SessionCookies(serverToken == null ? ServerToken.random() : serverToken.secret(), adminExecutor::timeMs, this::credentialFingerprint);
+        CrossSiteFilter crossSiteFilter = new CrossSiteFilter(settings.hostNames());
+        HttpAuthenticator httpAuthenticator = new HttpAuthenticator(serverToken, sessionCookies, broker.authentication());
+        ProduceService produceService = new ProduceService(broker, sendOptions(settings));
+        SendRouter router = isMultiShard(settings.shards()) ? clusterApi(settings).sends() : SendRouter.LOCAL_ONLY;
+        List<Operation> localOperations = operations(settings, history, produceService, router);
+        localOperations.addAll(new LoginResource(sessionCookies, httpAuthenticator, serverToken, broker.authentication()).operations());
         List<Operation> operations =
-                hasSeveral(settings.shards()) ? clusterApi(settings).over(own) : own;
-        described = operations;
-        Callers callers = new Callers(broker);
+                isMultiShard(settings.shards()) ? clusterApi(settings).wrap(localOperations) : localOperations;
+        documentedOperations = operations;
+        HttpCallers httpCallers = new HttpCallers(broker);
         HttpMemory memory = HttpMemory.forClients(broker.memory());
-        plainSends = new PlainSends(sending, guard, visitors, callers, broker.clock(), router, memory);
-        return new Routes(
-                        new Routes.Access(guard, visitors, pass, settings.proxies()),
-                        new AdminRequests(management),
-                        callers,
+        fastPathContext = new FastPathContext(produceService, crossSiteFilter, httpAuthenticator, httpCallers, broker.clock(), router, memory);
+        return new HttpRoutes(
+                        new HttpRoutes.Access(crossSiteFilter, httpAuthenticator, pass, settings.proxies()),
+                        new AdminRequests(adminExecutor),
+                        httpCallers,
                         PageRoute.ofClassPath(),
                         memory,
                         HttpMemory.forShards(broker.memory()))
                 .router(vertx, operations);
     }
 
-    private static boolean hasSeveral(ClusterShards shards) {
+    private static boolean isMultiShard(ClusterShards shards) {
         return shards.all().get().size() > 1;
     }
 
     /** Created lazily, so a single-shard cluster never loads it. */
     private synchronized ClusterApi clusterApi(HttpSettings settings) {
-        ClusterApi known = clusterApi;
-        if (known == null) {
-            known = new ClusterApi(
+        ClusterApi existing = clusterApi;
+        if (existing == null) {
+            existing = new ClusterApi(
                     settings.identity().cluster(), settings.shards(), vertx, settings.tls(), pass, broker);
-            clusterApi = known;
+            clusterApi = existing;
         }
-        return known;
+        return existing;
     }
 
     /** Returns a value that changes with the user's password or secret; empty if the user does not exist. */
-    private String proof(String name) {
+    private String credentialFingerprint(String name) {
         String text = broker.catalog().setting(Account.key(name));
         Account account = text == null ? null : Account.parse(name, text);
         return account == null ? "" : account.passwordHash() + " " + account.sealedSecret();
     }
 
     /** Routes are matched in this order, so the most frequently called ones come first. */
-    private List<Operation> operations(HttpSettings settings, History history, Sending sending, SendRouter router) {
+    private List<Operation> operations(HttpSettings settings, History history, ProduceService produceService, SendRouter router) {
         Metrics metrics = new Metrics(
-                broker, settings.identity().cluster(), settings.identity().broker(), settings.folder());
+                broker, settings.identity().cluster(), settings.identity().broker(), settings.dataDirectory());
         List<Operation> all = new ArrayList<>();
-        OrderStore store =
-                new OrderStore(sending, broker.clock(), settings.identity().broker(), router.broker());
+        HttpSendExecutor store =
+                new HttpSendExecutor(produceService, broker.clock(), settings.identity().broker(), router.broker());
         SendResource sends = new SendResource(store, router);
         all.addAll(sends.operations());
-        if (router != SendRouter.ALL_HERE) {
+        if (router != SendRouter.LOCAL_ONLY) {
             all.addAll(new ShardSendResource(store).operations());
         }
         ConsumerRules rules = new ConsumerRules(broker, settings.creation());
-        Receiving receiving = new Receiving(broker, rules);
-        all.addAll(new TakeResource(receiving, rules, broker.membership().pollers()).operations());
+        ConsumeService consumeService = new ConsumeService(broker, rules);
+        all.addAll(new ReceiveResource(consumeService, rules, broker.membership().pollers()).operations());
         HealthResource health =
-                new HealthResource(broker, settings.folder(), settings.reserveBytes(), isOpenToOthers(settings.host()));
+                new HealthResource(broker, settings.dataDirectory(), settings.reserveBytes(), isRemotelyReachable(settings.host()));
         all.addAll(health.operations());
         all.addAll(new AttentionResource(health).operations());
-        all.addAll(new HostResource(settings.folder()).operations());
+        all.addAll(new HostResource(settings.dataDirectory()).operations());
         ServerResource server = new ServerResource(broker, metrics, settings.identity(), settings.settings());
         all.addAll(server.operations());
         all.addAll(new EventResource(server).operations());
-        all.addAll(new FormerPaths(server, settings.identity(), sends).operations());
-        all.addAll(new DefinitionResource(services.schedules(), services.alerts()).operations());
+        all.addAll(new CompatibilityRoutes(server, settings.identity(), sends).operations());
+        all.addAll(new DefinitionResource(backgroundServices.schedules(), backgroundServices.alerts()).operations());
         all.addAll(new HistoryResource(history).operations());
         all.addAll(TopicResource.operations());
         all.addAll(TopicGroupResource.operations());
@@ -266,22 +266,22 @@ public final class HttpServer implements AutoCloseable {
         all.addAll(new MemberResource(broker, rules).operations());
         all.addAll(new ClusterResource(broker).operations());
         all.addAll(DeadLetterResource.operations());
-        all.addAll(WaitingResource.operations());
-        all.addAll(new ScheduleResource(services.schedules()).operations());
-        all.addAll(new AlertResource(services.alerts()).operations());
-        all.add(Operation.get(Call.BASE + "/openapi.json", "Returns the OpenAPI 3.1 description of this API.")
-                .answers(
-                        Shape.of(Object.class),
-                        call -> call.json(OpenApi.document(settings.identity().version(), described))));
+        all.addAll(PendingMessageResource.operations());
+        all.addAll(new ScheduleResource(backgroundServices.schedules()).operations());
+        all.addAll(new AlertResource(backgroundServices.alerts()).operations());
+        all.add(Operation.get(HttpCall.BASE + "/openapi.json", "Returns the OpenAPI 3.1 description of this API.")
+                .responds(
+                        ResponseSchema.of(Object.class),
+                        httpCall -> httpCall.json(OpenApi.document(settings.identity().version(), documentedOperations))));
         return all;
     }
 
-    private static SendTerms terms(HttpSettings settings) {
+    private static ProduceOptions sendOptions(HttpSettings settings) {
         String address = settings.identity().address();
         int colon = address.lastIndexOf(':');
         InetSocketAddress host =
                 new InetSocketAddress(address.substring(0, colon), Integer.parseInt(address.substring(colon + 1)));
-        return new SendTerms(
+        return new ProduceOptions(
                 HostAddress.of(host),
                 settings.identity().cluster(),
                 settings.creation().topics());
@@ -290,9 +290,9 @@ public final class HttpServer implements AutoCloseable {
     private int listen(HttpSettings settings, int port, Handler<HttpServerRequest> router) {
         try {
             return bind(settings.host(), port, router);
-        } catch (CannotListenException taken) {
-            if (!settings.yields()) {
-                throw taken;
+        } catch (CannotListenException portInUse) {
+            if (!settings.portFallback()) {
+                throw portInUse;
             }
             return bind(settings.host(), 0, router);
         }
@@ -311,13 +311,13 @@ public final class HttpServer implements AutoCloseable {
                 .setPerMessageWebSocketCompressionSupported(false)
                 .setTcpNoDelay(true);
         Future<io.vertx.core.http.HttpServer> bound = vertx.createHttpServer(options)
-                .connectionHandler(this::connected)
+                .connectionHandler(this::onConnected)
                 .requestHandler(router)
                 .listen()
                 .toCompletionStage()
                 .toCompletableFuture();
         try {
-            return bound.get(ANSWER_S_MAX, TimeUnit.SECONDS).actualPort();
+            return bound.get(BIND_S_MAX, TimeUnit.SECONDS).actualPort();
         } catch (ExecutionException e) {
             throw new CannotListenException(host, port, Objects.requireNonNullElse(e.getCause(), e));
         } catch (TimeoutException e) {
@@ -328,7 +328,7 @@ public final class HttpServer implements AutoCloseable {
         }
     }
 
-    private boolean admits(Channel connection) {
+    private boolean tryAccept(Channel connection) {
         MemoryAccount memory = broker.memory();
         if (!memory.tryCharge(MemoryUse.CONNECTIONS, CONNECTION_BYTES)) {
             String unused = memory.reportRejection(MemoryUse.CONNECTIONS);
@@ -340,17 +340,17 @@ public final class HttpServer implements AutoCloseable {
 
     /** Selects TLS or plain text from the client's first byte. Vert.x then detects the HTTP version. */
     private ChannelHandler firstHandler(Channel connection) {
-        boolean isFromHere = connection.remoteAddress() instanceof InetSocketAddress remote
+        boolean isLoopback = connection.remoteAddress() instanceof InetSocketAddress remote
                 && remote.getAddress().isLoopbackAddress();
-        return isFromHere ? tls.newHandlerForNeighbours() : tls.newHandler();
+        return isLoopback ? tls.newLoopbackHandler() : tls.newHandler();
     }
 
-    private void connected(HttpConnection connection) {
-        PlainSendHandler.addTo(
-                ((HttpServerConnection) connection).channelHandlerContext().pipeline(), () -> plainSends);
+    private void onConnected(HttpConnection connection) {
+        FastPathHandler.addTo(
+                ((HttpServerConnection) connection).channelHandlerContext().pipeline(), () -> fastPathContext);
     }
 
-    private static boolean isOpenToOthers(String host) {
+    private static boolean isRemotelyReachable(String host) {
         try {
             return !InetAddress.getByName(host).isLoopbackAddress();
         } catch (IOException e) {
@@ -358,9 +358,9 @@ public final class HttpServer implements AutoCloseable {
         }
     }
 
-    private static Token token(Path folder) {
+    private static ServerToken token(Path directory) {
         try {
-            return Token.keptIn(folder.resolve(TOKEN_FILE));
+            return ServerToken.loadOrCreate(directory.resolve(TOKEN_FILE));
         } catch (IOException e) {
             throw new UncheckedIOException("Cannot read or create the HTTP token for remote access", e);
         }

@@ -14,12 +14,12 @@ import java.util.Set;
  *
  * @param host the address to listen on
  * @param ports the ports to listen on; 0 picks a free one
- * @param yields whether to fall back to a free port if a port is in use; true when the port was not set explicitly
+ * @param portFallback whether to fall back to a free port if a port is in use; true when the port was not set explicitly
  * @param hostNames the accepted Host names, in addition to localhost and IP addresses
  * @param proxies the proxies whose forwarding headers are trusted
  * @param tls the server's TLS identity, and whether remote clients must use TLS
- * @param folder the data directory
- * @param tokenFolder the directory of the token file
+ * @param dataDirectory the data directory
+ * @param tokenDirectory the directory of the token file
  * @param reserveBytes sends are rejected when the data disk has less free space than this
  * @param creation the auto-creation rules for topics and groups
  * @param identity the server information that the API reports
@@ -29,12 +29,12 @@ import java.util.Set;
 public record HttpSettings(
         String host,
         List<Integer> ports,
-        boolean yields,
+        boolean portFallback,
         Set<String> hostNames,
         TrustedProxies proxies,
         ServerTls tls,
-        Path folder,
-        Path tokenFolder,
+        Path dataDirectory,
+        Path tokenDirectory,
         long reserveBytes,
         CreationRules creation,
         ServerResource.Identity identity,

@@ -19,9 +19,9 @@ import io.ternmq.http.api.HealthResource.Health;
 import io.ternmq.http.api.HealthResource.Status;
 import io.ternmq.http.call.Json;
 import io.ternmq.http.call.Problem;
-import io.ternmq.http.shards.ShardPass;
+import io.ternmq.http.shards.ShardToken;
 import io.ternmq.tls.ServerTls;
-import io.ternmq.tls.TlsOrPlain;
+import io.ternmq.tls.TlsDetector;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -45,14 +45,14 @@ public final class LeaderlessHttp {
     private static final long CONNECTION_SECONDS_MAX = 10;
     private static final int REQUEST_LINE_PREFIX_BYTES = 32;
 
-    private final TlsOrPlain tls;
+    private final TlsDetector tls;
 
     /**
      * @param tls the server's TLS configuration
      * @param clockMs epoch milliseconds
      */
     public LeaderlessHttp(ServerTls tls, LongSupplier clockMs) {
-        this.tls = new TlsOrPlain(tls, clockMs, work -> new Thread(work, "tern-tls-start").start(), LOG::debug);
+        this.tls = new TlsDetector(tls, clockMs, work -> new Thread(work, "tern-tls-start").start(), LOG::debug);
     }
 
     /** Returns whether a connection starts with a plain-text liveness probe, which must not wait for an election. */
@@ -70,7 +70,7 @@ public final class LeaderlessHttp {
                 && remote.getAddress().isLoopbackAddress();
         client.pipeline()
                 .addLast(
-                        isLocal ? tls.newHandlerForNeighbours() : tls.newHandler(),
+                        isLocal ? tls.newLoopbackHandler() : tls.newHandler(),
                         new HttpServerCodec(),
                         new Responder());
         var timeout = client.eventLoop()
@@ -93,7 +93,7 @@ public final class LeaderlessHttp {
             boolean expectsContinue = false;
             if (part instanceof HttpRequest request) {
                 path = request.uri().split("\\?", 2)[0];
-                isFromShard = request.headers().contains(ShardPass.HEADER);
+                isFromShard = request.headers().contains(ShardToken.HEADER);
                 expectsContinue = request.headers().contains(HttpHeaderNames.EXPECT);
             }
             if (part instanceof LastHttpContent
@@ -109,7 +109,7 @@ public final class LeaderlessHttp {
             } else if (!isFromShard && HEALTH.contains(path)) {
                 write(context, 503, "application/json", new Health(Status.DOWN, List.of(REASON)));
             } else {
-                int status = isFromShard ? ShardPass.WRONG_SHARD : 503;
+                int status = isFromShard ? ShardToken.WRONG_SHARD : 503;
                 write(
                         context,
                         status,

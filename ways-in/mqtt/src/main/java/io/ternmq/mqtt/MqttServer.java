@@ -21,12 +21,12 @@ import io.ternmq.broker.access.Broker;
 import io.ternmq.broker.access.CannotListenException;
 import io.ternmq.broker.access.RateLimitedLog;
 import io.ternmq.broker.catalog.SettingKey;
-import io.ternmq.mqtt.access.Access;
-import io.ternmq.mqtt.connection.Connections;
-import io.ternmq.mqtt.connection.Logins;
+import io.ternmq.mqtt.access.MqttContext;
+import io.ternmq.mqtt.connection.MqttConnections;
+import io.ternmq.mqtt.connection.MqttAuthenticator;
 import io.ternmq.mqtt.connection.PacketReader;
-import io.ternmq.mqtt.session.Sessions;
-import io.ternmq.tls.TlsOrPlain;
+import io.ternmq.mqtt.session.MqttSessions;
+import io.ternmq.tls.TlsDetector;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -55,10 +55,10 @@ public final class MqttServer implements AutoCloseable {
     private final Broker broker;
     private final MultiThreadIoEventLoopGroup group;
     private final EventLoop loop;
-    private final TlsOrPlain tls;
+    private final TlsDetector tls;
     private final List<Channel> listeners = new ArrayList<>();
     /** Null until first needed. Confined to the event loop. */
-    private @Nullable Connections connections;
+    private @Nullable MqttConnections mqttConnections;
 
     private MqttServer(MqttSettings settings, Broker broker) {
         this.settings = settings;
@@ -66,12 +66,12 @@ public final class MqttServer implements AutoCloseable {
         IoHandlerFactory handlers = Epoll.isAvailable() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
         this.group = new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("tern-mqtt"), handlers);
         this.loop = (EventLoop) group.iterator().next();
-        RateLimitedLog complaints = new RateLimitedLog(LOG, broker::timeMs);
-        this.tls = new TlsOrPlain(
+        RateLimitedLog warnings = new RateLimitedLog(LOG, broker::timeMs);
+        this.tls = new TlsDetector(
                 settings.tls(),
                 broker::timeMs,
-                broker.readers()::runAside,
-                line -> complaints.warn("plain text", line));
+                broker.readers()::offload,
+                line -> warnings.warn("plain text", line));
     }
 
     /**
@@ -87,9 +87,9 @@ public final class MqttServer implements AutoCloseable {
             }
             server.listen();
             return server;
-        } catch (RuntimeException cannotServe) {
+        } catch (RuntimeException failure) {
             server.close();
-            throw cannotServe;
+            throw failure;
         }
     }
 
@@ -98,22 +98,22 @@ public final class MqttServer implements AutoCloseable {
                 .anyMatch(key -> key.namespace().equals(SettingKey.MQTT));
     }
 
-    private Connections connections() {
-        Connections known = connections;
-        if (known == null) {
-            Access access = Access.of(broker, settings.terms(), loop);
-            boolean isReached =
+    private MqttConnections connections() {
+        MqttConnections current = mqttConnections;
+        if (current == null) {
+            MqttContext mqttContext = MqttContext.of(broker, settings.sendOptions(), loop);
+            boolean isExposed =
                     !new InetSocketAddress(settings.host(), 0).getAddress().isLoopbackAddress();
-            Connections made = new Connections(
-                    access,
+            MqttConnections created = new MqttConnections(
+                    mqttContext,
                     settings.connections(),
-                    new Logins(broker.authentication(), broker.authorizer(), isReached),
-                    new Sessions(access, settings.sessions()));
-            Future<?> unused = loop.scheduleWithFixedDelay(made::sweep, SWEEP_MS, SWEEP_MS, TimeUnit.MILLISECONDS);
-            connections = made;
-            known = made;
+                    new MqttAuthenticator(broker.authentication(), broker.authorizer(), isExposed),
+                    new MqttSessions(mqttContext, settings.sessions()));
+            Future<?> unused = loop.scheduleWithFixedDelay(created::sweep, SWEEP_MS, SWEEP_MS, TimeUnit.MILLISECONDS);
+            mqttConnections = created;
+            current = created;
         }
-        return known;
+        return current;
     }
 
     private void listen() {
@@ -138,7 +138,7 @@ public final class MqttServer implements AutoCloseable {
                 });
         for (int port : settings.ports()) {
             ChannelFuture binding = bind(bootstrap, port);
-            if (!binding.isSuccess() && settings.yields()) {
+            if (!binding.isSuccess() && settings.fallsBackToFreePort()) {
                 binding = bind(bootstrap, 0);
             }
             if (!binding.isSuccess()) {
@@ -164,8 +164,8 @@ public final class MqttServer implements AutoCloseable {
     public void close() {
         listeners.forEach(channel -> channel.close().syncUninterruptibly());
         loop.submit(() -> {
-                    if (connections != null) {
-                        connections.close();
+                    if (mqttConnections != null) {
+                        mqttConnections.close();
                     }
                 })
                 .awaitUninterruptibly();

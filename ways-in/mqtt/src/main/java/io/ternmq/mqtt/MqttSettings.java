@@ -1,7 +1,7 @@
 package io.ternmq.mqtt;
 
-import io.ternmq.broker.send.SendTerms;
-import io.ternmq.mqtt.connection.ConnectionLimits;
+import io.ternmq.broker.send.ProduceOptions;
+import io.ternmq.mqtt.connection.MqttConnectionLimits;
 import io.ternmq.mqtt.session.SessionLimits;
 import io.ternmq.tls.ServerTls;
 import java.util.List;
@@ -11,8 +11,8 @@ import java.util.List;
  *
  * @param host the bind address
  * @param ports the ports; 0 picks a free one
- * @param yields whether to fall back to a free port if one is in use, as for ports that were not configured explicitly
- * @param terms the options for published messages
+ * @param fallsBackToFreePort whether to fall back to a free port if one is in use, as for ports that were not configured explicitly
+ * @param sendOptions the options for published messages
  * @param tls the server's TLS configuration
  * @param connections the connection limits
  * @param sessions the session limits
@@ -20,10 +20,10 @@ import java.util.List;
 public record MqttSettings(
         String host,
         List<Integer> ports,
-        boolean yields,
-        SendTerms terms,
+        boolean fallsBackToFreePort,
+        ProduceOptions sendOptions,
         ServerTls tls,
-        ConnectionLimits connections,
+        MqttConnectionLimits connections,
         SessionLimits sessions) {
     public MqttSettings {
         ports = List.copyOf(ports);

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.ternmq.broker.catalog.SettingKey;
 import io.ternmq.broker.command.StateCommands;
-import io.ternmq.mqtt.message.Publication;
+import io.ternmq.mqtt.message.ApplicationMessage;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -38,7 +38,7 @@ class DeletedTopicTest {
             }
 
             await().atMost(PATIENCE).until(() -> server.broker().catalog().setting(key("tenant/key")) == null);
-            assertThat(server.stored(Publication.RETAINED_TOPIC))
+            assertThat(server.stored(ApplicationMessage.RETAINED_TOPIC))
                     .as("two messages and a tombstone")
                     .isEqualTo(3);
             server.restart();

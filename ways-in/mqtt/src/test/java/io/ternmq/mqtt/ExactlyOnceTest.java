@@ -12,7 +12,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.ternmq.mqtt.PacketClient.Packet;
-import io.ternmq.mqtt.connection.ConnectionLimits;
+import io.ternmq.mqtt.connection.MqttConnectionLimits;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -191,7 +191,7 @@ class ExactlyOnceTest {
         server.storeSlowly();
         try (var client = open().connect("c", false, 0, 1)) {
             untilStored("c", 1);
-            server.clock.advance(ConnectionLimits.DEFAULT.connectMs() + 1);
+            server.clock.advance(MqttConnectionLimits.DEFAULT.connectMs() + 1);
             client.untilClosed();
         }
         server.answerAll();

@@ -1,7 +1,7 @@
 package io.ternmq.mqtt;
 
 import io.ternmq.broker.ShardLog;
-import io.ternmq.broker.access.ShardCopy;
+import io.ternmq.broker.access.PeerShardReader;
 import io.ternmq.broker.command.FormerPosition;
 import io.ternmq.broker.tail.FoundRecord;
 import io.ternmq.broker.tail.LogTail;
@@ -18,9 +18,9 @@ import org.jspecify.annotations.Nullable;
  * @param elsewhere whether it is read as if only other nodes had it
  * @param log null while it is not open
  */
-record FixtureCopy(int number, BooleanSupplier elsewhere, Supplier<@Nullable ShardLog> log) implements ShardCopy {
+record FixtureCopy(int number, BooleanSupplier elsewhere, Supplier<@Nullable ShardLog> log) implements PeerShardReader {
     @Override
-    public boolean isElsewhere() {
+    public boolean isRemote() {
         return elsewhere.getAsBoolean();
     }
 
@@ -35,7 +35,7 @@ record FixtureCopy(int number, BooleanSupplier elsewhere, Supplier<@Nullable Sha
         ShardLog open = log.get();
         long[] end = {NOT_OPEN};
         boolean unused = open != null
-                && open.log().visit(visited -> end[0] = tail.read(visited, open.catalog(), from, taker, scratch));
+                && open.log().readIfOpen(visited -> end[0] = tail.read(visited, open.catalog(), from, taker, scratch));
         return end[0];
     }
 
@@ -43,7 +43,7 @@ record FixtureCopy(int number, BooleanSupplier elsewhere, Supplier<@Nullable Sha
     public boolean find(long[] positions, FoundRecord found, ReadScratch scratch) {
         ShardLog open = log.get();
         return open != null
-                && open.log().visit(visited -> {
+                && open.log().readIfOpen(visited -> {
                     MessageRecord record = new MessageRecord();
                     for (int i = 0; i < positions.length; i++) {
                         boolean unused = FormerPosition.read(

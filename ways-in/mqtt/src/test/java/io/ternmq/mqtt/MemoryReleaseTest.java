@@ -8,7 +8,7 @@ import io.ternmq.broker.catalog.SystemTopics;
 import io.ternmq.broker.catalog.TopicConfig;
 import io.ternmq.broker.memory.MemoryBudget;
 import io.ternmq.broker.memory.MemoryUse;
-import io.ternmq.mqtt.connection.ConnectionLimits;
+import io.ternmq.mqtt.connection.MqttConnectionLimits;
 import io.ternmq.mqtt.session.SessionLimits;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -44,7 +44,7 @@ class MemoryReleaseTest {
                 .mapToInt(TopicConfig::queueCount)
                 .sum();
         MemoryBudget budget = MemoryBudget.ofHeap().withDirectMemory(2L * 40 * (ownCount + 20));
-        try (var server = new MqttFixture(folder, ConnectionLimits.DEFAULT, SessionLimits.DEFAULT, List.of(), budget)) {
+        try (var server = new MqttFixture(folder, MqttConnectionLimits.DEFAULT, SessionLimits.DEFAULT, List.of(), budget)) {
             List<Integer> reasonCodes = new ArrayList<>();
             for (int i = 0; i < 21; i++) {
                 reasonCodes.add(connect(server, true, 60));

@@ -8,24 +8,24 @@ import io.ternmq.broker.ShardListener;
 import io.ternmq.broker.ShardLog;
 import io.ternmq.broker.ShardSettings;
 import io.ternmq.broker.access.Broker;
-import io.ternmq.broker.access.ShardCopy;
+import io.ternmq.broker.access.PeerShardReader;
 import io.ternmq.broker.catalog.SettingKey;
 import io.ternmq.broker.catalog.Topic;
 import io.ternmq.broker.catalog.TopicConfig;
 import io.ternmq.broker.command.Command;
 import io.ternmq.broker.command.Outcome;
-import io.ternmq.broker.command.Refusal;
+import io.ternmq.broker.command.ErrorCode;
 import io.ternmq.broker.command.StateCommands;
 import io.ternmq.broker.member.Membership;
 import io.ternmq.broker.memory.MemoryBudget;
 import io.ternmq.broker.record.CommittedOffset;
 import io.ternmq.broker.request.CommittedReplies;
-import io.ternmq.broker.send.SendTerms;
+import io.ternmq.broker.send.ProduceOptions;
 import io.ternmq.log.CommitLog;
 import io.ternmq.log.LogSettings;
 import io.ternmq.log.TurnedClock;
 import io.ternmq.log.storage.DiskDirectory;
-import io.ternmq.mqtt.connection.ConnectionLimits;
+import io.ternmq.mqtt.connection.MqttConnectionLimits;
 import io.ternmq.mqtt.session.SessionLimits;
 import io.ternmq.protocol.message.HostAddress;
 import io.ternmq.tls.ServerTls;
@@ -53,37 +53,37 @@ final class MqttFixture implements AutoCloseable {
     /** Little, so that a test can have messages deleted. */
     private static final LogSettings LOG = LogSettings.defaults()
             .withSizes(MIB, 0, MIB / 4)
-            .withSpace(new LogSettings.Retain(Long.MAX_VALUE, 4 * MIB), 0)
-            .withCheckpoint(new LogSettings.CheckpointEvery(MIB, Long.MAX_VALUE));
+            .withSpace(new LogSettings.RetentionPolicy(Long.MAX_VALUE, 4 * MIB), 0)
+            .withCheckpoint(new LogSettings.CheckpointInterval(MIB, Long.MAX_VALUE));
 
     final TurnedClock clock = new TurnedClock(START_MS);
     private final Path folder;
-    private final ConnectionLimits connections;
+    private final MqttConnectionLimits connections;
     private final SessionLimits limits;
-    private final List<ShardCopy> copies;
+    private final List<PeerShardReader> copies;
     private final MemoryBudget memory;
     private Shard shard;
     private Broker broker;
     private MqttServer server;
 
     MqttFixture(Path folder) {
-        this(folder, ConnectionLimits.DEFAULT, SessionLimits.DEFAULT);
+        this(folder, MqttConnectionLimits.DEFAULT, SessionLimits.DEFAULT);
     }
 
-    MqttFixture(Path folder, ConnectionLimits connections, SessionLimits limits) {
+    MqttFixture(Path folder, MqttConnectionLimits connections, SessionLimits limits) {
         this(folder, connections, limits, List.of());
     }
 
     /** @param copies of other shards of its cluster */
-    MqttFixture(Path folder, ConnectionLimits connections, SessionLimits limits, List<ShardCopy> copies) {
+    MqttFixture(Path folder, MqttConnectionLimits connections, SessionLimits limits, List<PeerShardReader> copies) {
         this(folder, connections, limits, copies, MemoryBudget.ofHeap());
     }
 
     MqttFixture(
             Path folder,
-            ConnectionLimits connections,
+            MqttConnectionLimits connections,
             SessionLimits limits,
-            List<ShardCopy> copies,
+            List<PeerShardReader> copies,
             MemoryBudget memory) {
         this.memory = memory;
         this.copies = copies;
@@ -108,12 +108,12 @@ final class MqttFixture implements AutoCloseable {
                     ShardSettings.of(LOG, ShardSettings.Flush.ASYNC).withMemory(memory);
             ShardListener listener = new ShardListener() {
                 @Override
-                public void batchAnswered() {
+                public void batchCompleted() {
                     if (isFailing.getAndSet(false)) {
                         throw new IllegalStateException("the shard fails, as the test wants it");
                     }
                     if (!isSlow.get() || answersOnce.getAndSet(false)) {
-                        replies.handOver();
+                        replies.flush();
                     }
                 }
 
@@ -135,12 +135,12 @@ final class MqttFixture implements AutoCloseable {
 
     private Broker broker(Shard opened) {
         var made = new Broker(opened, new Membership(clock), replies, clock);
-        made.reads(copies);
+        made.setLocalReplicas(copies);
         return made;
     }
 
     private MqttServer serve(int port) {
-        var terms = new SendTerms(
+        var terms = new ProduceOptions(
                 HostAddress.of(new InetSocketAddress(InetAddress.getLoopbackAddress(), 10_911)), "", true);
         return MqttServer.start(
                 new MqttSettings(
@@ -167,7 +167,7 @@ final class MqttFixture implements AutoCloseable {
     }
 
     /** @return this shard as one of the others in the cluster of another server */
-    ShardCopy asShard(int number, BooleanSupplier elsewhere) {
+    PeerShardReader asShard(int number, BooleanSupplier elsewhere) {
         return new FixtureCopy(number, elsewhere, () -> shardLog);
     }
 
@@ -198,10 +198,10 @@ final class MqttFixture implements AutoCloseable {
     private void nudge() {
         assertThat(shard.submit(StateCommands.putTopicIfAbsent(TopicConfig.of("nudge", 1), new Outcome<>() {
                     @Override
-                    public void committed(Topic result) {}
+                    public void onCommitted(Topic result) {}
 
                     @Override
-                    public void refused(Refusal refusal, String detail) {}
+                    public void onRejected(ErrorCode errorCode, String detail) {}
                 })))
                 .isTrue();
     }
@@ -211,12 +211,12 @@ final class MqttFixture implements AutoCloseable {
         AtomicBoolean isCommitted = new AtomicBoolean();
         assertThat(shard.submit(command.apply(new Outcome<>() {
                     @Override
-                    public void committed(T result) {
+                    public void onCommitted(T result) {
                         isCommitted.set(true);
                     }
 
                     @Override
-                    public void refused(Refusal refusal, String detail) {}
+                    public void onRejected(ErrorCode errorCode, String detail) {}
                 })))
                 .isTrue();
         await().atMost(PATIENCE).untilTrue(isCommitted);
@@ -251,10 +251,10 @@ final class MqttFixture implements AutoCloseable {
         assertThat(shard.submit(
                         StateCommands.resetOffsets(List.of(new CommittedOffset(group, topic, 0, end)), new Outcome<>() {
                             @Override
-                            public void committed(List<CommittedOffset> result) {}
+                            public void onCommitted(List<CommittedOffset> result) {}
 
                             @Override
-                            public void refused(Refusal refusal, String detail) {}
+                            public void onRejected(ErrorCode errorCode, String detail) {}
                         })))
                 .isTrue();
     }

@@ -3,7 +3,7 @@ package io.ternmq.mqtt;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.ternmq.mqtt.connection.ConnectionLimits;
+import io.ternmq.mqtt.connection.MqttConnectionLimits;
 import io.ternmq.mqtt.session.SessionLimits;
 import java.io.DataInputStream;
 import java.net.InetAddress;
@@ -250,7 +250,7 @@ class MqttServerTest {
     void whoSharesGoesOnWhenMessagesHaveExpiredThatItWasToGet() throws Exception {
         server.close();
         SessionLimits noMemory = new SessionLimits(DAY_S, 10, 10, 10, 4);
-        server = new MqttFixture(folder, ConnectionLimits.DEFAULT, noMemory);
+        server = new MqttFixture(folder, MqttConnectionLimits.DEFAULT, noMemory);
         MqttConnectionOptions oneByOne = TestClient.options(0);
         oneByOne.setReceiveMaximum(1);
         try (var from = TestClient.connect(server.uri(), "from");
@@ -304,7 +304,7 @@ class MqttServerTest {
     @Test
     void topicAliasesStandForTheirTopicsWhereTheyAreAllowed() throws Exception {
         server.close();
-        ConnectionLimits two = ConnectionLimits.DEFAULT.with(10, PATIENCE.toMillis(), 2);
+        MqttConnectionLimits two = MqttConnectionLimits.DEFAULT.with(10, PATIENCE.toMillis(), 2);
         server = new MqttFixture(folder, two, SessionLimits.DEFAULT);
         try (var from = TestClient.connect(server.uri(), "from");
                 var to = TestClient.connect(server.uri(), "to")) {
@@ -343,7 +343,7 @@ class MqttServerTest {
     void theOldestMessagesGoWhereTooManyWait() throws Exception {
         server.close();
         SessionLimits few = new SessionLimits(DAY_S, 10, 10, 10, 1 << 20);
-        server = new MqttFixture(folder, ConnectionLimits.DEFAULT, few);
+        server = new MqttFixture(folder, MqttConnectionLimits.DEFAULT, few);
         try (var away = TestClient.connect(server.uri(), "away", TestClient.options(DAY_S))) {
             away.client.subscribe("many", 1);
         }

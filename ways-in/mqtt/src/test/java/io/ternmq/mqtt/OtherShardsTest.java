@@ -3,7 +3,7 @@ package io.ternmq.mqtt;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.ternmq.mqtt.connection.ConnectionLimits;
+import io.ternmq.mqtt.connection.MqttConnectionLimits;
 import io.ternmq.mqtt.session.SessionLimits;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -32,7 +32,7 @@ class OtherShardsTest {
         other = new MqttFixture(folder.resolve("other"));
         server = new MqttFixture(
                 folder.resolve("first"),
-                ConnectionLimits.DEFAULT,
+                MqttConnectionLimits.DEFAULT,
                 SessionLimits.DEFAULT,
                 List.of(other.asShard(1, () -> isElsewhere)));
     }

@@ -7,7 +7,7 @@ import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.WriteBufferWaterMark;
 import io.ternmq.broker.access.CannotListenException;
-import io.ternmq.remoting.connection.ConnectionLimits;
+import io.ternmq.remoting.connection.RemotingLimits;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,7 +16,7 @@ import java.util.List;
 final class Listeners {
     private static final int BACKLOG = 1024;
     /** Older clients and admin tools use the VIP channel, whose port is the broker port minus this value. */
-    private static final int VIP_DISTANCE = 2;
+    private static final int VIP_PORT_OFFSET = 2;
 
     private static final int FREE_PORT_TRIES = 20;
 
@@ -31,16 +31,16 @@ final class Listeners {
     }
 
     /** Binds all ports, or none if one fails. */
-    static Listeners bind(Transport transport, RemotingSettings settings, ChannelHandler connections) {
-        ServerBootstrap bootstrap = bootstrap(transport, settings.limits(), connections);
+    static Listeners bind(RemotingTransport remotingTransport, RemotingSettings settings, ChannelHandler connections) {
+        ServerBootstrap bootstrap = bootstrap(remotingTransport, settings.limits(), connections);
         int tries = settings.brokerPort() == 0 ? FREE_PORT_TRIES : 1;
         for (int i = 1; ; i++) {
             List<Channel> bound = new ArrayList<>();
             try {
                 int brokerPort = bind(bootstrap, settings.host(), settings.brokerPort(), bound);
-                bind(bootstrap, settings.host(), brokerPort - VIP_DISTANCE, bound);
+                bind(bootstrap, settings.host(), brokerPort - VIP_PORT_OFFSET, bound);
                 int nameServerPort = settings.nameServerPort() == 0 ? brokerPort : settings.nameServerPort();
-                if (nameServerPort != brokerPort && nameServerPort != brokerPort - VIP_DISTANCE) {
+                if (nameServerPort != brokerPort && nameServerPort != brokerPort - VIP_PORT_OFFSET) {
                     bind(bootstrap, settings.host(), nameServerPort, bound);
                 }
                 return new Listeners(bound, brokerPort, nameServerPort);
@@ -76,16 +76,16 @@ final class Listeners {
                 .toList();
     }
 
-    private static ServerBootstrap bootstrap(Transport transport, ConnectionLimits limits, ChannelHandler connections) {
+    private static ServerBootstrap bootstrap(RemotingTransport remotingTransport, RemotingLimits limits, ChannelHandler connections) {
         return new ServerBootstrap()
-                .group(transport.group())
-                .channel(transport.channelType())
+                .group(remotingTransport.group())
+                .channel(remotingTransport.channelType())
                 .option(ChannelOption.SO_BACKLOG, BACKLOG)
                 .option(ChannelOption.SO_REUSEADDR, true)
                 .option(ChannelOption.AUTO_READ, false)
                 .childOption(ChannelOption.TCP_NODELAY, true)
                 .childOption(ChannelOption.SO_KEEPALIVE, true)
-                .childOption(ChannelOption.ALLOCATOR, transport.allocator())
+                .childOption(ChannelOption.ALLOCATOR, remotingTransport.allocator())
                 .childOption(
                         ChannelOption.WRITE_BUFFER_WATER_MARK,
                         new WriteBufferWaterMark(limits.writeLowBytes(), limits.writeHighBytes()))

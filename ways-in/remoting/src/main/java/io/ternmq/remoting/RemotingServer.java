@@ -8,21 +8,21 @@ import io.netty.util.concurrent.Future;
 import io.ternmq.broker.access.Broker;
 import io.ternmq.broker.access.CannotListenException;
 import io.ternmq.broker.access.RateLimitedLog;
-import io.ternmq.broker.manage.Management;
+import io.ternmq.broker.manage.AdminExecutor;
 import io.ternmq.broker.member.Membership;
 import io.ternmq.protocol.message.HostAddress;
 import io.ternmq.protocol.remoting.NameCache;
 import io.ternmq.protocol.remoting.RemotingFrameDecoder;
-import io.ternmq.remoting.access.BrokerAccess;
+import io.ternmq.remoting.access.RemotingContext;
 import io.ternmq.remoting.access.BrokerIdentity;
-import io.ternmq.remoting.admin.RemotingConsumers;
-import io.ternmq.remoting.connection.Admission;
-import io.ternmq.remoting.connection.ConnectionHandler;
-import io.ternmq.remoting.connection.ConnectionLimits;
+import io.ternmq.remoting.admin.RemotingConsumerSender;
+import io.ternmq.remoting.connection.AdmissionControl;
+import io.ternmq.remoting.connection.RemotingConnectionHandler;
+import io.ternmq.remoting.connection.RemotingLimits;
 import io.ternmq.remoting.connection.Dispatcher;
 import io.ternmq.remoting.connection.LoopContext;
-import io.ternmq.remoting.transaction.RemotingCourier;
-import io.ternmq.tls.TlsOrPlain;
+import io.ternmq.remoting.transaction.RemotingTransactionCheckSender;
+import io.ternmq.tls.TlsDetector;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
@@ -38,40 +38,40 @@ import org.slf4j.LoggerFactory;
  */
 public final class RemotingServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RemotingServer.class);
-    private static final long SILENCE_CHECK_MS = 10_000;
+    private static final long IDLE_CHECK_MS = 10_000;
     private static final long CLOSE_MS_MAX = 2_000;
 
-    private final Transport transport;
-    private final TlsOrPlain tls;
+    private final RemotingTransport remotingTransport;
+    private final TlsDetector tls;
     private final Listeners listeners;
-    private final Management management;
+    private final AdminExecutor adminExecutor;
     private final Map<EventLoop, LoopContext> contexts = new ConcurrentHashMap<>();
 
     private RemotingServer(RemotingSettings settings, Broker broker) {
-        RateLimitedLog complaints = new RateLimitedLog(LOG, broker::timeMs);
-        transport = Transport.open(Runtime.getRuntime().availableProcessors());
-        tls = new TlsOrPlain(
+        RateLimitedLog warnings = new RateLimitedLog(LOG, broker::timeMs);
+        remotingTransport = RemotingTransport.open(Runtime.getRuntime().availableProcessors());
+        tls = new TlsDetector(
                 settings.tls(),
                 broker::timeMs,
-                broker.readers()::runAside,
-                line -> complaints.warn("plain text", line));
-        listeners = listen(settings, broker.membership(), complaints);
-        BrokerAccess access = BrokerAccess.of(broker, identity(settings, listeners.brokerPort()), settings.creation());
-        management = access.management();
-        broker.questions().askThrough(new RemotingCourier(settings.brokerName()));
-        broker.consumerQuestions().askThrough(new RemotingConsumers(settings.brokerName()));
-        Admission admission = new Admission(settings.limits(), broker.memory());
+                broker.readers()::offload,
+                line -> warnings.warn("plain text", line));
+        listeners = listen(settings, broker.membership(), warnings);
+        RemotingContext access = RemotingContext.of(broker, identity(settings, listeners.brokerPort()), settings.creation());
+        adminExecutor = access.management();
+        broker.transactionChecks().register(new RemotingTransactionCheckSender(settings.brokerName()));
+        broker.consumerInspector().register(new RemotingConsumerSender(settings.brokerName()));
+        AdmissionControl admissionControl = new AdmissionControl(settings.limits(), broker.memory());
         NameCache names = new NameCache();
-        for (EventExecutor executor : transport.group()) {
+        for (EventExecutor executor : remotingTransport.group()) {
             EventLoop loop = (EventLoop) executor;
             LoopContext context = new LoopContext(
                     loop,
-                    admission,
+                    admissionControl,
                     new Dispatcher(
                             RequestTable.forLoop(
-                                    access, names, () -> settings.tls().toOtherNodes(broker.timeMs())),
+                                    access, names, () -> settings.tls().peerClientContext(broker.timeMs())),
                             broker.authentication(),
-                            complaints),
+                            warnings),
                     flush -> broker.clientLoop(loop, flush));
             contexts.put(loop, context);
             context.start();
@@ -85,15 +85,15 @@ public final class RemotingServer implements AutoCloseable {
      */
     public static RemotingServer start(RemotingSettings settings, Broker broker) {
         RemotingServer server = new RemotingServer(settings, broker);
-        Future<?> unused = server.transport
+        Future<?> unused = server.remotingTransport
                 .group()
                 .scheduleWithFixedDelay(
                         () -> {
-                            broker.removeSilent();
-                            broker.traffic().noteTotals();
+                            broker.removeExpired();
+                            broker.traffic().sampleTotals();
                         },
-                        SILENCE_CHECK_MS,
-                        SILENCE_CHECK_MS,
+                        IDLE_CHECK_MS,
+                        IDLE_CHECK_MS,
                         TimeUnit.MILLISECONDS);
         server.listeners.accept();
         return server;
@@ -115,15 +115,15 @@ public final class RemotingServer implements AutoCloseable {
      * Closes all current and future connections so that clients fail over to another node. Later responses are
      * discarded. Non-blocking; callable from any thread.
      */
-    public void hangUp() {
-        contexts.values().forEach(LoopContext::hangUp);
+    public void disconnectClients() {
+        contexts.values().forEach(LoopContext::disconnectClients);
     }
 
     /** Stops accepting connections, then closes all open ones. In-flight requests get no response. */
     @Override
     public void close() {
         listeners.close();
-        management.close();
+        adminExecutor.close();
         // Close explicitly: an event loop that stops immediately may leave connections open, with clients waiting for
         // responses.
         contexts.values().forEach(LoopContext::closeConnections);
@@ -131,28 +131,28 @@ public final class RemotingServer implements AutoCloseable {
     }
 
     private void stopThreads() {
-        transport
+        remotingTransport
                 .group()
                 .shutdownGracefully(0, CLOSE_MS_MAX, TimeUnit.MILLISECONDS)
                 .awaitUninterruptibly();
     }
 
-    private Listeners listen(RemotingSettings settings, Membership membership, RateLimitedLog complaints) {
+    private Listeners listen(RemotingSettings settings, Membership membership, RateLimitedLog warnings) {
         ChannelInitializer<Channel> connections = new ChannelInitializer<>() {
             @Override
             protected void initChannel(Channel channel) {
                 LoopContext context = Objects.requireNonNull(contexts.get(channel.eventLoop()));
                 RemotingFrameDecoder decoder =
-                        new RemotingFrameDecoder(settings.limits().wire(), ConnectionLimits.FRAME_BYTES_READ_MAX);
+                        new RemotingFrameDecoder(settings.limits().wire(), RemotingLimits.FRAME_BYTES_READ_MAX);
                 channel.pipeline()
                         .addLast(
                                 tls.newHandler(),
                                 decoder,
-                                new ConnectionHandler(context, decoder, membership, complaints));
+                                new RemotingConnectionHandler(context, decoder, membership, warnings));
             }
         };
         try {
-            return Listeners.bind(transport, settings, connections);
+            return Listeners.bind(remotingTransport, settings, connections);
         } catch (CannotListenException e) {
             stopThreads();
             throw e;

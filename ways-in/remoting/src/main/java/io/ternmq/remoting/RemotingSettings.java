@@ -1,7 +1,7 @@
 package io.ternmq.remoting;
 
 import io.ternmq.broker.access.CreationRules;
-import io.ternmq.remoting.connection.ConnectionLimits;
+import io.ternmq.remoting.connection.RemotingLimits;
 import io.ternmq.tls.ServerTls;
 import java.util.Optional;
 
@@ -28,7 +28,7 @@ public record RemotingSettings(
         String brokerName,
         CreationRules creation,
         ServerTls tls,
-        ConnectionLimits limits) {
+        RemotingLimits limits) {
     /** RocketMQ's default name server port. */
     public static final int NAME_SERVER_PORT = 9876;
 
@@ -56,7 +56,7 @@ public record RemotingSettings(
                 "broker-a",
                 new CreationRules(true, true),
                 new ServerTls(Optional.empty(), false),
-                ConnectionLimits.DEFAULT);
+                RemotingLimits.DEFAULT);
     }
 
     public RemotingSettings withAdvertisedHost(String newAdvertisedHost) {
@@ -79,7 +79,7 @@ public record RemotingSettings(
                 host, nameServerPort, brokerPort, advertisedHost, clusterName, brokerName, creation, newTls, limits);
     }
 
-    public RemotingSettings withLimits(ConnectionLimits newLimits) {
+    public RemotingSettings withLimits(RemotingLimits newLimits) {
         return new RemotingSettings(
                 host, nameServerPort, brokerPort, advertisedHost, clusterName, brokerName, creation, tls, newLimits);
     }

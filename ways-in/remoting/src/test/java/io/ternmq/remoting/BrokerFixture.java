@@ -54,8 +54,8 @@ final class BrokerFixture implements AutoCloseable {
                     clock,
                     new ShardListener() {
                         @Override
-                        public void batchAnswered() {
-                            replies.handOver();
+                        public void batchCompleted() {
+                            replies.flush();
                         }
                     });
         } catch (IOException e) {
@@ -84,7 +84,7 @@ final class BrokerFixture implements AutoCloseable {
 
     /** What the server does every few seconds. */
     void removeSilent() {
-        broker.removeSilent();
+        broker.removeExpired();
     }
 
     /** @return a new client, which is closed with the fixture */

@@ -69,7 +69,7 @@ class ClientsTest {
         var closed = new BrokerFixture(folder);
         closed.close();
 
-        assertThatCode(closed.server()::hangUp).doesNotThrowAnyException();
+        assertThatCode(closed.server()::disconnectClients).doesNotThrowAnyException();
     }
 
     @Test

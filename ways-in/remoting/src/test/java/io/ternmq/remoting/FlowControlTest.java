@@ -7,7 +7,7 @@ import io.ternmq.broker.catalog.Rate;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.RequestCode;
 import io.ternmq.protocol.remoting.ResponseCode;
-import io.ternmq.remoting.connection.ConnectionLimits;
+import io.ternmq.remoting.connection.RemotingLimits;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
@@ -26,8 +26,8 @@ class FlowControlTest {
 
     @BeforeEach
     void open(@TempDir Path folder) {
-        ConnectionLimits defaults = ConnectionLimits.DEFAULT;
-        ConnectionLimits limits = new ConnectionLimits(
+        RemotingLimits defaults = RemotingLimits.DEFAULT;
+        RemotingLimits limits = new RemotingLimits(
                 defaults.wire(),
                 defaults.connectionsMax(),
                 defaults.requestsInFlightMax(),
@@ -86,10 +86,10 @@ class FlowControlTest {
         send(1);
         client.ask(RequestCode.PULL_MESSAGE, pull(0));
         int waiting = client.send(RequestCode.PULL_MESSAGE, pull(1), new byte[0]);
-        await().until(() -> broker.shard().figures().waitingConsumers() == 1);
+        await().until(() -> broker.shard().stats().waitingConsumers() == 1);
         broker.clock.advance(10_000);
         BrokerFixture.send(client, "orders", 0, "m1", Map.of());
-        await().until(() -> broker.shard().figures().waitingConsumers() == 0);
+        await().until(() -> broker.shard().stats().waitingConsumers() == 0);
         assertThat(client.answer(waiting)).isNull();
         broker.clock.advance(5_000);
         assertThat(client.awaitAnswer(waiting).code()).isEqualTo(ResponseCode.PULL_RETRY_IMMEDIATELY);

@@ -44,8 +44,8 @@ final class LimitedDirectory implements LogDirectory {
     }
 
     @Override
-    public void force() throws IOException {
-        directory.force();
+    public void fsync() throws IOException {
+        directory.fsync();
     }
 
     @Override

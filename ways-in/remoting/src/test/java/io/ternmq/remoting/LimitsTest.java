@@ -10,7 +10,7 @@ import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.RequestCode;
 import io.ternmq.protocol.remoting.ResponseCode;
 import io.ternmq.protocol.remoting.WireLimits;
-import io.ternmq.remoting.connection.ConnectionLimits;
+import io.ternmq.remoting.connection.RemotingLimits;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -179,13 +179,13 @@ class LimitsTest {
         }
     }
 
-    private static RemotingSettings settings(ConnectionLimits limits) {
+    private static RemotingSettings settings(RemotingLimits limits) {
         return RemotingSettings.of(BrokerFixture.HOST, 0, 0).withLimits(limits);
     }
 
-    private static ConnectionLimits limits(
+    private static RemotingLimits limits(
             int connectionsMax, int requestsInFlightMax, long bytesInFlightMax, long unparsedBytesMax) {
-        return new ConnectionLimits(
+        return new RemotingLimits(
                 SMALL_FRAMES,
                 connectionsMax,
                 requestsInFlightMax,

@@ -108,7 +108,7 @@ class LockTest {
         String heartbeat = "{\"clientID\":\"a\",\"consumerDataSet\":[{\"groupName\":\"billing\"}]}";
         assertDone(one.ask(RequestCode.HEART_BEAT, Map.of(), heartbeat));
         broker.clock.step(10 * MINUTE_MS);
-        assertThat(broker.membership.removeSilent()).isZero();
+        assertThat(broker.membership.removeExpired()).isZero();
         assertThat(broker.membership.isOnline("billing")).isTrue();
     }
 

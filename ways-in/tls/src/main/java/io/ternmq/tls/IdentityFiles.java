@@ -49,7 +49,7 @@ record IdentityFiles(List<X509Certificate> chain, PrivateKey key) {
         List<X509Certificate> chain = certificates(certificates);
         String algorithm = chain.get(0).getPublicKey().getAlgorithm();
         IdentityFiles read = new IdentityFiles(chain, key(ascii(key), algorithm));
-        if (!read.belongTogether(algorithm)) {
+        if (!read.keyMatchesCertificate(algorithm)) {
             throw new GeneralSecurityException("the key does not match the certificate");
         }
         return read;
@@ -103,7 +103,7 @@ record IdentityFiles(List<X509Certificate> chain, PrivateKey key) {
         return KeyFactory.getInstance(algorithm).generatePrivate(new PKCS8EncodedKeySpec(content));
     }
 
-    private boolean belongTogether(String algorithm) throws GeneralSecurityException {
+    private boolean keyMatchesCertificate(String algorithm) throws GeneralSecurityException {
         Signature signature = Signature.getInstance(
                 switch (algorithm) {
                     case "RSA" -> "SHA256withRSA";

@@ -42,7 +42,7 @@ record SelfSigned(X509Certificate certificate, PrivateKey key) {
      *
      * @param nowMs epoch milliseconds
      */
-    static SelfSigned make(long nowMs) throws GeneralSecurityException {
+    static SelfSigned generate(long nowMs) throws GeneralSecurityException {
         SecureRandom random = new SecureRandom();
         KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
         generator.initialize(new ECGenParameterSpec("secp256r1"), random);

@@ -18,14 +18,14 @@ public final class ServerTls {
     private static final Logger LOG = LoggerFactory.getLogger(ServerTls.class);
 
     /** The minimum interval between checks for changed files. */
-    private static final long LOOK_MS = 10_000;
+    private static final long CHECK_MS = 10_000;
 
     private final Optional<TlsFiles> files;
     private final boolean isRequired;
 
     private @Nullable ServerIdentity identity;
     private List<Object> readState = List.of();
-    private long lookedMs;
+    private long checkedMs;
 
     /**
      * @param files empty to use a self-signed certificate generated for this run
@@ -35,7 +35,7 @@ public final class ServerTls {
     public ServerTls(Optional<TlsFiles> files, boolean isRequired) {
         this.files = files;
         this.isRequired = isRequired;
-        files.ifPresent(given -> identity = given.read());
+        files.ifPresent(configured -> identity = configured.read());
     }
 
     /** Returns whether plain-text clients are rejected. */
@@ -56,9 +56,9 @@ public final class ServerTls {
     public synchronized ServerIdentity identity(long nowMs) {
         if (identity == null) {
             identity = selfSigned(nowMs);
-        } else if (files.isPresent() && Math.abs(nowMs - lookedMs) >= LOOK_MS) {
-            lookedMs = nowMs;
-            identity = renewed(files.get(), identity);
+        } else if (files.isPresent() && Math.abs(nowMs - checkedMs) >= CHECK_MS) {
+            checkedMs = nowMs;
+            identity = reload(files.get(), identity);
         }
         return identity;
     }
@@ -69,16 +69,16 @@ public final class ServerTls {
      *
      * @param nowMs epoch milliseconds
      */
-    public Optional<SslContext> toOtherNodes(long nowMs) {
+    public Optional<SslContext> peerClientContext(long nowMs) {
         if (!hasCertificate()) {
             return Optional.empty();
         }
-        ServerIdentity own = identity(nowMs);
+        ServerIdentity current = identity(nowMs);
         try {
             return Optional.of(SslContextBuilder.forClient()
                     .sslProvider(SslProvider.JDK)
-                    .keyManager(own.key(), own.chain().toArray(new X509Certificate[0]))
-                    .trustManager(new OwnCertificate(() -> own))
+                    .keyManager(current.key(), current.chain().toArray(new X509Certificate[0]))
+                    .trustManager(new ClusterCertificateTrust(() -> current))
                     .endpointIdentificationAlgorithm(null) // possession of the shared key identifies a cluster node
                     .build());
         } catch (SSLException e) {
@@ -89,18 +89,18 @@ public final class ServerTls {
     /**
      * Reloads changed files. While they are being replaced they may briefly not match; the old identity is then kept.
      */
-    private ServerIdentity renewed(TlsFiles given, ServerIdentity old) {
+    private ServerIdentity reload(TlsFiles configured, ServerIdentity old) {
         try {
-            List<Object> state = given.state();
+            List<Object> state = configured.state();
             if (state.equals(readState)) {
                 return old;
             }
-            ServerIdentity read = given.read();
+            ServerIdentity read = configured.read();
             readState = state;
             if (read.equals(old)) {
                 return old;
             }
-            LOG.info("Loaded the new TLS certificate from {}", given.certificates());
+            LOG.info("Loaded the new TLS certificate from {}", configured.certificates());
             return read;
         } catch (IOException | IllegalArgumentException e) {
             LOG.warn("Failed to reload the TLS certificate, keeping the current one: {}", e.toString());
@@ -110,7 +110,7 @@ public final class ServerTls {
 
     private static ServerIdentity selfSigned(long nowMs) {
         try {
-            SelfSigned self = SelfSigned.make(nowMs);
+            SelfSigned self = SelfSigned.generate(nowMs);
             return new ServerIdentity(List.of(self.certificate()), self.key(), List.of());
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("Failed to generate a self-signed certificate: " + e.getMessage(), e);

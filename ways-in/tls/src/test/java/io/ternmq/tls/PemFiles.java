@@ -16,7 +16,7 @@ import java.util.Optional;
 public record PemFiles(Path certificate, Path key) {
     /** Makes a new pair. */
     public static PemFiles make(Path folder, String name, long nowMs) throws IOException, GeneralSecurityException {
-        SelfSigned self = SelfSigned.make(nowMs);
+        SelfSigned self = SelfSigned.generate(nowMs);
         return new PemFiles(
                 write(
                         folder.resolve(name + ".pem"),

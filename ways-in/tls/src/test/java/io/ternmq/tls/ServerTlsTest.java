@@ -26,7 +26,7 @@ class ServerTlsTest {
 
     @Test
     void aSelfSignedCertificateIsOneThatItsKeyHasSigned() throws GeneralSecurityException {
-        SelfSigned self = SelfSigned.make(NOW_MS);
+        SelfSigned self = SelfSigned.generate(NOW_MS);
 
         assertThatCode(() -> self.certificate().verify(self.certificate().getPublicKey()))
                 .doesNotThrowAnyException();
@@ -41,8 +41,8 @@ class ServerTlsTest {
 
     @Test
     void twoRunsHaveDifferentCertificates() throws GeneralSecurityException {
-        assertThat(SelfSigned.make(NOW_MS).certificate())
-                .isNotEqualTo(SelfSigned.make(NOW_MS).certificate());
+        assertThat(SelfSigned.generate(NOW_MS).certificate())
+                .isNotEqualTo(SelfSigned.generate(NOW_MS).certificate());
     }
 
     @Test

@@ -27,19 +27,19 @@ final class AlertStore {
     }
 
     /** The kinds of stored entries. */
-    enum Part {
+    enum EntryKind {
         /** Rules by name. */
         RULE(AlertRule.class),
         /** Channels by name. */
         CHANNEL(StoredChannel.class),
         /** Silences by id. */
-        SILENCE(Silence.class),
+        SILENCE(AlertSilence.class),
         /** The notification state of each channel. */
-        TOLD(Told.class);
+        TOLD(NotifiedAlerts.class);
 
         private final Class<?> type;
 
-        Part(Class<?> type) {
+        EntryKind(Class<?> type) {
             this.type = type;
         }
 
@@ -56,32 +56,32 @@ final class AlertStore {
     }
 
     /** Returns all entries of a kind by name. Unreadable entries are logged and skipped. */
-    <T> Map<String, T> all(Part part, Class<T> type) {
+    <T> Map<String, T> all(EntryKind entryKind, Class<T> type) {
         Map<String, T> found = new TreeMap<>();
         shard.catalog().settings().forEach((key, text) -> {
-            if (key.namespace().equals(part.namespace())) {
+            if (key.namespace().equals(entryKind.namespace())) {
                 try {
-                    found.put(key.key(), type.cast(Json.MAPPER.readValue(text, part.type)));
+                    found.put(key.key(), type.cast(Json.MAPPER.readValue(text, entryKind.type)));
                 } catch (JsonProcessingException unreadable) {
-                    LOG.error("Ignoring unreadable alert entry: {} {}", part, key.key());
+                    LOG.error("Ignoring unreadable alert entry: {} {}", entryKind, key.key());
                 }
             }
         });
         return found;
     }
 
-    void put(Part part, String name, Object value) {
+    void put(EntryKind entryKind, String name, Object value) {
         try {
             String text = Json.MAPPER.writeValueAsString(value);
-            String unused = shard.ask(
-                    outcome -> StateCommands.putSetting(new SettingKey(part.namespace(), name), text, outcome));
+            String unused = shard.execute(
+                    outcome -> StateCommands.putSetting(new SettingKey(entryKind.namespace(), name), text, outcome));
         } catch (JsonProcessingException e) {
             throw new IllegalStateException("Failed to serialize a record as JSON", e);
         }
     }
 
-    void delete(Part part, String name) {
+    void delete(EntryKind entryKind, String name) {
         boolean unused =
-                shard.ask(outcome -> StateCommands.deleteSetting(new SettingKey(part.namespace(), name), outcome));
+                shard.execute(outcome -> StateCommands.deleteSetting(new SettingKey(entryKind.namespace(), name), outcome));
     }
 }

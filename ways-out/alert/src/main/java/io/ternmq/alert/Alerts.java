@@ -1,25 +1,25 @@
 package io.ternmq.alert;
 
-import io.ternmq.alert.AlertStore.Part;
+import io.ternmq.alert.AlertStore.EntryKind;
 import io.ternmq.alert.channel.Channel;
-import io.ternmq.alert.channel.Delivery;
+import io.ternmq.alert.channel.NotificationSender;
 import io.ternmq.alert.channel.DeliveryException;
-import io.ternmq.alert.channel.Notice;
+import io.ternmq.alert.channel.AlertNotification;
 import io.ternmq.alert.rule.ActiveAlerts;
 import io.ternmq.alert.rule.Alert;
 import io.ternmq.alert.rule.AlertRule;
-import io.ternmq.alert.rule.Figures;
-import io.ternmq.alert.rule.Finding;
-import io.ternmq.alert.rule.Gauge;
+import io.ternmq.alert.rule.RuleEvaluator;
+import io.ternmq.alert.rule.RuleViolation;
+import io.ternmq.alert.rule.AlertSampler;
 import io.ternmq.alert.rule.Reading;
-import io.ternmq.alert.rule.Watch;
+import io.ternmq.alert.rule.AlertMetric;
 import io.ternmq.broker.access.Broker;
 import io.ternmq.broker.account.Authentication;
-import io.ternmq.broker.command.Refusal;
-import io.ternmq.broker.command.RefusedException;
-import io.ternmq.broker.manage.Desk;
+import io.ternmq.broker.command.ErrorCode;
+import io.ternmq.broker.command.RejectedException;
+import io.ternmq.broker.manage.AdminService;
 import io.ternmq.broker.manage.ShardAccess;
-import io.ternmq.broker.schedule.Schedules;
+import io.ternmq.broker.schedule.ScheduleService;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -58,38 +58,38 @@ public final class Alerts implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Alerts.class);
 
     private final String server;
-    private final Schedules schedules;
+    private final ScheduleService scheduleService;
     private final AlertStore store;
     private final Authentication authentication;
     private final EpochClock clock;
-    private final Gauge gauge;
-    private final Figures figures = new Figures();
-    private final Delivery delivery;
+    private final AlertSampler alertSampler;
+    private final RuleEvaluator ruleEvaluator = new RuleEvaluator();
+    private final NotificationSender notificationSender;
     private final ThreadPoolExecutor threads;
     private final ActiveAlerts active = new ActiveAlerts();
     private final Map<String, AlertRule> rules = new TreeMap<>();
-    private final Map<String, Messenger> messengers = new TreeMap<>();
+    private final Map<String, ChannelNotifier> notifiers = new TreeMap<>();
     /** Channels that this node cannot decrypt yet. Their notifiers have no secrets. */
     private final Map<String, StoredChannel> sealed = new TreeMap<>();
 
-    private final Map<String, Silence> silences = new TreeMap<>();
+    private final Map<String, AlertSilence> silences = new TreeMap<>();
     private volatile Supplier<List<Reading>> otherShards = List::of;
 
     /**
-     * Loads the stored configuration. The caller must invoke {@link #look} every {@link #EVERY_MS}.
+     * Loads the stored configuration. The caller must invoke {@link #evaluate} every {@link #EVERY_MS}.
      *
      * @param server the server name in notifications
-     * @param schedules monitored for failures
-     * @param folder the data directory
+     * @param scheduleService monitored for failures
+     * @param dataDirectory the data directory
      */
-    public Alerts(String server, Broker broker, Schedules schedules, Path folder) {
+    public Alerts(String server, Broker broker, ScheduleService scheduleService, Path dataDirectory) {
         this.server = server;
-        this.schedules = schedules;
+        this.scheduleService = scheduleService;
         this.store = new AlertStore(new ShardAccess(broker));
         this.authentication = broker.authentication();
         this.clock = broker.clock();
-        this.gauge = new Gauge(server, broker, folder);
-        this.delivery = new Delivery(clock);
+        this.alertSampler = new AlertSampler(server, broker, dataDirectory);
+        this.notificationSender = new NotificationSender(clock);
         this.threads = new ThreadPoolExecutor(
                 THREADS, THREADS, KEEP_THREADS_S, TimeUnit.SECONDS, new LinkedBlockingQueue<>(WAITING_MAX), work -> {
                     Thread thread = new Thread(work, "tern-alert");
@@ -98,22 +98,22 @@ public final class Alerts implements AutoCloseable {
                 });
         threads.allowCoreThreadTimeOut(true);
         AlertRule.defaults().forEach(rule -> rules.put(rule.name(), rule));
-        rules.putAll(store.all(Part.RULE, AlertRule.class));
-        silences.putAll(store.all(Part.SILENCE, Silence.class));
-        Map<String, Told> told = store.all(Part.TOLD, Told.class);
-        store.all(Part.CHANNEL, StoredChannel.class)
-                .forEach((name, stored) -> restore(stored, told.getOrDefault(name, Told.NOTHING)));
+        rules.putAll(store.all(EntryKind.RULE, AlertRule.class));
+        silences.putAll(store.all(EntryKind.SILENCE, AlertSilence.class));
+        Map<String, NotifiedAlerts> notified = store.all(EntryKind.TOLD, NotifiedAlerts.class);
+        store.all(EntryKind.CHANNEL, StoredChannel.class)
+                .forEach((name, stored) -> restore(stored, notified.getOrDefault(name, NotifiedAlerts.EMPTY)));
     }
 
-    private synchronized void restore(StoredChannel stored, Told told) {
+    private synchronized void restore(StoredChannel stored, NotifiedAlerts notified) {
         try {
-            messengers.put(stored.name(), new Messenger(stored.withoutSecrets(), told));
-        } catch (RefusedException invalid) {
+            notifiers.put(stored.name(), new ChannelNotifier(stored.withoutSecrets(), notified));
+        } catch (RejectedException invalid) {
             LOG.error("Ignoring invalid alert channel {}: {}", stored.name(), invalid.detail());
             return;
         }
         sealed.put(stored.name(), stored);
-        told.alerts().forEach(entry -> active.restore(entry.alert(), clock.time()));
+        notified.alerts().forEach(entry -> active.restore(entry.alert(), clock.time()));
         String problem = unseal(stored.name());
         if (problem != null) {
             LOG.error("Alert channel {} cannot be decrypted: {}", stored.name(), problem);
@@ -127,16 +127,16 @@ public final class Alerts implements AutoCloseable {
      */
     private synchronized @Nullable String unseal(String name) {
         StoredChannel stored = sealed.get(name);
-        Messenger messenger = messengers.get(name);
-        if (stored == null || messenger == null) {
+        ChannelNotifier channelNotifier = notifiers.get(name);
+        if (stored == null || channelNotifier == null) {
             return null;
         }
         try {
-            messengers.put(name, new Messenger(stored.unseal(authentication.records()), messenger.told()));
+            notifiers.put(name, new ChannelNotifier(stored.unseal(authentication.records()), channelNotifier.notified()));
             sealed.remove(name);
             return null;
-        } catch (RefusedException noKey) {
-            messenger.report(noKey.detail());
+        } catch (RejectedException noKey) {
+            channelNotifier.report(noKey.detail());
             return noKey.detail();
         }
     }
@@ -146,58 +146,58 @@ public final class Alerts implements AutoCloseable {
      *
      * @param readings may block briefly
      */
-    public void lookAlsoAt(Supplier<List<Reading>> readings) {
+    public void setPeerReadings(Supplier<List<Reading>> readings) {
         otherShards = readings;
     }
 
     /** Returns this server's sample, for the shard that evaluates the rules. */
-    public Reading reading(Desk desk) {
-        return gauge.read(desk, Set.of(Watch.values()));
+    public Reading reading(AdminService adminService) {
+        return alertSampler.read(adminService, Set.of(AlertMetric.values()));
     }
 
     /** Evaluates all enabled rules and sends the resulting notifications. */
-    public void look(Desk desk) {
-        List<AlertRule> looked;
+    public void evaluate(AdminService adminService) {
+        List<AlertRule> enabledRules;
         synchronized (this) {
-            looked = rules.values().stream().filter(AlertRule::enabled).toList();
+            enabledRules = rules.values().stream().filter(AlertRule::enabled).toList();
         }
         long nowMs = clock.time();
-        Set<Watch> wanted = looked.stream().map(AlertRule::watch).collect(Collectors.toSet());
-        List<Reading> readings = new ArrayList<>(List.of(gauge.read(desk, wanted)));
+        Set<AlertMetric> metrics = enabledRules.stream().map(AlertRule::watch).collect(Collectors.toSet());
+        List<Reading> readings = new ArrayList<>(List.of(alertSampler.read(adminService, metrics)));
         readings.addAll(otherShards.get());
-        figures.renew(nowMs, readings);
-        for (AlertRule rule : looked) {
+        ruleEvaluator.update(nowMs, readings);
+        for (AlertRule rule : enabledRules) {
             try {
-                List<Finding> found = rule.watch() == Watch.FAILED_SCHEDULE
-                        ? figures.look(rule, ShardAccess.await(schedules.list()))
-                        : figures.look(rule);
+                List<RuleViolation> found = rule.watch() == AlertMetric.FAILED_SCHEDULE
+                        ? ruleEvaluator.evaluate(rule, ShardAccess.await(scheduleService.list()))
+                        : ruleEvaluator.evaluate(rule);
                 update(rule, found, nowMs);
-            } catch (RefusedException unknown) { // another rule reports a stopped server
+            } catch (RejectedException unknown) { // another rule reports a stopped server
                 LOG.debug("Failed to evaluate alert rule {}, skipping it this round: {}", rule.name(), unknown.detail());
             }
         }
-        tell(nowMs);
+        sendNotifications(nowMs);
     }
 
-    private synchronized void update(AlertRule rule, List<Finding> found, long nowMs) {
+    private synchronized void update(AlertRule rule, List<RuleViolation> found, long nowMs) {
         if (rule.equals(rules.get(rule.name()))) { // otherwise the rule changed during the evaluation
             active.update(rule, found, nowMs);
         }
     }
 
-    private synchronized void tell(long nowMs) {
-        List<Alert> wrong = active.list();
-        List<Silence> quiet = List.copyOf(silences.values());
+    private synchronized void sendNotifications(long nowMs) {
+        List<Alert> firing = active.list();
+        List<AlertSilence> currentSilences = List.copyOf(silences.values());
         List.copyOf(sealed.keySet()).forEach(this::unseal);
-        for (Messenger messenger : messengers.values()) {
-            Notice notice = sealed.containsKey(messenger.channel().name())
+        for (ChannelNotifier channelNotifier : notifiers.values()) {
+            AlertNotification alertNotification = sealed.containsKey(channelNotifier.channel().name())
                     ? null
-                    : messenger.next(server, wrong, rules, quiet, nowMs);
-            if (notice != null) {
+                    : channelNotifier.next(server, firing, rules, currentSilences, nowMs);
+            if (alertNotification != null) {
                 try {
-                    threads.execute(() -> deliver(messenger, notice));
+                    threads.execute(() -> deliver(channelNotifier, alertNotification));
                 } catch (RejectedExecutionException full) {
-                    messenger.failed("the notification queue is full", nowMs);
+                    channelNotifier.failed("the notification queue is full", nowMs);
                 }
             }
         }
@@ -207,40 +207,40 @@ public final class Alerts implements AutoCloseable {
      * Persists new alerts as not yet notified before sending, so that after a crash they are notified again or
      * reported as resolved.
      */
-    private void deliver(Messenger messenger, Notice notice) {
-        if (!notice.begun().isEmpty()) {
-            note(messenger, messenger.told().with(notice.begun(), List.of(), 0));
+    private void deliver(ChannelNotifier channelNotifier, AlertNotification alertNotification) {
+        if (!alertNotification.firing().isEmpty()) {
+            persistNotified(channelNotifier, channelNotifier.notified().with(alertNotification.firing(), List.of(), 0));
         }
-        Attempt attempt = attempt(messenger.channel(), notice);
+        Attempt attempt = attempt(channelNotifier.channel(), alertNotification);
         String problem = attempt.problem();
         synchronized (this) {
             if (problem != null && !attempt.isDelivered()) {
-                messenger.failed(problem, clock.time());
+                channelNotifier.failed(problem, clock.time());
                 LOG.warn(
                         "Failed to notify alert channel {}, will retry: {}",
-                        messenger.channel().name(),
+                        channelNotifier.channel().name(),
                         problem);
                 return;
             }
-            messenger.delivered(notice, clock.time());
+            channelNotifier.delivered(alertNotification, clock.time());
             if (problem != null) { // not retried, since the other recipients would get duplicates
-                messenger.report(problem);
-                LOG.warn("Alert channel {}: {}", messenger.channel().name(), problem);
+                channelNotifier.report(problem);
+                LOG.warn("Alert channel {}: {}", channelNotifier.channel().name(), problem);
             }
         }
-        note(messenger, messenger.told());
+        persistNotified(channelNotifier, channelNotifier.notified());
     }
 
-    private void note(Messenger messenger, Told told) {
-        String name = messenger.channel().name();
+    private void persistNotified(ChannelNotifier channelNotifier, NotifiedAlerts notified) {
+        String name = channelNotifier.channel().name();
         synchronized (this) {
-            if (messengers.get(name) != messenger) { // deleted or replaced in the meantime
+            if (notifiers.get(name) != channelNotifier) { // deleted or replaced in the meantime
                 return;
             }
         }
         try {
-            store.put(Part.TOLD, name, told);
-        } catch (RefusedException full) { // the notification is repeated after a restart
+            store.put(EntryKind.TOLD, name, notified);
+        } catch (RejectedException full) { // the notification is repeated after a restart
             LOG.warn("Failed to persist the notification state of alert channel {}: {}", name, full.detail());
         }
     }
@@ -248,12 +248,12 @@ public final class Alerts implements AutoCloseable {
     /** The outcome of a delivery. One that reached only some recipients is delivered and has a problem. */
     private record Attempt(boolean isDelivered, @Nullable String problem) {}
 
-    private Attempt attempt(Channel channel, Notice notice) {
+    private Attempt attempt(Channel channel, AlertNotification alertNotification) {
         try {
-            delivery.send(channel, notice);
+            notificationSender.send(channel, alertNotification);
             return new Attempt(true, null);
-        } catch (DeliveryException refused) {
-            return new Attempt(refused.isPartial(), refused.getMessage());
+        } catch (DeliveryException failure) {
+            return new Attempt(failure.isPartial(), failure.getMessage());
         } catch (RuntimeException failed) { // otherwise the channel would stay busy forever
             LOG.error("Unexpected failure while notifying alert channel {}", channel.name(), failed);
             return new Attempt(false, failed.toString());
@@ -263,10 +263,10 @@ public final class Alerts implements AutoCloseable {
     /** Returns the active alerts, oldest first. */
     public synchronized List<AlertView> list() {
         long nowMs = clock.time();
-        List<Silence> quiet = List.copyOf(silences.values());
+        List<AlertSilence> currentSilences = List.copyOf(silences.values());
         return active.list().stream()
                 .sorted(Comparator.comparing(Alert::since))
-                .map(alert -> new AlertView(alert, Messenger.isSilenced(alert, quiet, nowMs)))
+                .map(alert -> new AlertView(alert, ChannelNotifier.isSilenced(alert, currentSilences, nowMs)))
                 .toList();
     }
 
@@ -277,18 +277,18 @@ public final class Alerts implements AutoCloseable {
 
     /** Returns the rule; rejects an unknown name. */
     public synchronized AlertRule rule(String name) {
-        return known("rule", name, rules.get(name));
+        return requireExisting("rule", name, rules.get(name));
     }
 
     /** Creates or replaces a rule. */
     public AlertRule putRule(AlertRule rule) {
         synchronized (this) {
-            checkRoom("rules", rules, rule.name());
+            checkLimit("rules", rules, rule.name());
             for (String channel : rule.channels()) {
-                Messenger unused = known("channel", channel, messengers.get(channel));
+                ChannelNotifier unused = requireExisting("channel", channel, notifiers.get(channel));
             }
         }
-        store.put(Part.RULE, rule.name(), rule);
+        store.put(EntryKind.RULE, rule.name(), rule);
         synchronized (this) {
             rules.put(rule.name(), rule);
             if (!rule.enabled()) {
@@ -303,30 +303,30 @@ public final class Alerts implements AutoCloseable {
      */
     public AlertRule deleteRule(String name) {
         AlertRule last = rule(name);
-        store.delete(Part.RULE, name);
+        store.delete(EntryKind.RULE, name);
         synchronized (this) {
             rules.remove(name);
             AlertRule.defaults().stream()
-                    .filter(usual -> usual.name().equals(name))
-                    .forEach(usual -> rules.put(name, usual));
-            active.keepOnly(rules.keySet());
+                    .filter(builtIn -> builtIn.name().equals(name))
+                    .forEach(builtIn -> rules.put(name, builtIn));
+            active.retainRules(rules.keySet());
         }
         return last;
     }
 
     public synchronized List<ChannelView> channels() {
-        return messengers.values().stream().map(Messenger::view).toList();
+        return notifiers.values().stream().map(ChannelNotifier::view).toList();
     }
 
     /** Returns the channel; rejects an unknown name. */
     public synchronized ChannelView channel(String name) {
-        return known("channel", name, messengers.get(name)).view();
+        return requireExisting("channel", name, notifiers.get(name)).view();
     }
 
     /** Returns the channel with its secrets, for partial updates; null if it does not exist or cannot be decrypted. */
     public synchronized @Nullable Channel find(String name) {
-        Messenger known = unseal(name) == null ? messengers.get(name) : null;
-        return known == null ? null : known.channel();
+        ChannelNotifier existing = unseal(name) == null ? notifiers.get(name) : null;
+        return existing == null ? null : existing.channel();
     }
 
     /**
@@ -336,14 +336,14 @@ public final class Alerts implements AutoCloseable {
     public ChannelView putChannel(Channel channel) {
         String name = channel.name();
         synchronized (this) {
-            checkRoom("channels", messengers, name);
+            checkLimit("channels", notifiers, name);
         }
-        store.put(Part.CHANNEL, name, StoredChannel.seal(channel, authentication.records()));
+        store.put(EntryKind.CHANNEL, name, StoredChannel.seal(channel, authentication.records()));
         synchronized (this) {
             sealed.remove(name);
-            Messenger before = messengers.get(name);
-            Messenger now = new Messenger(channel, before == null ? Told.NOTHING : before.told());
-            messengers.put(name, now);
+            ChannelNotifier before = notifiers.get(name);
+            ChannelNotifier now = new ChannelNotifier(channel, before == null ? NotifiedAlerts.EMPTY : before.notified());
+            notifiers.put(name, now);
             return now.view();
         }
     }
@@ -353,15 +353,15 @@ public final class Alerts implements AutoCloseable {
         ChannelView last = channel(name);
         for (AlertRule rule : rules()) {
             if (rule.channels().contains(name)) {
-                throw new RefusedException(
-                        Refusal.ILLEGAL,
+                throw new RejectedException(
+                        ErrorCode.ILLEGAL,
                         "channel: " + name + " (expected: one that rule " + rule.name() + " does not reference)");
             }
         }
-        store.delete(Part.CHANNEL, name);
-        store.delete(Part.TOLD, name);
+        store.delete(EntryKind.CHANNEL, name);
+        store.delete(EntryKind.TOLD, name);
         synchronized (this) {
-            messengers.remove(name);
+            notifiers.remove(name);
             sealed.remove(name);
         }
         return last;
@@ -381,81 +381,81 @@ public final class Alerts implements AutoCloseable {
         CompletableFuture<String> result = new CompletableFuture<>();
         try {
             threads.execute(() -> {
-                String problem = attempt(channel, new Notice(server, List.of(), List.of()))
+                String problem = attempt(channel, new AlertNotification(server, List.of(), List.of()))
                         .problem();
                 result.complete(problem == null ? "" : problem);
             });
         } catch (RejectedExecutionException full) {
-            result.completeExceptionally(RefusedException.busy());
+            result.completeExceptionally(RejectedException.busy());
         }
         return result;
     }
 
     /** Returns the unexpired silences. */
-    public synchronized List<Silence> silences() {
+    public synchronized List<AlertSilence> silences() {
         long nowMs = clock.time();
         return silences.values().stream()
-                .filter(silence -> silence.untilMs() > nowMs)
+                .filter(alertSilence -> alertSilence.untilMs() > nowMs)
                 .toList();
     }
 
     /** Suppresses notifications for matching alerts for a period. */
-    public Silence silence(String rule, String subject, long timeMs, String reason) {
+    public AlertSilence silence(String rule, String subject, long timeMs, String reason) {
         long nowMs = clock.time();
-        if (timeMs <= 0 || timeMs > Silence.TIME_MS_MAX) {
-            throw new RefusedException(
-                    Refusal.ILLEGAL, "for: " + timeMs + " ms (expected: more than 0, at most 90 days)");
+        if (timeMs <= 0 || timeMs > AlertSilence.TIME_MS_MAX) {
+            throw new RejectedException(
+                    ErrorCode.ILLEGAL, "for: " + timeMs + " ms (expected: more than 0, at most 90 days)");
         }
-        List<String> over;
+        List<String> expired;
         synchronized (this) {
-            over = silences.values().stream()
-                    .filter(silence -> silence.untilMs() <= nowMs)
-                    .map(Silence::id)
+            expired = silences.values().stream()
+                    .filter(alertSilence -> alertSilence.untilMs() <= nowMs)
+                    .map(AlertSilence::id)
                     .toList();
         }
-        over.forEach(this::forget);
-        Silence silence;
+        expired.forEach(this::deleteSilence);
+        AlertSilence alertSilence;
         synchronized (this) {
             long number = nowMs;
             while (silences.containsKey(Long.toString(number, Character.MAX_RADIX))) {
                 number++;
             }
-            silence = new Silence(Long.toString(number, Character.MAX_RADIX), rule, subject, nowMs + timeMs, reason);
-            checkRoom("silences", silences, silence.id());
-            silences.put(silence.id(), silence);
+            alertSilence = new AlertSilence(Long.toString(number, Character.MAX_RADIX), rule, subject, nowMs + timeMs, reason);
+            checkLimit("silences", silences, alertSilence.id());
+            silences.put(alertSilence.id(), alertSilence);
         }
-        store.put(Part.SILENCE, silence.id(), silence);
-        return silence;
+        store.put(EntryKind.SILENCE, alertSilence.id(), alertSilence);
+        return alertSilence;
     }
 
     /** Ends a silence and returns it; rejects an unknown id. */
-    public Silence unsilence(String id) {
-        Silence last;
+    public AlertSilence unsilence(String id) {
+        AlertSilence last;
         synchronized (this) {
-            last = known("silence", id, silences.get(id));
+            last = requireExisting("silence", id, silences.get(id));
         }
-        forget(id);
+        deleteSilence(id);
         return last;
     }
 
-    private void forget(String id) {
-        store.delete(Part.SILENCE, id);
+    private void deleteSilence(String id) {
+        store.delete(EntryKind.SILENCE, id);
         synchronized (this) {
             silences.remove(id);
         }
     }
 
-    private static void checkRoom(String what, Map<String, ?> known, String name) {
-        if (known.size() >= COUNT_MAX && !known.containsKey(name)) {
-            throw new RefusedException(
-                    Refusal.BUSY, what + ": " + known.size() + " (expected: at most " + COUNT_MAX + ")");
+    private static void checkLimit(String kind, Map<String, ?> existing, String name) {
+        if (existing.size() >= COUNT_MAX && !existing.containsKey(name)) {
+            throw new RejectedException(
+                    ErrorCode.BUSY, kind + ": " + existing.size() + " (expected: at most " + COUNT_MAX + ")");
         }
     }
 
-    private static <T> T known(String what, String name, @Nullable T found) {
+    private static <T> T requireExisting(String kind, String name, @Nullable T found) {
         if (found == null) {
-            throw new RefusedException(
-                    Refusal.UNKNOWN_NAME, what + ": " + name + " (expected: an existing name)");
+            throw new RejectedException(
+                    ErrorCode.UNKNOWN_NAME, kind + ": " + name + " (expected: an existing name)");
         }
         return found;
     }

@@ -5,7 +5,7 @@ import io.ternmq.alert.channel.Channel;
 import io.ternmq.alert.channel.ChannelKind;
 import io.ternmq.alert.channel.MailServer;
 import io.ternmq.broker.account.AccountRecords;
-import io.ternmq.broker.command.RefusedException;
+import io.ternmq.broker.command.RejectedException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,7 +27,7 @@ record StoredChannel(
         @Nullable String keyword,
         @Nullable MailServer mail,
         boolean enabled) {
-    /** Encrypts a channel. Throws {@link RefusedException} if this node lacks the key. */
+    /** Encrypts a channel. Throws {@link RejectedException} if this node lacks the key. */
     static StoredChannel seal(Channel channel, AccountRecords secrets) {
         String name = channel.name();
         String url = channel.url();
@@ -45,7 +45,7 @@ record StoredChannel(
                 channel.enabled());
     }
 
-    /** Decrypts the channel. Throws {@link RefusedException} if the key is missing or wrong. */
+    /** Decrypts the channel. Throws {@link RejectedException} if the key is missing or wrong. */
     Channel unseal(AccountRecords secrets) {
         return channel(
                 sealedUrl == null ? url : secrets.unseal(context(name, "url"), sealedUrl),

@@ -1,7 +1,7 @@
 package io.ternmq.registry;
 
-import io.ternmq.registry.RegistryHttp.Answer;
-import io.ternmq.registry.RegistryHttp.Question;
+import io.ternmq.registry.RegistryHttp.Response;
+import io.ternmq.registry.RegistryHttp.Request;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -66,28 +66,28 @@ final class ConsulRegistry implements Registry {
                 instance.metadata(),
                 "Check",
                 check);
-        ask(PUT, "/v1/agent/service/register", Json.write(entry)).orRefused();
-        updateCheck(instance).orRefused(); // re-registering keeps the old status and deadline
+        send(PUT, "/v1/agent/service/register", RegistryJson.write(entry)).requireSuccess();
+        updateCheck(instance).requireSuccess(); // re-registering keeps the old status and deadline
     }
 
     @Override
     public boolean renew(ServiceInstance instance) throws IOException, InterruptedException {
-        Answer answer = updateCheck(instance);
-        if (answer.status() == NOT_FOUND || answer.status() == SERVER_ERROR) {
+        Response response = updateCheck(instance);
+        if (response.status() == NOT_FOUND || response.status() == SERVER_ERROR) {
             return false;
         }
-        answer.orRefused();
+        response.requireSuccess();
         return true;
     }
 
-    private Answer updateCheck(ServiceInstance instance) throws IOException, InterruptedException {
-        return ask(
-                PUT, "/v1/agent/check/update/service:" + id(instance), Json.write(Map.of("Status", status(instance))));
+    private Response updateCheck(ServiceInstance instance) throws IOException, InterruptedException {
+        return send(
+                PUT, "/v1/agent/check/update/service:" + id(instance), RegistryJson.write(Map.of("Status", status(instance))));
     }
 
     @Override
     public void remove(ServiceInstance instance) throws IOException, InterruptedException {
-        ask(PUT, "/v1/agent/service/deregister/" + id(instance), "").orRefused();
+        send(PUT, "/v1/agent/service/deregister/" + id(instance), "").requireSuccess();
     }
 
     @Override
@@ -95,33 +95,33 @@ final class ConsulRegistry implements Registry {
         String target = "/v1/health/service/" + service + "?passing=true";
         long known = index;
         index = 0; // reset in case the request fails: a Consul that has lost its data restarts its index
-        Question question = known == 0
-                ? new Question(GET, target, headers, "")
-                : new Question(
+        Request request = known == 0
+                ? new Request(GET, target, headers, "")
+                : new Request(
                         GET,
                         target + "&index=" + known + "&wait=" + waitMax.toSeconds() + "s",
                         headers,
                         "",
                         waitMax.plus(waitMax.dividedBy(WAIT_SPREAD)).plus(RegistryHttp.TIMEOUT),
                         Integer.MAX_VALUE);
-        Answer answer = http.ask(question).orRefused();
-        long newIndex = answer.headers().firstValueAsLong("X-Consul-Index").orElse(0);
+        Response response = http.send(request).requireSuccess();
+        long newIndex = response.headers().firstValueAsLong("X-Consul-Index").orElse(0);
         index = newIndex < known ? 0 : newIndex;
         List<ServiceInstance> found = new ArrayList<>();
-        for (Object entry : Json.list(Json.read(answer.body()))) {
-            Map<?, ?> registered = Json.object(entry, "Service");
-            String own = Json.text(registered, "Address");
+        for (Object entry : RegistryJson.list(RegistryJson.read(response.body()))) {
+            Map<?, ?> registered = RegistryJson.object(entry, "Service");
+            String own = RegistryJson.text(registered, "Address");
             found.add(new ServiceInstance(
-                    own.isEmpty() ? Json.text(Json.object(entry, "Node"), "Address") : own,
-                    Json.number(registered, "Port"),
+                    own.isEmpty() ? RegistryJson.text(RegistryJson.object(entry, "Node"), "Address") : own,
+                    RegistryJson.number(registered, "Port"),
                     true,
-                    Json.texts(Json.member(registered, "Meta"))));
+                    RegistryJson.texts(RegistryJson.member(registered, "Meta"))));
         }
         return found;
     }
 
-    private Answer ask(String method, String target, String body) throws IOException, InterruptedException {
-        return http.ask(new Question(method, target, headers, body));
+    private Response send(String method, String target, String body) throws IOException, InterruptedException {
+        return http.send(new Request(method, target, headers, body));
     }
 
     /** Returns a service id that is unique per address and needs no URL encoding. */

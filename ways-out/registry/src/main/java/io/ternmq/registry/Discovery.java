@@ -16,7 +16,7 @@ public final class Discovery implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(Discovery.class);
     /** The TTL matters only for registration. */
-    private static final Duration NO_LIFE = Duration.ZERO;
+    private static final Duration NO_TTL = Duration.ZERO;
 
     private static final Duration CHANGE_WAIT = Duration.ofSeconds(30);
     /** The minimum pause between requests, even if changes are continuous. */
@@ -28,14 +28,14 @@ public final class Discovery implements AutoCloseable {
     private final ServiceAddress address;
     private final Registry registry;
     private final Thread thread = new Thread(this::run, "tern-discovery");
-    private final Outage outage = new Outage();
+    private final RegistryOutage registryOutage = new RegistryOutage();
     private volatile CompletableFuture<List<ServiceInstance>> known = new CompletableFuture<>();
     private boolean started;
 
     /** Creates the client without contacting the registry. */
     public Discovery(ServiceAddress address, RegistryAccess access) {
         this.address = address;
-        this.registry = address.kind().open(address, access, NO_LIFE);
+        this.registry = address.kind().open(address, access, NO_TTL);
         thread.setDaemon(true);
     }
 
@@ -56,35 +56,35 @@ public final class Discovery implements AutoCloseable {
     private void run() {
         try {
             while (true) {
-                ask();
+                poll();
                 // Avoids a busy loop while the registry is down or changes constantly.
                 Thread.sleep(PAUSE_MS);
             }
         } catch (InterruptedException closed) {
-            learn(CompletableFuture.failedFuture(new IOException("closed")));
+            publish(CompletableFuture.failedFuture(new IOException("closed")));
         }
     }
 
-    private void ask() throws InterruptedException {
+    private void poll() throws InterruptedException {
         try {
             List<ServiceInstance> found =
                     registry.find(CHANGE_WAIT).stream().sorted(LEADERS_FIRST).toList();
-            if (outage.ends()) {
+            if (registryOutage.ends()) {
                 LOG.info("Registry {} is reachable again", address);
             }
-            learn(
+            publish(
                     found.isEmpty()
                             ? CompletableFuture.failedFuture(
                                     new IOException("no server that this client may see is registered at " + address))
                             : CompletableFuture.completedFuture(found));
         } catch (IOException | RuntimeException problem) {
-            if (isKnown() && outage.begins(problem)) { // otherwise the caller gets the error
+            if (isKnown() && registryOutage.begins(problem)) { // otherwise the caller gets the error
                 LOG.warn(
                         "Server lookup at {} failed, retrying and using the last known servers: {}",
                         address,
                         problem.getMessage());
             }
-            learn(CompletableFuture.failedFuture(new IOException(address + ": " + problem.getMessage(), problem)));
+            publish(CompletableFuture.failedFuture(new IOException(address + ": " + problem.getMessage(), problem)));
         }
     }
 
@@ -93,13 +93,13 @@ public final class Discovery implements AutoCloseable {
     }
 
     /** Publishes a result, but never replaces known servers with a failure. */
-    private void learn(CompletableFuture<List<ServiceInstance>> news) {
+    private void publish(CompletableFuture<List<ServiceInstance>> result) {
         CompletableFuture<List<ServiceInstance>> before = known;
-        if (!news.isCompletedExceptionally() || !isKnown()) {
-            known = news;
+        if (!result.isCompletedExceptionally() || !isKnown()) {
+            known = result;
         }
         if (!before.isDone()) { // callers are waiting for the first result
-            CompletableFuture<?> unused = news.whenComplete((servers, failure) -> {
+            CompletableFuture<?> unused = result.whenComplete((servers, failure) -> {
                 if (failure == null) {
                     before.complete(servers);
                 } else {

@@ -1,8 +1,8 @@
 package io.ternmq.registry;
 
-import io.ternmq.registry.RegistryHttp.Answer;
-import io.ternmq.registry.RegistryHttp.Question;
-import io.ternmq.registry.RegistryHttp.SilentException;
+import io.ternmq.registry.RegistryHttp.Response;
+import io.ternmq.registry.RegistryHttp.Request;
+import io.ternmq.registry.RegistryHttp.ResponseTimeoutException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -43,11 +43,11 @@ final class EtcdRegistry implements Registry {
     @Override
     public void register(ServiceInstance instance) throws IOException, InterruptedException {
         if (lease.isEmpty()) {
-            lease = Json.text(ask("/v3/lease/grant", Map.of("TTL", (int) timeToLive.toSeconds())), "ID");
+            lease = RegistryJson.text(call("/v3/lease/grant", Map.of("TTL", (int) timeToLive.toSeconds())), "ID");
         }
         try {
-            Object unused = ask("/v3/kv/put", entry(instance));
-        } catch (RefusedException leaseIsGone) {
+            Object unused = call("/v3/kv/put", entry(instance));
+        } catch (RegistryRejectedException leaseIsGone) {
             lease = "";
             throw leaseIsGone;
         }
@@ -56,20 +56,20 @@ final class EtcdRegistry implements Registry {
     /** Also returns false if the key was deleted manually. */
     @Override
     public boolean renew(ServiceInstance instance) throws IOException, InterruptedException {
-        Object answer = ask("/v3/lease/keepalive", Map.of("ID", lease));
-        if (Json.text(Json.object(answer, "result"), "TTL").isEmpty()) {
+        Object response = call("/v3/lease/keepalive", Map.of("ID", lease));
+        if (RegistryJson.text(RegistryJson.object(response, "result"), "TTL").isEmpty()) {
             lease = "";
             return false;
         }
-        Object found = ask("/v3/kv/range", Map.of("key", encoded(key(instance)), "count_only", true));
-        return Json.number(found, "count") == 1;
+        Object found = call("/v3/kv/range", Map.of("key", encoded(key(instance)), "count_only", true));
+        return RegistryJson.number(found, "count") == 1;
     }
 
     /** Revoking the lease deletes the key. */
     @Override
     public void remove(ServiceInstance instance) throws IOException, InterruptedException {
         if (!lease.isEmpty()) {
-            Object unused = ask("/v3/lease/revoke", Map.of("ID", lease));
+            Object unused = call("/v3/lease/revoke", Map.of("ID", lease));
             lease = "";
         }
     }
@@ -81,12 +81,12 @@ final class EtcdRegistry implements Registry {
         if (known > 0) {
             awaitChange(known, waitMax);
         }
-        Object answer = ask("/v3/kv/range", all());
+        Object response = call("/v3/kv/range", all());
         List<ServiceInstance> found = new ArrayList<>();
-        for (Object entry : Json.list(Json.member(answer, "kvs"))) {
-            read(Json.text(entry, "value")).filter(ServiceInstance::isReady).ifPresent(found::add);
+        for (Object entry : RegistryJson.list(RegistryJson.member(response, "kvs"))) {
+            read(RegistryJson.text(entry, "value")).filter(ServiceInstance::isReady).ifPresent(found::add);
         }
-        revision = Long.parseLong(Json.text(Json.object(answer, "header"), "revision"));
+        revision = Long.parseLong(RegistryJson.text(RegistryJson.object(response, "header"), "revision"));
         return found;
     }
 
@@ -94,8 +94,8 @@ final class EtcdRegistry implements Registry {
         Map<String, Object> watched = new HashMap<>(all());
         watched.put("start_revision", Long.toString(known + 1));
         try {
-            Answer unused = send("/v3/watch", Json.write(Map.of("create_request", watched)), waitMax, WATCH_LINES);
-        } catch (SilentException nothingChanged) {
+            Response unused = send("/v3/watch", RegistryJson.write(Map.of("create_request", watched)), waitMax, WATCH_LINES);
+        } catch (ResponseTimeoutException nothingChanged) {
             return; // or etcd is down, which the next request reveals
         }
     }
@@ -117,23 +117,23 @@ final class EtcdRegistry implements Registry {
     private Map<String, Object> entry(ServiceInstance instance) {
         Map<String, String> metadata = new TreeMap<>(instance.metadata());
         metadata.put(READY, Boolean.toString(instance.isReady()));
-        String value = Json.write(new TreeMap<>(Map.of("Op", 0, "Addr", instance.address(), "Metadata", metadata)));
+        String value = RegistryJson.write(new TreeMap<>(Map.of("Op", 0, "Addr", instance.address(), "Metadata", metadata)));
         return Map.of("key", encoded(key(instance)), "value", encoded(value), "lease", lease);
     }
 
     /** Returns empty for a value that does not describe a server. */
     private static Optional<ServiceInstance> read(String encodedValue) {
         try {
-            Object value = Json.read(new String(Base64.getDecoder().decode(encodedValue), StandardCharsets.UTF_8));
-            String address = Json.text(value, "Addr");
+            Object value = RegistryJson.read(new String(Base64.getDecoder().decode(encodedValue), StandardCharsets.UTF_8));
+            String address = RegistryJson.text(value, "Addr");
             int colon = address.lastIndexOf(':');
-            Map<String, String> metadata = Json.texts(Json.member(value, "Metadata"));
+            Map<String, String> metadata = RegistryJson.texts(RegistryJson.member(value, "Metadata"));
             return Optional.of(new ServiceInstance(
                     address.substring(0, colon).replaceAll("[\\[\\]]", ""),
                     Integer.parseInt(address.substring(colon + 1)),
                     !"false".equals(metadata.remove(READY)),
                     metadata));
-        } catch (IOException | IllegalArgumentException | StringIndexOutOfBoundsException another) {
+        } catch (IOException | IllegalArgumentException | StringIndexOutOfBoundsException malformed) {
             return Optional.empty();
         }
     }
@@ -142,23 +142,23 @@ final class EtcdRegistry implements Registry {
         return Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.UTF_8));
     }
 
-    private Object ask(String target, Map<String, Object> request) throws IOException, InterruptedException {
-        return Json.read(send(target, Json.write(request), RegistryHttp.TIMEOUT, Integer.MAX_VALUE)
+    private Object call(String target, Map<String, Object> request) throws IOException, InterruptedException {
+        return RegistryJson.read(send(target, RegistryJson.write(request), RegistryHttp.TIMEOUT, Integer.MAX_VALUE)
                 .body());
     }
 
-    private Answer send(String target, String body, Duration timeout, int linesMax)
+    private Response send(String target, String body, Duration timeout, int linesMax)
             throws IOException, InterruptedException {
         boolean isNewLogin = !credentials.isEmpty() && token.isEmpty();
         if (isNewLogin) {
             logIn();
         }
-        Answer answer = post(target, body, timeout, linesMax);
-        if (!token.isEmpty() && !isNewLogin && !answer.isGood()) {
+        Response response = post(target, body, timeout, linesMax);
+        if (!token.isEmpty() && !isNewLogin && !response.isSuccess()) {
             logIn();
-            answer = post(target, body, timeout, linesMax);
+            response = post(target, body, timeout, linesMax);
         }
-        return answer.orRefused();
+        return response.requireSuccess();
     }
 
     private void logIn() throws IOException, InterruptedException {
@@ -166,13 +166,13 @@ final class EtcdRegistry implements Registry {
         int colon = credentials.indexOf(':');
         Map<String, String> login = Map.of(
                 "name", credentials.substring(0, Math.max(0, colon)), "password", credentials.substring(colon + 1));
-        Answer answer = post("/v3/auth/authenticate", Json.write(login), RegistryHttp.TIMEOUT, Integer.MAX_VALUE);
-        token = Json.text(Json.read(answer.orRefused().body()), "token");
+        Response response = post("/v3/auth/authenticate", RegistryJson.write(login), RegistryHttp.TIMEOUT, Integer.MAX_VALUE);
+        token = RegistryJson.text(RegistryJson.read(response.requireSuccess().body()), "token");
     }
 
-    private Answer post(String target, String body, Duration timeout, int linesMax)
+    private Response post(String target, String body, Duration timeout, int linesMax)
             throws IOException, InterruptedException {
         Map<String, String> headers = token.isEmpty() ? Map.of() : Map.of("Authorization", token);
-        return http.ask(new Question("POST", target, headers, body, timeout, linesMax));
+        return http.send(new Request("POST", target, headers, body, timeout, linesMax));
     }
 }

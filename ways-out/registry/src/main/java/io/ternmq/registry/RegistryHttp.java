@@ -36,16 +36,16 @@ final class RegistryHttp {
     private final HttpClient client;
     private int current;
 
-    record Answer(int status, HttpHeaders headers, String body) {
+    record Response(int status, HttpHeaders headers, String body) {
 
-        boolean isGood() {
+        boolean isSuccess() {
             return status / 100 == 2;
         }
 
-        /** Returns this response, or throws {@link RefusedException} if it has an error status. */
-        Answer orRefused() throws RefusedException {
-            if (!isGood()) {
-                throw new RefusedException(status, body);
+        /** Returns this response, or throws {@link RegistryRejectedException} if it has an error status. */
+        Response requireSuccess() throws RegistryRejectedException {
+            if (!isSuccess()) {
+                throw new RegistryRejectedException(status, body);
             }
             return this;
         }
@@ -59,10 +59,10 @@ final class RegistryHttp {
      * @param timeout for the whole response
      * @param linesMax stop reading the response after this many lines
      */
-    record Question(
+    record Request(
             String method, String target, Map<String, String> headers, String body, Duration timeout, int linesMax) {
 
-        Question(String method, String target, Map<String, String> headers, String body) {
+        Request(String method, String target, Map<String, String> headers, String body) {
             this(method, target, headers, body, TIMEOUT, Integer.MAX_VALUE);
         }
     }
@@ -77,16 +77,16 @@ final class RegistryHttp {
     }
 
     /** @throws IOException if no server responds */
-    Answer ask(Question question) throws IOException, InterruptedException {
+    Response send(Request request) throws IOException, InterruptedException {
         IOException failure = new IOException("no server");
         for (int tries = 0; tries < servers.size(); tries++) {
             String server = servers.get(current);
             try {
-                Answer answer = ask(server, question);
-                if (answer.status >= SERVER_ERROR) { // this server may have lost its quorum
+                Response response = send(server, request);
+                if (response.status >= SERVER_ERROR) { // this server may have lost its quorum
                     next();
                 }
-                return answer;
+                return response;
             } catch (IOException unreachable) {
                 failure = unreachable;
                 next();
@@ -99,7 +99,7 @@ final class RegistryHttp {
         current = (current + 1) % servers.size();
     }
 
-    private Answer ask(String server, Question question) throws IOException, InterruptedException {
+    private Response send(String server, Request question) throws IOException, InterruptedException {
         HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(scheme + server + question.target))
                 .method(
                         question.method,
@@ -110,10 +110,10 @@ final class RegistryHttp {
         CompletableFuture<HttpResponse<String>> answer =
                 client.sendAsync(request.build(), head -> new LimitedBody(question.linesMax));
         try {
-            HttpResponse<String> got = answer.get(question.timeout.toMillis(), TimeUnit.MILLISECONDS);
-            return new Answer(got.statusCode(), got.headers(), got.body());
-        } catch (TimeoutException silent) {
-            throw new SilentException(server + " did not respond within " + question.timeout.toSeconds() + " s");
+            HttpResponse<String> received = answer.get(question.timeout.toMillis(), TimeUnit.MILLISECONDS);
+            return new Response(received.statusCode(), received.headers(), received.body());
+        } catch (TimeoutException timeout) {
+            throw new ResponseTimeoutException(server + " did not respond within " + question.timeout.toSeconds() + " s");
         } catch (ExecutionException failed) {
             throw new IOException(reason(server, failed.getCause()), failed);
         } finally {
@@ -133,10 +133,10 @@ final class RegistryHttp {
     }
 
     /** No complete response arrived in time. */
-    static final class SilentException extends IOException {
+    static final class ResponseTimeoutException extends IOException {
         private static final long serialVersionUID = 1;
 
-        SilentException(String message) {
+        ResponseTimeoutException(String message) {
             super(message);
         }
     }

@@ -65,8 +65,8 @@ final class RegistryTls {
         try {
             SSLContext context = SSLContext.getInstance("TLS");
             context.init(
-                    certificate.isEmpty() ? null : shown(Path.of(certificate), Path.of(key)),
-                    authorities.equals(JAVA) ? null : trusted(Path.of(authorities)),
+                    certificate.isEmpty() ? null : keyManagers(Path.of(certificate), Path.of(key)),
+                    authorities.equals(JAVA) ? null : trustManagers(Path.of(authorities)),
                     null);
             return context;
         } catch (GeneralSecurityException | IOException e) {
@@ -75,7 +75,7 @@ final class RegistryTls {
         }
     }
 
-    private static TrustManager[] trusted(Path authorities) throws GeneralSecurityException, IOException {
+    private static TrustManager[] trustManagers(Path authorities) throws GeneralSecurityException, IOException {
         KeyStore store = emptyStore();
         int count = 0;
         for (Certificate each : certificates(authorities)) {
@@ -86,7 +86,7 @@ final class RegistryTls {
         return factory.getTrustManagers();
     }
 
-    private static KeyManager[] shown(Path certificate, Path key) throws GeneralSecurityException, IOException {
+    private static KeyManager[] keyManagers(Path certificate, Path key) throws GeneralSecurityException, IOException {
         KeyStore store = emptyStore();
         store.setKeyEntry(
                 "own", privateKey(key), NO_PASSWORD, certificates(certificate).toArray(Certificate[]::new));

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
  */
 public record ServiceAddress(RegistryKind kind, List<String> servers, String service) {
 
-    public static final String USUAL_SERVICE = "ternmq";
+    public static final String DEFAULT_SERVICE = "ternmq";
 
     private static final Pattern FORM = Pattern.compile("([a-zA-Z]+)://([^/?#@\\s]+)(?:/([\\w-]{1,127})?)?");
     private static final Pattern SERVER = Pattern.compile("([\\w.-]+|\\[[0-9a-fA-F:.]+])(?::(\\d{1,5}))?");
@@ -39,26 +39,26 @@ public record ServiceAddress(RegistryKind kind, List<String> servers, String ser
     public static ServiceAddress parse(String text) {
         Matcher form = FORM.matcher(text);
         if (!form.matches()) {
-            throw wrong(text);
+            throw malformed(text);
         }
         RegistryKind kind =
-                RegistryKind.of(form.group(1).toLowerCase(Locale.ROOT)).orElseThrow(() -> wrong(text));
+                RegistryKind.of(form.group(1).toLowerCase(Locale.ROOT)).orElseThrow(() -> malformed(text));
         List<String> servers = new ArrayList<>();
         for (String part : form.group(2).split(",", -1)) {
             Matcher server = SERVER.matcher(part);
             if (!server.matches() || servers.size() == SERVERS_MAX) {
-                throw wrong(text);
+                throw malformed(text);
             }
             int port = server.group(2) == null ? kind.port() : Integer.parseInt(server.group(2));
             if (port < 1 || port > PORT_MAX) {
-                throw wrong(text);
+                throw malformed(text);
             }
             servers.add(server.group(1) + ":" + port);
         }
-        return new ServiceAddress(kind, servers, form.group(3) == null ? USUAL_SERVICE : form.group(3));
+        return new ServiceAddress(kind, servers, form.group(3) == null ? DEFAULT_SERVICE : form.group(3));
     }
 
-    private static IllegalArgumentException wrong(String text) {
+    private static IllegalArgumentException malformed(String text) {
         return new IllegalArgumentException("'" + text + "' (expected: " + expectation() + ")");
     }
 

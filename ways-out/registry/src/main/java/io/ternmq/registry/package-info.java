@@ -1,5 +1,5 @@
 /**
- * Service registration and discovery with Consul or etcd. {@link io.ternmq.registry.Registration} keeps a server
+ * Service registration and discovery with Consul or etcd. {@link io.ternmq.registry.RegistryRegistration} keeps a server
  * registered, and {@link io.ternmq.registry.Discovery} finds servers and watches for changes. Neither blocks its user
  * during a registry outage: the last known state stays valid.
  *

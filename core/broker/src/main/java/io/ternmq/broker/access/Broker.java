@@ -1,7 +1,7 @@
 package io.ternmq.broker.access;
 
 import io.ternmq.broker.Shard;
-import io.ternmq.broker.ShardFigures;
+import io.ternmq.broker.ShardStats;
 import io.ternmq.broker.account.Authentication;
 import io.ternmq.broker.account.Authorizer;
 import io.ternmq.broker.catalog.Catalog;
@@ -9,7 +9,7 @@ import io.ternmq.broker.catalog.Topic;
 import io.ternmq.broker.command.Command;
 import io.ternmq.broker.command.FormerPosition;
 import io.ternmq.broker.command.Outcome;
-import io.ternmq.broker.command.Refusal;
+import io.ternmq.broker.command.ErrorCode;
 import io.ternmq.broker.delivery.ReadableQueues;
 import io.ternmq.broker.member.Membership;
 import io.ternmq.broker.memory.MemoryAccount;
@@ -46,16 +46,16 @@ public final class Broker implements AutoCloseable {
     private final WriteSwitch writes = new WriteSwitch();
     private final Traffic traffic;
     private final GroupThrottles throttles;
-    private final ProducerQuestions questions;
-    private final ConsumerQuestions consumerQuestions;
-    private final QueueTurns turns;
+    private final TransactionCheckRouter transactionChecks;
+    private final ConsumerInspector consumerInspector;
+    private final QueueOwnership queueOwnership;
     private final QueueLocking locking;
     private final Authentication authentication;
-    private final TextRequests textRequests = new TextRequests();
+    private final GenericRequests genericRequests = new GenericRequests();
     private volatile Supplier<Replicas> replicas = () -> Replicas.NONE;
     private volatile Cluster cluster = Cluster.NONE;
-    private volatile Supplier<List<OtherShard>> otherShards = List::of;
-    private volatile List<ShardCopy> copies = List.of();
+    private volatile Supplier<List<PeerShard>> peerShards = List::of;
+    private volatile List<PeerShardReader> localReplicas = List.of();
 
     /**
      * Creates the broker and registers it with the shard for transaction checks and consumer departures.
@@ -76,16 +76,16 @@ public final class Broker implements AutoCloseable {
         this.replies = replies;
         this.clock = clock;
         this.pageCache = new PageCache(shard.reader()::endPosition, readers);
-        shard.leases().recentBy(pageCache::mayHold);
+        shard.leases().setRecencyTest(pageCache::mayHold);
         this.authentication = new Authentication(shard.catalog(), clock);
         this.traffic = new Traffic(shard::timeMs);
         this.throttles = new GroupThrottles(shard::timeMs);
-        this.questions =
-                new ProducerQuestions(shard.reader(), membership, authentication.authorizer(), readers, shard::timeMs);
-        shard.transactions().askThrough(questions);
-        this.consumerQuestions = new ConsumerQuestions(membership, authentication.authorizer());
-        this.turns = new QueueTurns(shard, membership);
-        membership.whenConsumerLeft(turns::left);
+        this.transactionChecks =
+                new TransactionCheckRouter(shard.reader(), membership, authentication.authorizer(), readers, shard::timeMs);
+        shard.transactions().setCheckHook(transactionChecks);
+        this.consumerInspector = new ConsumerInspector(membership, authentication.authorizer());
+        this.queueOwnership = new QueueOwnership(shard, membership);
+        membership.addDepartureListener(queueOwnership::onMemberLeft);
         this.locking = new QueueLocking(membership.locks());
         boolean unused = shard.submit(locking.restore());
     }
@@ -126,12 +126,12 @@ public final class Broker implements AutoCloseable {
         return shard.readOnlyReason();
     }
 
-    public ShardFigures figures() {
-        return shard.figures();
+    public ShardStats stats() {
+        return shard.stats();
     }
 
     /** Sets the source of the replica state; called when this node is the leader of a replicated log. */
-    public void leads(Supplier<Replicas> newReplicas) {
+    public void setReplicas(Supplier<Replicas> newReplicas) {
         replicas = newReplicas;
     }
 
@@ -144,7 +144,7 @@ public final class Broker implements AutoCloseable {
         return shard.mailboxCountMax();
     }
 
-    public void steers(Cluster newCluster) {
+    public void setClusterAdmin(Cluster newCluster) {
         cluster = newCluster;
     }
 
@@ -158,29 +158,29 @@ public final class Broker implements AutoCloseable {
         return replicas().followers();
     }
 
-    public void besides(Supplier<List<OtherShard>> newOtherShards) {
-        otherShards = newOtherShards;
+    public void setPeerShards(Supplier<List<PeerShard>> newPeerShards) {
+        peerShards = newPeerShards;
     }
 
     /** Returns the cluster's other shards, ordered by number; empty if there is only one shard. */
-    public List<OtherShard> otherShards() {
-        return otherShards.get();
+    public List<PeerShard> peerShards() {
+        return peerShards.get();
     }
 
-    public void reads(List<ShardCopy> newCopies) {
-        copies = List.copyOf(newCopies);
+    public void setLocalReplicas(List<PeerShardReader> newLocalReplicas) {
+        localReplicas = List.copyOf(newLocalReplicas);
     }
 
     /** Returns this node's replicas of all other shards, ordered by number, including those not opened yet. */
-    public List<ShardCopy> copies() {
-        return copies;
+    public List<PeerShardReader> localReplicas() {
+        return localReplicas;
     }
 
     /**
      * Returns the metadata shard, which holds cluster-wide state such as users; empty if this is the metadata shard.
      */
-    public Optional<OtherShard> firstShard() {
-        return otherShards.get().stream().filter(shard -> shard.number() == 0).findFirst();
+    public Optional<PeerShard> metadataShard() {
+        return peerShards.get().stream().filter(shard -> shard.number() == 0).findFirst();
     }
 
     public DiskUse diskUse() {
@@ -236,16 +236,16 @@ public final class Broker implements AutoCloseable {
         return throttles;
     }
 
-    public ProducerQuestions questions() {
-        return questions;
+    public TransactionCheckRouter transactionChecks() {
+        return transactionChecks;
     }
 
-    public ConsumerQuestions consumerQuestions() {
-        return consumerQuestions;
+    public ConsumerInspector consumerInspector() {
+        return consumerInspector;
     }
 
-    public QueueTurns turns() {
-        return turns;
+    public QueueOwnership queueOwnership() {
+        return queueOwnership;
     }
 
     public QueueLocking locking() {
@@ -260,8 +260,8 @@ public final class Broker implements AutoCloseable {
         return authentication.authorizer();
     }
 
-    public TextRequests textRequests() {
-        return textRequests;
+    public GenericRequests genericRequests() {
+        return genericRequests;
     }
 
     /**
@@ -275,10 +275,10 @@ public final class Broker implements AutoCloseable {
     }
 
     /** Removes members whose heartbeat timed out, and expired queue locks. */
-    public void removeSilent() {
-        int unusedCount = membership.removeSilent();
+    public void removeExpired() {
+        int unusedCount = membership.removeExpired();
         if (membership.locks().hasExpired()) {
-            boolean unusedAnswer = shard.submit(locking.removeExpired());
+            boolean unusedSubmitted = shard.submit(locking.removeExpired());
         }
     }
 
@@ -291,27 +291,27 @@ public final class Broker implements AutoCloseable {
      * Stops lease delivery and waits, at most a second per round, until pending responses have been dispatched. Call
      * before closing connections: messages in a lost response would stay invisible for the whole lease.
      */
-    public void stopHandingOut() {
+    public void stopDelivery() {
         for (int round = 0; round < 2; round++) { // responses are dispatched at the end of a round, so all are out by the second round
             var stopped = new CountDownLatch(1);
-            boolean submitted = shard.submit(shard.leases().stopHandingOut(new Outcome<>() {
+            boolean submitted = shard.submit(shard.leases().stopDelivery(new Outcome<>() {
                 @Override
-                public void committed(Boolean result) {
+                public void onCommitted(Boolean result) {
                     stopped.countDown();
                 }
 
                 @Override
-                public void refused(Refusal refusal, String detail) {
+                public void onRejected(ErrorCode errorCode, String detail) {
                     stopped.countDown();
                 }
             }));
-            if (!submitted || !isSoon(stopped)) {
+            if (!submitted || !awaitStop(stopped)) {
                 return;
             }
         }
     }
 
-    private static boolean isSoon(CountDownLatch latch) {
+    private static boolean awaitStop(CountDownLatch latch) {
         try {
             return latch.await(STOP_MS_MAX, TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {

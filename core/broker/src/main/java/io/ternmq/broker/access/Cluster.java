@@ -1,7 +1,7 @@
 package io.ternmq.broker.access;
 
-import io.ternmq.broker.command.Refusal;
-import io.ternmq.broker.command.RefusedException;
+import io.ternmq.broker.command.ErrorCode;
+import io.ternmq.broker.command.RejectedException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -16,7 +16,7 @@ public interface Cluster {
         }
 
         @Override
-        public CompletableFuture<Void> handOver(String address) {
+        public CompletableFuture<Void> transferLeadership(String address) {
             return refused();
         }
 
@@ -27,7 +27,7 @@ public interface Cluster {
 
         private static CompletableFuture<Void> refused() {
             return CompletableFuture.failedFuture(
-                    new RefusedException(Refusal.ILLEGAL, "cluster: none (expected: a server that is a cluster node)"));
+                    new RejectedException(ErrorCode.ILLEGAL, "cluster: none (expected: a server that is a cluster node)"));
         }
     };
 
@@ -52,13 +52,13 @@ public interface Cluster {
 
     /**
      * Transfers leadership to another node. The future completes when that node serves clients, or fails with a
-     * {@link RefusedException}.
+     * {@link RejectedException}.
      */
-    CompletableFuture<Void> handOver(String address);
+    CompletableFuture<Void> transferLeadership(String address);
 
     /**
      * Removes a permanently lost node. The future completes when a quorum has committed the change, or fails with a
-     * {@link RefusedException}.
+     * {@link RejectedException}.
      */
     CompletableFuture<Void> remove(String address);
 }

@@ -3,8 +3,8 @@ package io.ternmq.broker.access;
 import io.ternmq.broker.catalog.GroupConfig;
 import io.ternmq.broker.catalog.Permission;
 import io.ternmq.broker.catalog.Topic;
-import io.ternmq.broker.command.Refusal;
-import io.ternmq.broker.command.RefusedException;
+import io.ternmq.broker.command.ErrorCode;
+import io.ternmq.broker.command.RejectedException;
 import io.ternmq.broker.command.StateCommands;
 import io.ternmq.broker.member.ConsumerGroupView;
 import io.ternmq.broker.member.ConsumerKind;
@@ -25,21 +25,21 @@ public final class ConsumerRules {
     /**
      * Returns the group if its members may consume, auto-creating it if that is enabled.
      *
-     * @throws RefusedException if the group may not consume
+     * @throws RejectedException if the group may not consume
      */
     public GroupConfig group(String name) {
         GroupConfig group = find(name);
-        if (group == null && creation.groups(name) && !hasRoomFor(name)) {
-            throw RefusedException.overBudget(broker.memory(), MemoryUse.METADATA);
+        if (group == null && creation.groups(name) && !hasMemoryFor(name)) {
+            throw RejectedException.overBudget(broker.memory(), MemoryUse.METADATA);
         }
         if (group == null) {
-            throw new RefusedException(Refusal.UNKNOWN_GROUP, "the group '" + name + "' does not exist");
+            throw new RejectedException(ErrorCode.UNKNOWN_GROUP, "the group '" + name + "' does not exist");
         }
         if (!group.consumeEnabled()) {
-            throw new RefusedException(Refusal.NOT_PERMITTED, "the group '" + name + "' may not consume");
+            throw new RejectedException(ErrorCode.NOT_PERMITTED, "the group '" + name + "' may not consume");
         }
         if (!group.broadcastEnabled() && isBroadcasting(name)) {
-            throw new RefusedException(Refusal.NOT_PERMITTED, "the group '" + name + "' may not broadcast");
+            throw new RejectedException(ErrorCode.NOT_PERMITTED, "the group '" + name + "' may not broadcast");
         }
         return group;
     }
@@ -47,15 +47,15 @@ public final class ConsumerRules {
     /**
      * Returns the topic if it is readable.
      *
-     * @throws RefusedException if it does not exist or is not readable
+     * @throws RejectedException if it does not exist or is not readable
      */
     public Topic topic(String name) {
         Topic topic = broker.shard().catalog().topic(name);
         if (topic == null) {
-            throw new RefusedException(Refusal.UNKNOWN_TOPIC, "the topic '" + name + "' does not exist");
+            throw new RejectedException(ErrorCode.UNKNOWN_TOPIC, "the topic '" + name + "' does not exist");
         }
         if (!Permission.isReadable(topic.config().permission())) {
-            throw new RefusedException(Refusal.NOT_PERMITTED, "the topic '" + name + "' is not readable");
+            throw new RejectedException(ErrorCode.NOT_PERMITTED, "the topic '" + name + "' is not readable");
         }
         return topic;
     }
@@ -64,8 +64,8 @@ public final class ConsumerRules {
     public Topic queue(String name, int queueId) {
         Topic topic = topic(name);
         if (!topic.hasQueue(queueId)) {
-            throw new RefusedException(
-                    Refusal.ILLEGAL,
+            throw new RejectedException(
+                    ErrorCode.ILLEGAL,
                     "queueId: " + queueId + " (expected: 0.." + (topic.queueCount() - 1) + " of '" + name + "')");
         }
         return topic;
@@ -74,13 +74,13 @@ public final class ConsumerRules {
     /** Returns the group, auto-creating it if that is enabled; otherwise null if it does not exist. */
     public @Nullable GroupConfig find(String name) {
         GroupConfig known = broker.shard().catalog().group(name);
-        if (known != null || !creation.groups(name) || !hasRoomFor(name)) {
+        if (known != null || !creation.groups(name) || !hasMemoryFor(name)) {
             return known;
         }
         try {
-            GroupConfig made = GroupConfig.of(name);
-            broker.submitQuietly(StateCommands.putGroupIfAbsent(made, new Ignored<>()));
-            return made;
+            GroupConfig created = GroupConfig.of(name);
+            broker.submitQuietly(StateCommands.putGroupIfAbsent(created, new IgnoredOutcome<>()));
+            return created;
         } catch (IllegalArgumentException e) {
             return null;
         }
@@ -89,9 +89,9 @@ public final class ConsumerRules {
     /**
      * Returns true for an invalid name, so that the request is rejected for its name rather than for lack of memory.
      */
-    private boolean hasRoomFor(String group) {
+    private boolean hasMemoryFor(String group) {
         try {
-            return broker.memory().hasRoom(MemoryUse.METADATA, HeapBytes.of(GroupConfig.of(group)));
+            return broker.memory().hasCapacity(MemoryUse.METADATA, HeapBytes.of(GroupConfig.of(group)));
         } catch (IllegalArgumentException invalidName) {
             return true;
         }

@@ -9,6 +9,6 @@ import org.jspecify.annotations.Nullable;
  * @param tookMs the processing time; null if not reported
  */
 public record ConsumerTrial(
-        AskedConsumer.Verdict verdict,
+        InspectableConsumer.Verdict verdict,
         @Nullable String detail,
         @Nullable Long tookMs) {}

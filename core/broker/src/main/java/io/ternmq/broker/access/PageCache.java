@@ -17,18 +17,18 @@ public final class PageCache {
     private static final int RECENT_SHARES = 3;
 
     /** The estimate used until the machine's memory size is known. */
-    private static final long BYTES_AT_FIRST = 128 * 1024 * 1024;
+    private static final long INITIAL_BYTES = 128 * 1024 * 1024;
 
     private final LongSupplier endPosition;
     private final Readers readers;
     private final LongSupplier memoryBytes;
     private final long startPosition;
-    private final AtomicBoolean asked = new AtomicBoolean();
-    private volatile long bytes = BYTES_AT_FIRST;
+    private final AtomicBoolean sizeRequested = new AtomicBoolean();
+    private volatile long bytes = INITIAL_BYTES;
 
     /** @param endPosition the end of the log, which has just been opened */
     PageCache(LongSupplier endPosition, Readers readers) {
-        this(endPosition, readers, PageCache::memoryOfMachine);
+        this(endPosition, readers, PageCache::totalMemoryBytes);
     }
 
     /** @param memoryBytes may be slow; called once, lazily, on a reader thread */
@@ -40,27 +40,27 @@ public final class PageCache {
     }
 
     /** Returns whether the record at this position can probably be read without disk I/O. */
-    public boolean has(long position) {
-        return position >= startPosition && isBehindEndBy(position, 1);
+    public boolean isCached(long position) {
+        return position >= startPosition && isNearEnd(position, 1);
     }
 
     /**
      * Returns whether the record at this position and everything after it could fit in memory, whether cached or not.
      */
     public boolean mayHold(long position) {
-        return isBehindEndBy(position, RECENT_SHARES);
+        return isNearEnd(position, RECENT_SHARES);
     }
 
-    private boolean isBehindEndBy(long position, int shares) {
+    private boolean isNearEnd(long position, int shares) {
         long behindEnd = endPosition.getAsLong() - position;
-        if (behindEnd > BYTES_AT_FIRST && asked.compareAndSet(false, true)) {
-            asked.set(readers.submit(scratch -> bytes = memoryBytes.getAsLong() / SHARE_OF_MEMORY));
+        if (behindEnd > INITIAL_BYTES && sizeRequested.compareAndSet(false, true)) {
+            sizeRequested.set(readers.submit(scratch -> bytes = memoryBytes.getAsLong() / SHARE_OF_MEMORY));
         }
         return behindEnd <= shares * bytes;
     }
 
     /** Returns the memory size, or the limit inside a container. The first call spends about 50 ms loading classes. */
-    private static long memoryOfMachine() {
+    private static long totalMemoryBytes() {
         return ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getTotalMemorySize();
     }
 }

@@ -5,7 +5,7 @@ import io.ternmq.broker.command.Command;
 import io.ternmq.broker.command.Decision;
 import io.ternmq.broker.command.InternalCommand;
 import io.ternmq.broker.command.Outcome;
-import io.ternmq.broker.command.RefusedException;
+import io.ternmq.broker.command.RejectedException;
 import io.ternmq.broker.command.StateCommand;
 import io.ternmq.broker.member.QueueLocks;
 import io.ternmq.broker.member.QueueLocks.GroupQueue;
@@ -13,9 +13,9 @@ import io.ternmq.broker.member.QueueLocks.Locked;
 import io.ternmq.broker.member.QueueLocks.LockedQueue;
 import io.ternmq.broker.memory.MemoryUse;
 import io.ternmq.broker.record.SettingPut;
-import io.ternmq.broker.request.Answer;
+import io.ternmq.broker.request.Callback;
 import io.ternmq.broker.request.Client;
-import io.ternmq.broker.request.LoopAnswer;
+import io.ternmq.broker.request.LoopCallback;
 import io.ternmq.broker.state.Settings;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,20 +47,20 @@ public final class QueueLocking {
     }
 
     /** Authorizes the client and submits the lock command. */
-    public void lock(Client client, String group, String clientId, List<LockedQueue> queues, Answer<Locked> answer) {
-        client.principal().toReceive(group);
-        submit(client, lock(group, clientId, queues, new LoopAnswer<>(client, answer)), answer);
+    public void lock(Client client, String group, String clientId, List<LockedQueue> queues, Callback<Locked> callback) {
+        client.principal().requireReceive(group);
+        submit(client, lock(group, clientId, queues, new LoopCallback<>(client, callback)), callback);
     }
 
     /** Releases those of the queues that the client holds. The result is their count. */
-    public void unlock(Client client, String group, String clientId, List<LockedQueue> queues, Answer<Integer> answer) {
-        client.principal().toReceive(group);
-        submit(client, unlock(group, clientId, queues, new LoopAnswer<>(client, answer)), answer);
+    public void unlock(Client client, String group, String clientId, List<LockedQueue> queues, Callback<Integer> callback) {
+        client.principal().requireReceive(group);
+        submit(client, unlock(group, clientId, queues, new LoopCallback<>(client, callback)), callback);
     }
 
-    private static void submit(Client client, Command command, Answer<?> answer) {
+    private static void submit(Client client, Command command, Callback<?> callback) {
         if (!client.submit(command)) {
-            answer.refused(RefusedException.busy());
+            callback.onRejected(RejectedException.busy());
         }
     }
 
@@ -69,9 +69,9 @@ public final class QueueLocking {
         return new StateCommand<>(
                 true,
                 decision -> {
-                    decision.requireRoom(Decision.RECORDS_BYTES);
+                    decision.requireSpace(Decision.RECORDS_BYTES);
                     List<LockedQueue> freed = locks.unlock(group, clientId, queues);
-                    freed.forEach(queue -> forget(decision, new GroupQueue(group, queue)));
+                    freed.forEach(queue -> deletePersisted(decision, new GroupQueue(group, queue)));
                     return freed.size();
                 },
                 outcome);
@@ -81,12 +81,12 @@ public final class QueueLocking {
         return new StateCommand<>(
                 true,
                 decision -> {
-                    decision.requireRoom(Decision.RECORDS_BYTES);
+                    decision.requireSpace(Decision.RECORDS_BYTES);
                     List<GroupQueue> expired = locks.removeExpired();
-                    expired.forEach(queue -> forget(decision, queue));
+                    expired.forEach(queue -> deletePersisted(decision, queue));
                     return expired.size();
                 },
-                new Ignored<>());
+                new IgnoredOutcome<>());
     }
 
     /** Returns a command that restores the locks persisted in the log. */
@@ -102,36 +102,36 @@ public final class QueueLocking {
     private Locked decideLock(Decision decision, String group, String clientId, List<LockedQueue> queues) {
         Locked locked = locks.lock(group, clientId, queues);
         Settings settings = decision.state().settings();
-        List<LockedQueue> unnoted = new ArrayList<>();
+        List<LockedQueue> unpersisted = new ArrayList<>();
         long growthBytes = 0;
-        for (LockedQueue queue : locked.taken()) {
+        for (LockedQueue queue : locked.acquired()) {
             SettingKey key = key(new GroupQueue(group, queue));
-            Optional<SettingPut> noted = settings.decidePut(key, clientId);
+            Optional<SettingPut> put = settings.decidePut(key, clientId);
             boolean isNew = settings.get(key) == null;
             boolean isFull = settings.isFull()
                     || !decision.memory()
                             .hasHeadroom(MemoryUse.METADATA, growthBytes + settings.growthBytes(key, clientId));
-            if (noted.isPresent() && ((isNew && isFull) || !decision.hasRoom(Decision.RECORDS_BYTES))) {
-                unnoted.add(queue);
+            if (put.isPresent() && ((isNew && isFull) || !decision.hasSpace(Decision.RECORDS_BYTES))) {
+                unpersisted.add(queue);
             } else {
                 growthBytes += settings.growthBytes(key, clientId);
-                noted.ifPresent(decision::append);
+                put.ifPresent(decision::append);
             }
         }
-        return unnoted.isEmpty() ? locked : without(unnoted, locked, group, clientId);
+        return unpersisted.isEmpty() ? locked : without(unpersisted, locked, group, clientId);
     }
 
     /** Releases the locks that could not be persisted. */
-    private Locked without(List<LockedQueue> unnoted, Locked locked, String group, String clientId) {
-        List<LockedQueue> unused = locks.unlock(group, clientId, unnoted);
+    private Locked without(List<LockedQueue> unpersisted, Locked locked, String group, String clientId) {
+        List<LockedQueue> unused = locks.unlock(group, clientId, unpersisted);
         List<LockedQueue> queues = new ArrayList<>(locked.queues());
-        queues.removeAll(unnoted);
-        List<LockedQueue> taken = new ArrayList<>(locked.taken());
-        taken.removeAll(unnoted);
+        queues.removeAll(unpersisted);
+        List<LockedQueue> taken = new ArrayList<>(locked.acquired());
+        taken.removeAll(unpersisted);
         return new Locked(queues, taken, true);
     }
 
-    private static void forget(Decision decision, GroupQueue queue) {
+    private static void deletePersisted(Decision decision, GroupQueue queue) {
         decision.state().settings().decideDelete(key(queue)).ifPresent(decision::append);
     }
 
@@ -146,9 +146,9 @@ public final class QueueLocking {
     }
 
     private static @Nullable GroupQueue queue(SettingKey key) {
-        String[] words = key.key().split(SEPARATOR, -1);
-        return key.namespace().equals(NAMESPACE) && words.length == 3 && words[2].matches("\\d{1,5}")
-                ? new GroupQueue(words[0], new LockedQueue(words[1], Integer.parseInt(words[2])))
+        String[] parts = key.key().split(SEPARATOR, -1);
+        return key.namespace().equals(NAMESPACE) && parts.length == 3 && parts[2].matches("\\d{1,5}")
+                ? new GroupQueue(parts[0], new LockedQueue(parts[1], Integer.parseInt(parts[2])))
                 : null;
     }
 }

@@ -8,11 +8,11 @@ import org.slf4j.Logger;
 /** Logs at most one warning per category and period, with a count of the suppressed ones. Thread-safe. */
 public final class RateLimitedLog {
     private static final long PERIOD_MS = 10_000;
-    private static final int TOPICS_MAX = 1_000;
+    private static final int CATEGORIES_MAX = 1_000;
 
     private final Logger log;
     private final EpochClock clock;
-    private final Map<String, Complaint> complaints = new HashMap<>();
+    private final Map<String, CategoryState> states = new HashMap<>();
 
     public RateLimitedLog(Logger log, EpochClock clock) {
         this.log = log;
@@ -22,43 +22,43 @@ public final class RateLimitedLog {
     /**
      * Logs the message unless its category was logged recently.
      *
-     * @param topic the category, from a small fixed set
+     * @param category the category, from a small fixed set
      * @param message a single line
      */
-    public void warn(String topic, String message) {
-        int leftOut = admit(topic);
-        if (leftOut == 0) {
+    public void warn(String category, String message) {
+        int suppressed = admit(category);
+        if (suppressed == 0) {
             log.warn("{}", message);
-        } else if (leftOut > 0) {
-            log.warn("{} ({} similar messages suppressed)", message, leftOut);
+        } else if (suppressed > 0) {
+            log.warn("{} ({} similar messages suppressed)", message, suppressed);
         }
     }
 
     /**
      * Returns the number of warnings suppressed before this one, or a negative value if this one is suppressed too.
      */
-    private synchronized int admit(String topic) {
+    private synchronized int admit(String category) {
         long nowMs = clock.time();
-        Complaint complaint = complaints.get(topic);
-        if (complaint != null && nowMs < complaint.nextMs) {
-            complaint.leftOut++;
+        CategoryState state = states.get(category);
+        if (state != null && nowMs < state.nextMs) {
+            state.suppressed++;
             return -1;
         }
-        if (complaint == null) {
-            if (complaints.size() >= TOPICS_MAX) {
+        if (state == null) {
+            if (states.size() >= CATEGORIES_MAX) {
                 return -1;
             }
-            complaint = new Complaint();
-            complaints.put(topic, complaint);
+            state = new CategoryState();
+            states.put(category, state);
         }
-        int leftOut = complaint.leftOut;
-        complaint.leftOut = 0;
-        complaint.nextMs = nowMs + PERIOD_MS;
-        return leftOut;
+        int suppressed = state.suppressed;
+        state.suppressed = 0;
+        state.nextMs = nowMs + PERIOD_MS;
+        return suppressed;
     }
 
-    private static final class Complaint {
+    private static final class CategoryState {
         private long nextMs;
-        private int leftOut;
+        private int suppressed;
     }
 }

@@ -29,7 +29,7 @@ public interface Readers extends AutoCloseable {
     }
 
     /** Offloads other work that is too slow for an event loop. If the queue is full, runs it on the calling thread. */
-    default void runAside(Runnable work) {
+    default void offload(Runnable work) {
         if (!submit(scratch -> work.run())) {
             work.run();
         }

@@ -19,9 +19,9 @@ public final class RemoteReaders implements Readers {
 
     private final ThreadPoolExecutor thread =
             new ThreadPoolExecutor(1, 1, IDLE_S_MAX, TimeUnit.SECONDS, new LinkedBlockingQueue<>(WAITING_MAX), work -> {
-                Thread made = new Thread(work, "tern-remote-reader");
-                made.setDaemon(true);
-                return made;
+                Thread created = new Thread(work, "tern-remote-reader");
+                created.setDaemon(true);
+                return created;
             });
 
     public RemoteReaders() {

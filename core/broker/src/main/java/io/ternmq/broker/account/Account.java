@@ -47,13 +47,13 @@ public record Account(
         }
     }
 
-    static boolean isName(String name) {
+    static boolean isValidName(String name) {
         return NAME.matcher(name).matches();
     }
 
     /** Throws {@link IllegalArgumentException} if the name is invalid. */
     public static void checkName(String name) {
-        if (!isName(name)) {
+        if (!isValidName(name)) {
             throw new IllegalArgumentException(
                     "user: '" + name + "' (expected: 1 to " + NAME_CHARS_MAX + " letters, digits and ._@:+-)");
         }
@@ -66,7 +66,7 @@ public record Account(
     /** Serialises the user as a setting value. */
     public String format() {
         Map<String, String> fields = new LinkedHashMap<>();
-        fields.put("role", role.word());
+        fields.put("role", role.label());
         fields.put("enabled", Boolean.toString(enabled));
         fields.put("created", Long.toString(createdMs));
         if (passwordHash != null) {
@@ -100,6 +100,6 @@ public record Account(
     /** Omits the credentials. */
     @Override
     public String toString() {
-        return "user " + name + ", " + role.word();
+        return "user " + name + ", " + role.label();
     }
 }

@@ -24,7 +24,7 @@ public record AccountChange(
     @Override
     public String toString() {
         return Stream.of(
-                        role == null ? "" : "role " + role.word(),
+                        role == null ? "" : "role " + role.label(),
                         enabled == null ? "" : enabled ? "enabled" : "disabled",
                         password == null ? "" : password.isEmpty() ? "no password" : "a password",
                         secret == null ? "" : secret.isEmpty() ? "no secret" : "a secret",

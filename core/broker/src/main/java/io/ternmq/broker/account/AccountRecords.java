@@ -2,8 +2,8 @@ package io.ternmq.broker.account;
 
 import io.ternmq.broker.catalog.SettingKey;
 import io.ternmq.broker.command.Decision;
-import io.ternmq.broker.command.Refusal;
-import io.ternmq.broker.command.RefusedException;
+import io.ternmq.broker.command.ErrorCode;
+import io.ternmq.broker.command.RejectedException;
 import io.ternmq.broker.memory.MemoryUse;
 import io.ternmq.broker.record.SettingDeleted;
 import io.ternmq.broker.state.Settings;
@@ -86,7 +86,7 @@ public final class AccountRecords {
     }
 
     /**
-     * Decrypts the result of {@link #seal}. Throws {@link RefusedException} if the key is missing or does not match.
+     * Decrypts the result of {@link #seal}. Throws {@link RejectedException} if the key is missing or does not match.
      */
     public String unseal(String context, String sealed) {
         String cause;
@@ -101,8 +101,8 @@ public final class AccountRecords {
         } catch (IllegalStateException | UncheckedIOException unreadable) {
             cause = "unreadable";
         }
-        throw new RefusedException(
-                Refusal.NOT_PERMITTED,
+        throw new RejectedException(
+                ErrorCode.NOT_PERMITTED,
                 "key file: " + cause
                         + " (expected: the access.key that encrypted the secret; restore it, or set the secret again)");
     }
@@ -111,12 +111,12 @@ public final class AccountRecords {
         byte[] key = keys.find();
         String known = fingerprint.get();
         if (key.length == 0 && known == null) {
-            key = keys.make();
+            key = keys.create();
         }
         SecretBox box = key.length == 0 ? null : new SecretBox(key);
         if (box == null || (known != null && !known.equals(box.fingerprint()))) {
-            throw new RefusedException(
-                    Refusal.NOT_PERMITTED,
+            throw new RejectedException(
+                    ErrorCode.NOT_PERMITTED,
                     "key file: " + (box == null ? "missing" : "a different key")
                             + " (expected: the one that the secrets of other users were encrypted with)");
         }
@@ -129,19 +129,19 @@ public final class AccountRecords {
     /**
      * Creates or updates a user.
      *
-     * @param mayMake whether a new user may be created
-     * @param mayChange whether an existing user may be updated
+     * @param mayCreate whether a new user may be created
+     * @param mayUpdate whether an existing user may be updated
      */
-    public Account put(Decision decision, Prepared prepared, boolean mayMake, boolean mayChange) {
+    public Account put(Decision decision, Prepared prepared, boolean mayCreate, boolean mayUpdate) {
         Account before = find(decision, prepared.name);
-        if (before == null ? !mayMake : !mayChange) {
+        if (before == null ? !mayCreate : !mayUpdate) {
             throw before == null
                     ? unknown(prepared.name)
-                    : new RefusedException(
-                            Refusal.ILLEGAL, "user: " + prepared.name + " (expected: one that does not exist yet)");
+                    : new RejectedException(
+                            ErrorCode.ILLEGAL, "user: " + prepared.name + " (expected: one that does not exist yet)");
         }
         AccountChange change = prepared.change;
-        Account now = new Account(
+        Account updated = new Account(
                 prepared.name,
                 or(change.role(), before == null ? Role.APPLICATION : before.role()),
                 or(change.enabled(), before == null || before.enabled()),
@@ -150,13 +150,13 @@ public final class AccountRecords {
                 or(change.grants(), before == null ? List.of() : before.grants()),
                 before == null ? decision.nowMs() : before.createdMs());
         if (before == null) {
-            requireRoomForOne(decision, SettingKey.ACCOUNTS, "users");
+            requireCapacity(decision, SettingKey.ACCOUNTS, "users");
         }
-        store(decision, now);
+        store(decision, updated);
         if (prepared.keyFingerprint != null) {
             put(decision, Authentication.KEY_FINGERPRINT, prepared.keyFingerprint);
         }
-        return now;
+        return updated;
     }
 
     private static <T> T or(@Nullable T wanted, T otherwise) {
@@ -172,19 +172,19 @@ public final class AccountRecords {
 
     /** Adds a grant, replacing any grant of the same kind and pattern. */
     public Account grant(Decision decision, String name, Grant grant) {
-        Account before = known(decision, name);
+        Account before = requireExisting(decision, name);
         List<Grant> grants = without(before, grant.kind(), grant.pattern());
         grants.add(grant);
         return store(decision, with(before, grants));
     }
 
     public Account revoke(Decision decision, String name, Grant.Kind kind, String pattern) {
-        Account before = known(decision, name);
+        Account before = requireExisting(decision, name);
         List<Grant> grants = without(before, kind, pattern);
         if (grants.size() == before.grants().size()) {
-            throw new RefusedException(
-                    Refusal.UNKNOWN_NAME,
-                    "grant: " + kind.word() + " " + pattern + " of user " + name
+            throw new RejectedException(
+                    ErrorCode.UNKNOWN_NAME,
+                    "grant: " + kind.label() + " " + pattern + " of user " + name
                             + " (expected: one that the user has)");
         }
         return store(decision, with(before, grants));
@@ -209,14 +209,14 @@ public final class AccountRecords {
 
     /** Deletes a user and the user's tokens. */
     public Account delete(Decision decision, String name) {
-        Account before = known(decision, name);
+        Account before = requireExisting(decision, name);
         requireAdministrator(decision, name, null);
-        decision.requireRoom(Decision.RECORDS_BYTES);
+        decision.requireSpace(Decision.RECORDS_BYTES);
         decision.append(new SettingDeleted(Account.key(name)));
         List<SettingKey> tokens = new ArrayList<>();
         decision.state().settings().forEach((key, text) -> {
             if (key.namespace().equals(SettingKey.ACCOUNT_TOKENS)
-                    && Token.parse(key.key(), text).user().equals(name)) {
+                    && AccessToken.parse(key.key(), text).user().equals(name)) {
                 tokens.add(key);
             }
         });
@@ -226,7 +226,7 @@ public final class AccountRecords {
 
     private Account store(Decision decision, Account account) {
         requireAdministrator(decision, account.name(), account);
-        decision.requireRoom(Decision.RECORDS_BYTES);
+        decision.requireSpace(Decision.RECORDS_BYTES);
         put(decision, Account.key(account.name()), account.format());
         put(decision, Authentication.HAS_USERS, "true");
         return account;
@@ -244,23 +244,23 @@ public final class AccountRecords {
     /**
      * Ensures that at least one administrator remains.
      *
-     * @param now the named user after the change; null if the user is deleted
+     * @param updated the named user after the change; null if the user is deleted
      */
-    private static void requireAdministrator(Decision decision, String name, @Nullable Account now) {
-        if (now != null && isAdministrator(now)) {
+    private static void requireAdministrator(Decision decision, String name, @Nullable Account updated) {
+        if (updated != null && isAdministrator(updated)) {
             return;
         }
-        boolean[] isThere = {false};
+        boolean[] found = {false};
         decision.state()
                 .settings()
-                .forEach((key, text) -> isThere[0] |= key.namespace().equals(SettingKey.ACCOUNTS)
+                .forEach((key, text) -> found[0] |= key.namespace().equals(SettingKey.ACCOUNTS)
                         && !key.key().equals(name)
                         && isAdministrator(Account.parse(key.key(), text)));
-        if (!isThere[0]) {
-            throw new RefusedException(
-                    Refusal.ILLEGAL,
+        if (!found[0]) {
+            throw new RejectedException(
+                    ErrorCode.ILLEGAL,
                     "user: " + name
-                            + (now == null ? ", deleted" : ", " + now.role().word())
+                            + (updated == null ? ", deleted" : ", " + updated.role().label())
                             + " (expected: at least one administrator: role admin, enabled, with a secret or password)");
         }
     }
@@ -271,34 +271,34 @@ public final class AccountRecords {
                 && (account.passwordHash() != null || account.sealedSecret() != null);
     }
 
-    public Token token(String secret, String user, String label, long expiresMs) {
-        return new Token(Secrets.digest(secret), user, label, clock.time(), expiresMs);
+    public AccessToken token(String secret, String user, String label, long expiresMs) {
+        return new AccessToken(Secrets.digest(secret), user, label, clock.time(), expiresMs);
     }
 
     /** Stores a token for an existing user. */
-    public Token putToken(Decision decision, Token token) {
-        Account unused = known(decision, token.user());
-        requireRoomForOne(decision, SettingKey.ACCOUNT_TOKENS, "tokens");
-        decision.requireRoom(Decision.RECORDS_BYTES);
-        put(decision, Token.key(token.digest()), token.format());
-        return token;
+    public AccessToken putToken(Decision decision, AccessToken accessToken) {
+        Account unused = requireExisting(decision, accessToken.user());
+        requireCapacity(decision, SettingKey.ACCOUNT_TOKENS, "tokens");
+        decision.requireSpace(Decision.RECORDS_BYTES);
+        put(decision, AccessToken.key(accessToken.digest()), accessToken.format());
+        return accessToken;
     }
 
-    public Token deleteToken(Decision decision, Token token) {
-        decision.state().settings().decideDelete(Token.key(token.digest())).ifPresent(decision::append);
-        return token;
+    public AccessToken deleteToken(Decision decision, AccessToken accessToken) {
+        decision.state().settings().decideDelete(AccessToken.key(accessToken.digest())).ifPresent(decision::append);
+        return accessToken;
     }
 
-    private static void requireRoomForOne(Decision decision, String namespace, String what) {
+    private static void requireCapacity(Decision decision, String namespace, String what) {
         Settings settings = decision.state().settings();
         int[] count = {0};
         settings.forEach((key, text) -> count[0] += key.namespace().equals(namespace) ? 1 : 0);
         if (count[0] >= COUNT_MAX || settings.isFull()) {
-            throw new RefusedException(Refusal.BUSY, what + ": " + count[0] + " (expected: at most " + COUNT_MAX + ")");
+            throw new RejectedException(ErrorCode.BUSY, what + ": " + count[0] + " (expected: at most " + COUNT_MAX + ")");
         }
     }
 
-    private static Account known(Decision decision, String name) {
+    private static Account requireExisting(Decision decision, String name) {
         Account account = find(decision, name);
         if (account == null) {
             throw unknown(name);
@@ -311,7 +311,7 @@ public final class AccountRecords {
         return text == null ? null : Account.parse(name, text);
     }
 
-    private static RefusedException unknown(String name) {
-        return new RefusedException(Refusal.UNKNOWN_NAME, "user: " + name + " (expected: one that exists)");
+    private static RejectedException unknown(String name) {
+        return new RejectedException(ErrorCode.UNKNOWN_NAME, "user: " + name + " (expected: one that exists)");
     }
 }

@@ -2,8 +2,8 @@ package io.ternmq.broker.account;
 
 import io.ternmq.broker.catalog.Catalog;
 import io.ternmq.broker.catalog.SettingKey;
-import io.ternmq.broker.command.Refusal;
-import io.ternmq.broker.command.RefusedException;
+import io.ternmq.broker.command.ErrorCode;
+import io.ternmq.broker.command.RejectedException;
 import io.ternmq.broker.record.SettingPut;
 import io.ternmq.protocol.message.HostAddress;
 import java.nio.charset.StandardCharsets;
@@ -34,15 +34,15 @@ public final class Authentication {
     /** The secret with which the shards of a cluster authenticate each other. */
     private static final SettingKey SHARD_SECRET = new SettingKey(SettingKey.ACCOUNT_STATE, "shard-secret");
 
-    private static final String A_TOKEN = "(token)";
+    private static final String TOKEN_NAME = "(token)";
     private static final String SIGNATURE = "HmacSHA1"; // the algorithm that RocketMQ clients use
     private static final Logger LOG = LoggerFactory.getLogger(Authentication.class);
 
     private volatile Supplier<Catalog> catalog;
     private final EpochClock clock;
-    private final Attempts attempts;
+    private final LoginThrottle loginThrottle;
     private final Authorizer authorizer = new Authorizer(this);
-    private final Map<String, Known> known = new ConcurrentHashMap<>();
+    private final Map<String, CachedUser> cache = new ConcurrentHashMap<>();
     private volatile AccessMode mode = AccessMode.AUTO;
     private volatile SecretKeys keys = SecretKeys.NONE;
     private volatile PasswordHashing hashing = PasswordHashing.NONE;
@@ -54,7 +54,7 @@ public final class Authentication {
     public Authentication(Catalog catalog, EpochClock clock) {
         this.catalog = () -> catalog;
         this.clock = clock;
-        this.attempts = new Attempts(clock);
+        this.loginThrottle = new LoginThrottle(clock);
     }
 
     /** Returns the authorizer that checks outgoing messages against the users' current permissions. */
@@ -62,8 +62,8 @@ public final class Authentication {
         return authorizer;
     }
 
-    public Attempts attempts() {
-        return attempts;
+    public LoginThrottle loginThrottle() {
+        return loginThrottle;
     }
 
     /** Call at startup, before the ports are opened. */
@@ -74,7 +74,7 @@ public final class Authentication {
     }
 
     /** Reads users from another shard's catalog. Call before the ports are opened. */
-    public void usersOf(Supplier<Catalog> other) {
+    public void setUserCatalog(Supplier<Catalog> other) {
         catalog = other;
     }
 
@@ -98,9 +98,9 @@ public final class Authentication {
     }
 
     private void retryUnreadableSecret(String name) {
-        Known user = known.get(name);
+        CachedUser user = cache.get(name);
         if (user != null && user.secret.length == 0 && user.account.sealedSecret() != null && keyProblem() == null) {
-            known.remove(name, user);
+            cache.remove(name, user);
         }
     }
 
@@ -132,7 +132,7 @@ public final class Authentication {
 
     /** Returns the principal of a client that presents no credentials. */
     public Principal anonymous() {
-        return isRequired() ? Principal.STRANGER : Principal.ANONYMOUS;
+        return isRequired() ? Principal.UNAUTHENTICATED : Principal.ANONYMOUS;
     }
 
     /**
@@ -142,17 +142,17 @@ public final class Authentication {
      * @param name the user name, also called the access key
      * @param signature an HMAC-SHA1
      * @param content feeds the signed content into the MAC
-     * @throws RefusedException if the signature is wrong or the user does not exist
+     * @throws RejectedException if the signature is wrong or the user does not exist
      */
     public Principal signedBy(HostAddress from, String name, byte[] signature, Consumer<Mac> content) {
         if (!isRequired()) {
             return Principal.ANONYMOUS;
         }
-        attempts.admit(from, name);
+        loginThrottle.admit(from, name);
         retryUnreadableSecret(name);
-        Known user = find(name);
+        CachedUser user = find(name);
         if (user != null && user.hasSigned(signature, content)) {
-            attempts.succeeded(from, name);
+            loginThrottle.succeeded(from, name);
             return user.principal();
         }
         throw failed(
@@ -166,17 +166,17 @@ public final class Authentication {
      * Authenticates a person by password, or an application by its secret. May take 100 ms, so do not call it on an
      * event loop.
      *
-     * @throws RefusedException if the credentials are wrong
+     * @throws RejectedException if the credentials are wrong
      */
     public Principal login(HostAddress from, String name, String password) {
         if (!isRequired()) {
             return Principal.ANONYMOUS;
         }
-        attempts.admit(from, name);
+        loginThrottle.admit(from, name);
         retryUnreadableSecret(name);
-        Known user = find(name);
+        CachedUser user = find(name);
         if (user != null && user.hasPassword(password, hashing)) {
-            attempts.succeeded(from, name);
+            loginThrottle.succeeded(from, name);
             return user.principal();
         }
         throw failed(from, name, "user or password is wrong");
@@ -185,54 +185,54 @@ public final class Authentication {
     /**
      * Authenticates a client by token.
      *
-     * @throws RefusedException if the token is unknown or expired
+     * @throws RejectedException if the token is unknown or expired
      */
     public Principal byToken(HostAddress from, String token) {
         if (!isRequired()) {
             return Principal.ANONYMOUS;
         }
-        attempts.admit(from, A_TOKEN);
+        loginThrottle.admit(from, TOKEN_NAME);
         String digest = Secrets.digest(token);
-        SettingKey key = Token.key(digest);
+        SettingKey key = AccessToken.key(digest);
         String text = catalog.get().setting(key);
         if (text != null) {
-            Token found = Token.parse(digest, text);
-            Known user = clock.time() < found.expiresMs() ? find(found.user()) : null;
+            AccessToken found = AccessToken.parse(digest, text);
+            CachedUser user = clock.time() < found.expiresMs() ? find(found.user()) : null;
             if (user != null) {
-                attempts.succeeded(from, A_TOKEN);
+                loginThrottle.succeeded(from, TOKEN_NAME);
                 return user.principal().with(new Principal.TokenLogin(key, found.expiresMs()));
             }
         }
-        throw failed(from, A_TOKEN, "the token is invalid or has expired");
+        throw failed(from, TOKEN_NAME, "the token is invalid or has expired");
     }
 
     /**
      * Returns the current principal of a previously authenticated user, such as the user of a console session;
-     * {@link Principal#STRANGER} if the user no longer exists.
+     * {@link Principal#UNAUTHENTICATED} if the user no longer exists.
      */
-    public Principal again(String name) {
+    public Principal currentPrincipal(String name) {
         if (!isRequired()) {
             return Principal.ANONYMOUS;
         }
-        Known user = find(name);
-        return user == null ? Principal.STRANGER : user.principal();
+        CachedUser user = find(name);
+        return user == null ? Principal.UNAUTHENTICATED : user.principal();
     }
 
     Principal refresh(Principal login) {
         if (login.name().isEmpty()) {
             return login == Principal.ANONYMOUS ? anonymous() : login;
         }
-        Known user = find(login.name());
+        CachedUser user = find(login.name());
         Principal.TokenLogin token = login.token();
         if (user == null || (token != null && !isValid(token))) {
-            return Principal.STRANGER;
+            return Principal.UNAUTHENTICATED;
         }
         Principal now = user.principal();
         if (now.hasSameVersion(login)) {
             return login;
         }
         if (!now.identity().equals(login.identity())) {
-            return Principal.STRANGER;
+            return Principal.UNAUTHENTICATED;
         }
         return token == null ? now : now.with(token);
     }
@@ -246,26 +246,26 @@ public final class Authentication {
     }
 
     /** Records a failure. An invalid name is not recorded, because it could contain anything. */
-    private RefusedException failed(HostAddress from, String name, String detail) {
-        attempts.failed(from, Account.isName(name) || name.equals(A_TOKEN) ? name : "?");
-        return new RefusedException(Refusal.UNAUTHENTICATED, detail);
+    private RejectedException failed(HostAddress from, String name, String detail) {
+        loginThrottle.failed(from, Account.isValidName(name) || name.equals(TOKEN_NAME) ? name : "?");
+        return new RejectedException(ErrorCode.UNAUTHENTICATED, detail);
     }
 
     /** Returns the current version of the user; null if the user does not exist or is disabled. */
-    private @Nullable Known find(String name) {
-        Known before = known.get(name);
+    private @Nullable CachedUser find(String name) {
+        CachedUser before = cache.get(name);
         String text = catalog.get().setting(before == null ? Account.key(name) : before.key);
         if (text == null) {
             if (before != null) {
-                known.remove(name, before);
+                cache.remove(name, before);
             }
             return null;
         }
         if (before != null && before.text.equals(text)) { // the same object as long as the user is unchanged
             return before.account.enabled() ? before : null;
         }
-        Known now = new Known(name, text, this::secret);
-        known.put(name, now);
+        CachedUser now = new CachedUser(name, text, this::secret);
+        cache.put(name, now);
         return now.account.enabled() ? now : null;
     }
 
@@ -292,7 +292,7 @@ public final class Authentication {
     }
 
     /** A user with the values derived once per version of the account. Thread-safe. */
-    private static final class Known {
+    private static final class CachedUser {
         private final SettingKey key;
         private final String text;
         private final Account account;
@@ -302,9 +302,9 @@ public final class Authentication {
         /**
          * Digest of the last verified password, so that clients that send it with every request skip the slow hash.
          */
-        private volatile byte[] rightPassword = new byte[0];
+        private volatile byte[] verifiedDigest = new byte[0];
 
-        Known(String name, String text, SecretReader reader) {
+        CachedUser(String name, String text, SecretReader reader) {
             this.key = Account.key(name);
             this.text = text;
             this.account = Account.parse(name, text);
@@ -350,14 +350,14 @@ public final class Authentication {
                 return false;
             }
             byte[] digest = Secrets.sha256(text + password); // the account text contains the salt
-            if (Secrets.areEqual(digest, rightPassword)) {
+            if (Secrets.areEqual(digest, verifiedDigest)) {
                 return true;
             }
-            boolean isRight = hashing.matches(password, account.passwordHash());
-            if (isRight) {
-                rightPassword = digest;
+            boolean matches = hashing.matches(password, account.passwordHash());
+            if (matches) {
+                verifiedDigest = digest;
             }
-            return isRight;
+            return matches;
         }
     }
 }

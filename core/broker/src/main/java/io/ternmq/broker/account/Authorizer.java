@@ -1,6 +1,6 @@
 package io.ternmq.broker.account;
 
-import io.ternmq.broker.command.RefusedException;
+import io.ternmq.broker.command.RejectedException;
 
 /**
  * Authorizes outgoing messages at delivery time.
@@ -25,27 +25,27 @@ public final class Authorizer {
         if (identity.isEmpty()) {
             return authentication.anonymous();
         }
-        Principal user = authentication.again(Principal.nameOf(identity));
-        return user == Principal.ANONYMOUS || user.hasIdentity(identity) ? user : Principal.STRANGER;
+        Principal user = authentication.currentPrincipal(Principal.nameOf(identity));
+        return user == Principal.ANONYMOUS || user.hasIdentity(identity) ? user : Principal.UNAUTHENTICATED;
     }
 
     public boolean isDeleted(String identity) {
         String name = Principal.nameOf(identity);
-        return !restore(identity).isKnown()
-                && (!authentication.exists(name) || authentication.again(name).isKnown());
+        return !restore(identity).isAuthenticated()
+                && (!authentication.exists(name) || authentication.currentPrincipal(name).isAuthenticated());
     }
 
     public boolean mayDeliver(Principal login, String topic) {
-        return current(login).mayReceiveAlone(topic);
+        return current(login).mayReceiveWithoutGroup(topic);
     }
 
     public boolean mayDeliver(Principal login, String topic, String group) {
         Principal now = current(login);
-        return now.mayReceive(group) && now.mayReceiveAlone(topic);
+        return now.mayReceive(group) && now.mayReceiveWithoutGroup(topic);
     }
 
     public void requireDeliver(Principal login, String topic, String group) {
-        current(login).toReceive(topic, group);
+        current(login).requireReceive(topic, group);
     }
 
     public boolean mayDeliverTransactionCheck(Principal login, String topic) {

@@ -14,34 +14,34 @@ import java.util.stream.Collectors;
  * @param rights at least one
  */
 public record Grant(Kind kind, String pattern, Set<Right> rights) {
-    private static final String ANY_END = "*";
+    private static final String WILDCARD = "*";
 
     /** The resource type. */
     public enum Kind {
         TOPIC,
         GROUP;
 
-        public String word() {
+        public String label() {
             return name().toLowerCase(Locale.ROOT);
         }
     }
 
     /** The resources that a grant applies to. */
-    public record Subject(Kind kind, String pattern) {
+    public record Resource(Kind kind, String pattern) {
         /** Parses text such as {@code topic:orders*}. Throws {@link IllegalArgumentException} if it is malformed. */
-        public static Subject parse(String text) {
+        public static Resource parse(String text) {
             int colon = text.indexOf(':');
             if (colon < 0) {
                 throw new IllegalArgumentException(
                         "rights on: " + text + " (expected: such as topic:orders* or group:billing)");
             }
-            return new Subject(Grant.kind(text.substring(0, colon)), text.substring(colon + 1));
+            return new Resource(Grant.kind(text.substring(0, colon)), text.substring(colon + 1));
         }
     }
 
     /** Throws {@link IllegalArgumentException} if the pattern or the set of rights is invalid. */
     public Grant {
-        String name = pattern.endsWith(ANY_END) ? pattern.substring(0, pattern.length() - 1) : pattern;
+        String name = pattern.endsWith(WILDCARD) ? pattern.substring(0, pattern.length() - 1) : pattern;
         if (!name.isEmpty() || pattern.isEmpty()) {
             if (kind == Kind.TOPIC) {
                 Names.checkTopic(name);
@@ -50,7 +50,7 @@ public record Grant(Kind kind, String pattern, Set<Right> rights) {
             }
         }
         if (rights.isEmpty()) {
-            throw new IllegalArgumentException("rights on " + kind.word() + " " + pattern + ": none (expected: one)");
+            throw new IllegalArgumentException("rights on " + kind.label() + " " + pattern + ": none (expected: one)");
         }
         if (kind == Kind.GROUP && rights.contains(Right.SEND)) {
             throw new IllegalArgumentException(
@@ -60,7 +60,7 @@ public record Grant(Kind kind, String pattern, Set<Right> rights) {
     }
 
     public boolean matches(String name) {
-        return pattern.endsWith(ANY_END)
+        return pattern.endsWith(WILDCARD)
                 ? name.regionMatches(0, pattern, 0, pattern.length() - 1)
                 : name.equals(pattern);
     }
@@ -76,8 +76,8 @@ public record Grant(Kind kind, String pattern, Set<Right> rights) {
     /** Returns the format that {@link #parse} reads, such as {@code topic:orders*=receive,send}. */
     @Override
     public String toString() {
-        return kind.word() + ":" + pattern + "="
-                + rights.stream().sorted().map(Right::word).collect(Collectors.joining(","));
+        return kind.label() + ":" + pattern + "="
+                + rights.stream().sorted().map(Right::label).collect(Collectors.joining(","));
     }
 
     /** Parses a grant. Throws {@link IllegalArgumentException} if the text is malformed. */
@@ -90,18 +90,18 @@ public record Grant(Kind kind, String pattern, Set<Right> rights) {
         }
         Kind kind = kind(text.substring(0, colon));
         Set<Right> rights = EnumSet.noneOf(Right.class);
-        for (String word : text.substring(equals + 1).split(",", -1)) {
-            rights.add(Right.parse(word));
+        for (String label : text.substring(equals + 1).split(",", -1)) {
+            rights.add(Right.parse(label));
         }
         return new Grant(kind, text.substring(colon + 1, equals), rights);
     }
 
-    private static Kind kind(String word) {
+    private static Kind kind(String label) {
         for (Kind kind : Kind.values()) {
-            if (kind.word().equals(word)) {
+            if (kind.label().equals(label)) {
                 return kind;
             }
         }
-        throw new IllegalArgumentException("grant: on '" + word + "' (expected: topic or group)");
+        throw new IllegalArgumentException("grant: on '" + label + "' (expected: topic or group)");
     }
 }

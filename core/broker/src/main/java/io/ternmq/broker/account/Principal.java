@@ -2,8 +2,8 @@ package io.ternmq.broker.account;
 
 import io.ternmq.broker.catalog.Names;
 import io.ternmq.broker.catalog.SettingKey;
-import io.ternmq.broker.command.Refusal;
-import io.ternmq.broker.command.RefusedException;
+import io.ternmq.broker.command.ErrorCode;
+import io.ternmq.broker.command.RejectedException;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -20,10 +20,10 @@ public final class Principal {
     public static final Principal ANONYMOUS = new Principal("", 0, Role.ADMIN, List.of());
 
     /** An unauthenticated client while authentication is required. Has no permissions. */
-    public static final Principal STRANGER = new Principal("", 0, Role.APPLICATION, List.of());
+    public static final Principal UNAUTHENTICATED = new Principal("", 0, Role.APPLICATION, List.of());
 
     /** Permissions are cached for up to this many names, and computed on each call beyond that. */
-    private static final int REMEMBERED_MAX = 4_096;
+    private static final int CACHED_MAX = 4_096;
 
     private static final char IDENTITY_SEPARATOR = '/';
 
@@ -86,7 +86,7 @@ public final class Principal {
         return separator < 0 ? identity : identity.substring(0, separator);
     }
 
-    /** Returns the user name; empty for {@link #OWNER}, {@link #ANONYMOUS} and {@link #STRANGER}. */
+    /** Returns the user name; empty for {@link #OWNER}, {@link #ANONYMOUS} and {@link #UNAUTHENTICATED}. */
     public String name() {
         return name;
     }
@@ -96,8 +96,8 @@ public final class Principal {
     }
 
     /** Returns whether the caller is authenticated, or authentication is not required. */
-    public boolean isKnown() {
-        return this != STRANGER;
+    public boolean isAuthenticated() {
+        return this != UNAUTHENTICATED;
     }
 
     /** Returns whether the role allows sending to and receiving from every topic. */
@@ -106,15 +106,15 @@ public final class Principal {
     }
 
 
-    public void toSend(String topic) {
+    public void requireSend(String topic) {
         if (!maySend(topic)) {
-            throw refused("send to the topic", topic);
+            throw denied("send to the topic", topic);
         }
     }
 
     public boolean maySend(String topic) {
         return mayUseAll
-                || (isKnown() && topic.equals(Names.TRACE_TOPIC)) // clients send traces there automatically
+                || (isAuthenticated() && topic.equals(Names.TRACE_TOPIC)) // clients send traces there automatically
                 || mayUse(Right.SEND, topic);
     }
 
@@ -131,31 +131,31 @@ public final class Principal {
     }
 
     /** Requires permission to consume the topic as a member of the group. */
-    public void toReceive(String topic, String group) {
+    public void requireReceive(String topic, String group) {
         if (!mayUseAll) {
-            toReceive(group);
-            boolean isLook = group.equals(Names.TOOLS_GROUP) && mayLook();
-            if (!isLook && !mayUse(Right.RECEIVE, topic)) {
-                throw refused("receive from the topic", topic);
+            requireReceive(group);
+            boolean isAdminRead = group.equals(Names.TOOLS_GROUP) && mayRead();
+            if (!isAdminRead && !mayUse(Right.RECEIVE, topic)) {
+                throw denied("receive from the topic", topic);
             }
         }
     }
 
     /** Returns whether the caller may read the topic without a consumer group. */
-    public boolean mayReceiveAlone(String topic) {
-        return mayUseAll || mayLook() || mayUse(Right.RECEIVE, topic);
+    public boolean mayReceiveWithoutGroup(String topic) {
+        return mayUseAll || mayRead() || mayUse(Right.RECEIVE, topic);
     }
 
     /** Requires permission to be a member of the group. */
-    public void toReceive(String group) {
+    public void requireReceive(String group) {
         if (!mayReceive(group)) {
-            throw refused("consume as a member of the group", group);
+            throw denied("consume as a member of the group", group);
         }
     }
 
     public boolean mayReceive(String group) {
         return mayUseAll
-                || (isKnown() && group.equals(Names.TOOLS_GROUP)) // used by clients that read without a group
+                || (isAuthenticated() && group.equals(Names.TOOLS_GROUP)) // used by clients that read without a group
                 || has(Right.RECEIVE, groupRights(group));
     }
 
@@ -173,64 +173,64 @@ public final class Principal {
 
 
     /** Requires any right on the topic, or the reader role. */
-    public void toSeeTopic(String topic) {
-        if (!mayLook() && !mayUse(Right.SEND, topic) && !mayUse(Right.RECEIVE, topic) && !mayUse(Right.MANAGE, topic)) {
-            throw refused("view the topic", topic);
+    public void requireViewTopic(String topic) {
+        if (!mayRead() && !mayUse(Right.SEND, topic) && !mayUse(Right.RECEIVE, topic) && !mayUse(Right.MANAGE, topic)) {
+            throw denied("view the topic", topic);
         }
     }
 
     /** Requires any right on the group, or the reader role. */
-    public void toSeeGroup(String group) {
-        if (!mayLook() && groupRights(group) == 0) {
-            throw refused("view the group", group);
+    public void requireViewGroup(String group) {
+        if (!mayRead() && groupRights(group) == 0) {
+            throw denied("view the group", group);
         }
     }
 
     /** Requires permission to create, update or delete the topic. */
-    public void toManageTopic(String topic) {
+    public void requireManageTopic(String topic) {
         if (!mayUseAll && !has(Right.MANAGE, topicRights(topic))) {
-            throw refused("manage the topic", topic);
+            throw denied("manage the topic", topic);
         }
     }
 
     /** Requires permission to create, update or delete the group. */
-    public void toManageGroup(String group) {
+    public void requireManageGroup(String group) {
         if (!mayUseAll && !has(Right.MANAGE, groupRights(group))) {
-            throw refused("manage the group", group);
+            throw denied("manage the group", group);
         }
     }
 
     // ---- server-wide
 
-    public void toBeKnown() {
-        if (!isKnown()) {
-            throw unknown();
+    public void requireAuthenticated() {
+        if (!isAuthenticated()) {
+            throw unauthenticated();
         }
     }
 
     /** Returns whether the role allows reading everything. */
-    public boolean mayLook() {
+    public boolean mayRead() {
         return role.includes(Role.READER);
     }
 
     /** Requires the reader role. */
-    public void toLook() {
-        to(Role.READER, "view the whole server");
+    public void requireRead() {
+        requireRole(Role.READER, "view the whole server");
     }
 
     /** Requires the operator role, which may change everything except users. */
-    public void toOperate() {
-        to(Role.OPERATOR, "do this");
+    public void requireOperator() {
+        requireRole(Role.OPERATOR, "do this");
     }
 
     /** Requires the admin role, which may change users and their permissions. */
-    public void toAdminister() {
-        to(Role.ADMIN, "manage users");
+    public void requireAdmin() {
+        requireRole(Role.ADMIN, "manage users");
     }
 
-    private void to(Role needed, String deed) {
-        if (!role.includes(needed)) {
-            throw refused(deed + " (expected: the role " + needed.word() + ")", null);
+    private void requireRole(Role required, String action) {
+        if (!role.includes(required)) {
+            throw denied(action + " (expected: the role " + required.label() + ")", null);
         }
     }
 
@@ -248,44 +248,44 @@ public final class Principal {
         return rights(Grant.Kind.GROUP, group, groupRights);
     }
 
-    private int rights(Grant.Kind kind, String thing, Map<String, Integer> remembered) {
+    private int rights(Grant.Kind kind, String resource, Map<String, Integer> cache) {
         if (grants.isEmpty()) {
             return 0;
         }
-        Integer known = remembered.get(thing);
-        if (known != null) {
-            return known;
+        Integer cached = cache.get(resource);
+        if (cached != null) {
+            return cached;
         }
-        boolean isOwn = kind == Grant.Kind.TOPIC && Names.isOwnTopic(thing);
+        boolean isInternal = kind == Grant.Kind.TOPIC && Names.isInternalTopic(resource);
         int rights = 0;
         for (Grant grant : grants) {
-            boolean isMeant = !isOwn || grant.pattern().equals(thing); // wildcards do not match internal topics
-            if (grant.kind() == kind && isMeant && grant.matches(thing)) {
+            boolean applies = !isInternal || grant.pattern().equals(resource); // wildcards do not match internal topics
+            if (grant.kind() == kind && applies && grant.matches(resource)) {
                 rights |= grant.bits();
             }
         }
-        if (remembered.size() < REMEMBERED_MAX) {
-            remembered.put(thing, rights);
+        if (cache.size() < CACHED_MAX) {
+            cache.put(resource, rights);
         }
         return rights;
     }
 
-    private RefusedException refused(String deed, @Nullable String thing) {
-        return isKnown()
-                ? new RefusedException(
-                        Refusal.NOT_PERMITTED,
-                        "the user '" + name + "' may not " + deed + (thing == null ? "" : " '" + thing + "'"))
-                : unknown();
+    private RejectedException denied(String action, @Nullable String resource) {
+        return isAuthenticated()
+                ? new RejectedException(
+                        ErrorCode.NOT_PERMITTED,
+                        "the user '" + name + "' may not " + action + (resource == null ? "" : " '" + resource + "'"))
+                : unauthenticated();
     }
 
-    private static RefusedException unknown() {
-        return new RefusedException(
-                Refusal.UNAUTHENTICATED,
+    private static RejectedException unauthenticated() {
+        return new RejectedException(
+                ErrorCode.UNAUTHENTICATED,
                 "no login (expected: the name and secret of a user, since this server has users)");
     }
 
     @Override
     public String toString() {
-        return this == OWNER ? "owner" : this == ANONYMOUS ? "anonymous" : isKnown() ? name : "stranger";
+        return this == OWNER ? "owner" : this == ANONYMOUS ? "anonymous" : isAuthenticated() ? name : "stranger";
     }
 }

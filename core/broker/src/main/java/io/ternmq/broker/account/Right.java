@@ -20,18 +20,18 @@ public enum Right {
     }
 
     /** Returns the user-facing name, such as {@code send}. */
-    public String word() {
+    public String label() {
         return name().toLowerCase(Locale.ROOT);
     }
 
     /** Parses a right, ignoring case. Throws {@link IllegalArgumentException} if it is unknown. */
-    public static Right parse(String word) {
+    public static Right parse(String label) {
         for (Right right : values()) {
-            if (right.word().equals(word.toLowerCase(Locale.ROOT))) {
+            if (right.label().equals(label.toLowerCase(Locale.ROOT))) {
                 return right;
             }
         }
-        throw new IllegalArgumentException("right: " + word + " (expected: "
-                + Arrays.stream(values()).map(Right::word).collect(Collectors.joining(", ")) + ")");
+        throw new IllegalArgumentException("right: " + label + " (expected: "
+                + Arrays.stream(values()).map(Right::label).collect(Collectors.joining(", ")) + ")");
     }
 }

@@ -16,7 +16,7 @@ public enum Role {
     ADMIN;
 
     /** Returns the user-facing name, such as {@code reader}. */
-    public String word() {
+    public String label() {
         return name().toLowerCase(Locale.ROOT);
     }
 
@@ -25,13 +25,13 @@ public enum Role {
     }
 
     /** Parses a role, ignoring case. Throws {@link IllegalArgumentException} if it is unknown. */
-    public static Role parse(String word) {
+    public static Role parse(String label) {
         for (Role role : values()) {
-            if (role.word().equals(word.toLowerCase(Locale.ROOT))) {
+            if (role.label().equals(label.toLowerCase(Locale.ROOT))) {
                 return role;
             }
         }
-        throw new IllegalArgumentException("role: " + word + " (expected: "
-                + Arrays.stream(values()).map(Role::word).collect(Collectors.joining(", ")) + ")");
+        throw new IllegalArgumentException("role: " + label + " (expected: "
+                + Arrays.stream(values()).map(Role::label).collect(Collectors.joining(", ")) + ")");
     }
 }

@@ -11,13 +11,13 @@ public interface SecretKeys {
     byte[] find();
 
     /** Generates a key, stores it durably and returns it. */
-    byte[] make();
+    byte[] create();
 
     /**
      * Checks that every node of the cluster has the key, before the first secret depends on it. May block on other
      * nodes.
      *
-     * @throws io.ternmq.broker.command.RefusedException if a node lacks the key; the message says what to copy
+     * @throws io.ternmq.broker.command.RejectedException if a node lacks the key; the message says what to copy
      */
     default void requireOnAllNodes() {}
 
@@ -44,7 +44,7 @@ public interface SecretKeys {
         }
 
         @Override
-        public byte[] make() {
+        public byte[] create() {
             throw new IllegalArgumentException("secret: not supported by this broker (expected: a server with users)");
         }
     };

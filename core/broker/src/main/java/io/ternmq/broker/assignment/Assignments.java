@@ -5,17 +5,17 @@ import io.ternmq.broker.access.ConsumerRules;
 import io.ternmq.broker.catalog.Names;
 import io.ternmq.broker.catalog.Topic;
 import io.ternmq.broker.command.Outcome;
-import io.ternmq.broker.command.Refusal;
-import io.ternmq.broker.command.RefusedException;
+import io.ternmq.broker.command.ErrorCode;
+import io.ternmq.broker.command.RejectedException;
 import io.ternmq.broker.command.StateCommands;
 import io.ternmq.broker.member.ConsumerGroupView;
 import io.ternmq.broker.member.ConsumerKind;
 import io.ternmq.broker.member.Member;
-import io.ternmq.broker.member.Subscription;
-import io.ternmq.broker.receive.Take;
-import io.ternmq.broker.request.Answer;
+import io.ternmq.broker.member.TopicSubscription;
+import io.ternmq.broker.receive.LeaseRequest;
+import io.ternmq.broker.request.Callback;
 import io.ternmq.broker.request.Client;
-import io.ternmq.broker.request.LoopAnswer;
+import io.ternmq.broker.request.LoopCallback;
 import java.util.List;
 import java.util.Optional;
 
@@ -35,13 +35,13 @@ public final class Assignments {
      * @param strategy the allocation strategy: AVG or AVG_BY_CIRCLE
      * @param isBroadcasting whether every member of the group receives every message
      */
-    public record Question(String topic, String group, String clientId, String strategy, boolean isBroadcasting) {}
+    public record AssignmentRequest(String topic, String group, String clientId, String strategy, boolean isBroadcasting) {}
 
     /**
      * A queue of the topic.
      *
      * @param brokerName the name of another shard; empty for this shard
-     * @param id the queue id in that shard, or {@link Take#ANY_QUEUE}
+     * @param id the queue id in that shard, or {@link LeaseRequest#ANY_QUEUE}
      */
     public record Queue(String brokerName, int id) {}
 
@@ -51,51 +51,51 @@ public final class Assignments {
      * @param queues specific queues, or one wildcard queue per shard
      * @param mode {@link RequestMode#PULL} (by offset) or {@link RequestMode#POP} (by lease)
      */
-    public record Assigned(List<Queue> queues, String mode) {}
+    public record Assignment(List<Queue> queues, String mode) {}
 
     /**
      * Returns the member's assignment; empty if the topic or group is not known yet, in which case the member retries.
      *
-     * @throws RefusedException if the strategy is unknown
+     * @throws RejectedException if the strategy is unknown
      */
-    public Optional<Assigned> of(Client client, Question asked) {
-        client.principal().toReceive(asked.topic, asked.group);
-        Topic topic = broker.catalog().topic(asked.topic);
-        ConsumerGroupView group = broker.membership().consumers(asked.group);
-        if (topic == null || (group == null && !asked.isBroadcasting)) {
+    public Optional<Assignment> of(Client client, AssignmentRequest request) {
+        client.principal().requireReceive(request.topic, request.group);
+        Topic topic = broker.catalog().topic(request.topic);
+        ConsumerGroupView group = broker.membership().consumers(request.group);
+        if (topic == null || (group == null && !request.isBroadcasting)) {
             return Optional.empty(); // the member retries after its heartbeat
         }
         ClusterQueues queues = new ClusterQueues(broker, topic);
-        if (group == null || asked.isBroadcasting) {
-            return Optional.of(new Assigned(queues.all(), RequestMode.PULL));
+        if (group == null || request.isBroadcasting) {
+            return Optional.of(new Assignment(queues.all(), RequestMode.PULL));
         }
         if (Names.isRetryTopic(topic.name()) && !readsRetries(group.name())) {
-            return Optional.of(new Assigned(List.of(), RequestMode.PULL));
+            return Optional.of(new Assignment(List.of(), RequestMode.PULL));
         }
-        RequestMode mode = mode(asked.topic, asked.group);
-        return Optional.of(new Assigned(queues.at(share(asked, group, mode, queues.count())), mode.word()));
+        RequestMode mode = mode(request.topic, request.group);
+        return Optional.of(new Assignment(queues.at(allocate(request, group, mode, queues.count())), mode.wireName()));
     }
 
-    private static List<Integer> share(Question asked, ConsumerGroupView group, RequestMode mode, int queueCount) {
+    private static List<Integer> allocate(AssignmentRequest request, ConsumerGroupView group, RequestMode mode, int queueCount) {
         List<String> members = group.members().stream()
                 .map(Member::clientId)
                 .distinct()
                 .sorted()
                 .toList();
         if (mode.byLease() && (mode.sharedCount() == 0 || mode.sharedCount() >= members.size() - 1)) {
-            return List.of(Take.ANY_QUEUE);
+            return List.of(LeaseRequest.ANY_QUEUE);
         }
-        Sharing sharing = Sharing.of(asked.strategy);
-        if (sharing == null) {
-            throw illegal("strategyName: '" + asked.strategy + "' (expected: AVG or AVG_BY_CIRCLE)");
+        QueueAllocation strategy = QueueAllocation.of(request.strategy);
+        if (strategy == null) {
+            throw illegal("strategyName: '" + request.strategy + "' (expected: AVG or AVG_BY_CIRCLE)");
         }
-        int member = members.indexOf(asked.clientId);
+        int member = members.indexOf(request.clientId);
         if (member < 0) {
             return List.of();
         }
         return mode.byLease()
-                ? sharing.shareWithFollowing(mode.sharedCount(), member, members.size(), queueCount)
-                : sharing.share(member, members.size(), queueCount);
+                ? strategy.allocateWithFollowing(mode.sharedCount(), member, members.size(), queueCount)
+                : strategy.allocate(member, members.size(), queueCount);
     }
 
     /**
@@ -103,18 +103,18 @@ public final class Assignments {
      *
      * @param mode {@link RequestMode#PULL} or {@link RequestMode#POP}
      * @param sharedCount for POP, the number of other members that a member shares its queues with; 0 for all
-     * @param answer called once the setting is durable
+     * @param callback called once the setting is durable
      */
-    public void set(Client client, String topic, String group, String mode, int sharedCount, Answer<String> answer) {
-        client.principal().toManageGroup(group);
+    public void set(Client client, String topic, String group, String mode, int sharedCount, Callback<String> callback) {
+        client.principal().requireManageGroup(group);
         if (Names.isRetryTopic(topic)) {
-            throw new RefusedException(Refusal.NOT_PERMITTED, "topic: " + topic + " (expected: no retry topic)");
+            throw new RejectedException(ErrorCode.NOT_PERMITTED, "topic: " + topic + " (expected: no retry topic)");
         }
         if (broker.catalog().topic(topic) == null) {
-            throw new RefusedException(Refusal.UNKNOWN_TOPIC, "the topic '" + topic + "' does not exist");
+            throw new RejectedException(ErrorCode.UNKNOWN_TOPIC, "the topic '" + topic + "' does not exist");
         }
         if (rules.find(group) == null) {
-            throw new RefusedException(Refusal.UNKNOWN_GROUP, "the group '" + group + "' does not exist");
+            throw new RejectedException(ErrorCode.UNKNOWN_GROUP, "the group '" + group + "' does not exist");
         }
         boolean byLease = mode.equals(RequestMode.POP);
         if (!byLease && !mode.equals(RequestMode.PULL)) {
@@ -123,17 +123,17 @@ public final class Assignments {
         if (sharedCount < 0) {
             throw illegal("popShareQueueNum: " + sharedCount + " (expected: 0 or more)");
         }
-        Outcome<String> noted = new LoopAnswer<>(client, answer.after((String value) -> {
-            answer.done(value);
-            tellMembers(group);
+        Outcome<String> outcome = new LoopCallback<>(client, callback.after((String value) -> {
+            callback.onSuccess(value);
+            notifyMembers(group);
         }));
         if (!client.submit(StateCommands.putSetting(
-                RequestMode.key(topic, group), new RequestMode(byLease, sharedCount).encode(), noted))) {
-            answer.refused(RefusedException.busy());
+                RequestMode.key(topic, group), new RequestMode(byLease, sharedCount).encode(), outcome))) {
+            callback.onRejected(RejectedException.busy());
         }
     }
 
-    private void tellMembers(String group) {
+    private void notifyMembers(String group) {
         ConsumerGroupView members = broker.membership().consumers(group);
         if (members != null) {
             members.members().forEach(member -> member.connection().membersChanged(group));
@@ -154,7 +154,7 @@ public final class Assignments {
 
     private boolean isByLeaseOnly(ConsumerGroupView group) {
         List<String> topics = group.subscriptions().stream()
-                .map(Subscription::topic)
+                .map(TopicSubscription::topic)
                 .filter(topic -> !Names.isRetryTopic(topic))
                 .toList();
         return !topics.isEmpty()
@@ -166,7 +166,7 @@ public final class Assignments {
         return value == null ? RequestMode.BY_OFFSET : RequestMode.decode(value);
     }
 
-    private static RefusedException illegal(String detail) {
-        return new RefusedException(Refusal.ILLEGAL, detail);
+    private static RejectedException illegal(String detail) {
+        return new RejectedException(ErrorCode.ILLEGAL, detail);
     }
 }

@@ -22,12 +22,12 @@ record RequestMode(boolean byLease, int sharedCount) {
         return new SettingKey(NAMESPACE, topic + SEPARATOR + group);
     }
 
-    String word() {
+    String wireName() {
         return byLease ? POP : PULL;
     }
 
     String encode() {
-        return word() + SEPARATOR + sharedCount;
+        return wireName() + SEPARATOR + sharedCount;
     }
 
     /** Parses a setting value. A malformed value yields the default. */

@@ -5,11 +5,11 @@ import io.ternmq.broker.account.AccountChange;
 import io.ternmq.broker.account.AccountRecords;
 import io.ternmq.broker.account.Grant;
 import io.ternmq.broker.account.Secrets;
-import io.ternmq.broker.account.Token;
+import io.ternmq.broker.account.AccessToken;
 import io.ternmq.broker.catalog.SettingKey;
 import io.ternmq.broker.command.Decision;
-import io.ternmq.broker.command.Refusal;
-import io.ternmq.broker.command.RefusedException;
+import io.ternmq.broker.command.ErrorCode;
+import io.ternmq.broker.command.RejectedException;
 import io.ternmq.broker.command.StateCommand;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -30,21 +30,21 @@ public final class Accounts {
 
     private final ShardAccess shard;
     private final AccountRecords records;
-    private final Desk desk;
+    private final AdminService adminService;
 
     /**
      * @param shard enforces the caller's permissions
-     * @param desk writes the audit log
+     * @param adminService writes the audit log
      */
-    Accounts(ShardAccess shard, Desk desk) {
+    Accounts(ShardAccess shard, AdminService adminService) {
         this.shard = shard;
-        this.desk = desk;
+        this.adminService = adminService;
         this.records = shard.broker().authentication().records();
     }
 
     /** Returns all users, sorted by name. */
     public List<AccountView> list() {
-        shard.who().toAdminister();
+        shard.principal().requireAdmin();
         List<AccountView> found = new ArrayList<>();
         shard.catalog().settings().forEach((key, text) -> {
             if (key.namespace().equals(SettingKey.ACCOUNTS)) {
@@ -57,12 +57,12 @@ public final class Accounts {
 
     /** Returns the user, or throws if there is none. Users may always view their own account. */
     public AccountView get(String name) {
-        if (!shard.who().name().equals(name)) {
-            shard.who().toAdminister();
+        if (!shard.principal().name().equals(name)) {
+            shard.principal().requireAdmin();
         }
         String text = shard.broker().catalog().setting(Account.key(name));
         if (text == null) {
-            throw new RefusedException(Refusal.UNKNOWN_NAME, "user: " + name + " (expected: one that exists)");
+            throw new RejectedException(ErrorCode.UNKNOWN_NAME, "user: " + name + " (expected: one that exists)");
         }
         return view(Account.parse(name, text));
     }
@@ -73,9 +73,9 @@ public final class Accounts {
      * @param mode whether the user may or must already exist
      */
     public AccountView put(String name, AccountChange change, Topics.Mode mode) {
-        shard.who().toAdminister();
+        shard.principal().requireAdmin();
         AccountRecords.Prepared prepared = records.prepare(name, change); // slow: hashes the password
-        return changed(
+        return audited(
                 "user put",
                 change.toString(),
                 change(decision ->
@@ -84,16 +84,16 @@ public final class Accounts {
 
     /** Adds a grant, replacing any grant of the same kind and pattern. */
     public AccountView grant(String name, Grant grant) {
-        shard.who().toAdminister();
-        return changed("user grant", grant.toString(), change(decision -> records.grant(decision, name, grant)));
+        shard.principal().requireAdmin();
+        return audited("user grant", grant.toString(), change(decision -> records.grant(decision, name, grant)));
     }
 
     /** Removes the grant with exactly this kind and pattern, or throws if there is none. */
     public AccountView revoke(String name, Grant.Kind kind, String pattern) {
-        shard.who().toAdminister();
-        return changed(
+        shard.principal().requireAdmin();
+        return audited(
                 "user revoke",
-                kind.word() + ":" + pattern,
+                kind.label() + ":" + pattern,
                 change(decision -> records.revoke(decision, name, kind, pattern)));
     }
 
@@ -102,15 +102,15 @@ public final class Accounts {
      * last administrator.
      */
     public AccountView delete(String name) {
-        shard.who().toAdminister();
-        return changed("user delete", "", change(decision -> records.delete(decision, name)));
+        shard.principal().requireAdmin();
+        return audited("user delete", "", change(decision -> records.delete(decision, name)));
     }
 
     /** Returns the tokens of a user, or of all users if null, oldest first. */
     public List<TokenView> tokens(@Nullable String user) {
-        shard.who().toAdminister();
+        shard.principal().requireAdmin();
         return tokens().stream()
-                .filter(token -> user == null || token.user().equals(user))
+                .filter(accessToken -> user == null || accessToken.user().equals(user))
                 .map(Accounts::viewOf)
                 .toList();
     }
@@ -135,55 +135,55 @@ public final class Accounts {
      * @param expiresAt null for never
      */
     public NewToken createToken(String user, String label, @Nullable Instant expiresAt) {
-        shard.who().toAdminister();
-        String secret = Token.PREFIX + Secrets.random();
-        Token token = records.token(secret, user, label, expiresAt == null ? Long.MAX_VALUE : expiresAt.toEpochMilli());
-        Token made = change(decision -> records.putToken(decision, token));
-        note("token create", user, made.id());
-        return new NewToken(secret, viewOf(made));
+        shard.principal().requireAdmin();
+        String secret = AccessToken.PREFIX + Secrets.random();
+        AccessToken accessToken = records.token(secret, user, label, expiresAt == null ? Long.MAX_VALUE : expiresAt.toEpochMilli());
+        AccessToken created = change(decision -> records.putToken(decision, accessToken));
+        audit("token create", user, created.id());
+        return new NewToken(secret, viewOf(created));
     }
 
     /** Deletes a token, or throws if it does not exist. */
     public void deleteToken(String id) {
-        shard.who().toAdminister();
-        Token found = tokens().stream()
-                .filter(token -> token.id().equals(id))
+        shard.principal().requireAdmin();
+        AccessToken found = tokens().stream()
+                .filter(accessToken -> accessToken.id().equals(id))
                 .findFirst()
-                .orElseThrow(() -> new RefusedException(
-                        Refusal.UNKNOWN_NAME, "token: " + id + " (expected: the id of one that exists)"));
-        Token unused = change(decision -> records.deleteToken(decision, found));
-        note("token delete", found.user(), id);
+                .orElseThrow(() -> new RejectedException(
+                        ErrorCode.UNKNOWN_NAME, "token: " + id + " (expected: the id of one that exists)"));
+        AccessToken unused = change(decision -> records.deleteToken(decision, found));
+        audit("token delete", found.user(), id);
     }
 
-    private List<Token> tokens() {
-        List<Token> found = new ArrayList<>();
+    private List<AccessToken> tokens() {
+        List<AccessToken> found = new ArrayList<>();
         shard.catalog().settings().forEach((key, text) -> {
             if (key.namespace().equals(SettingKey.ACCOUNT_TOKENS)) {
-                found.add(Token.parse(key.key(), text));
+                found.add(AccessToken.parse(key.key(), text));
             }
         });
-        found.sort(Comparator.comparing(Token::createdMs));
+        found.sort(Comparator.comparing(AccessToken::createdMs));
         return found;
     }
 
-    private AccountView changed(String action, String what, Account account) {
-        note(action, account.name(), what);
+    private AccountView audited(String action, String detail, Account account) {
+        audit(action, account.name(), detail);
         return view(account);
     }
 
     /** Writes the audit entry. The change is already committed, so a failure is only logged. */
-    private void note(String action, String subject, String what) {
-        String who = shard.who().name().isEmpty() ? "owner" : shard.who().name();
+    private void audit(String action, String subject, String detail) {
+        String principal = shard.principal().name().isEmpty() ? "owner" : shard.principal().name();
         try {
-            desk.note(
-                    action, subject, who + "@" + AuditText.address(desk.client().address()), Map.of("what", what));
-        } catch (RefusedException notNoted) {
-            LOG.warn("Failed to write the audit entry to {}: {} {} by {}: {}", Audit.TOPIC, action, subject, who, notNoted.detail());
+            adminService.appendAudit(
+                    action, subject, principal + "@" + AuditText.address(adminService.client().address()), Map.of("what", detail));
+        } catch (RejectedException rejected) {
+            LOG.warn("Failed to write the audit entry to {}: {} {} by {}: {}", Audit.TOPIC, action, subject, principal, rejected.detail());
         }
     }
 
     private <T> T change(Function<Decision, T> rule) {
-        return shard.ask(outcome -> new StateCommand<>(true, rule, outcome));
+        return shard.execute(outcome -> new StateCommand<>(true, rule, outcome));
     }
 
     private static AccountView view(Account account) {
@@ -197,12 +197,12 @@ public final class Accounts {
                 Instant.ofEpochMilli(account.createdMs()));
     }
 
-    private static TokenView viewOf(Token token) {
+    private static TokenView viewOf(AccessToken accessToken) {
         return new TokenView(
-                token.id(),
-                token.user(),
-                token.label(),
-                Instant.ofEpochMilli(token.createdMs()),
-                token.expiresMs() == Long.MAX_VALUE ? null : Instant.ofEpochMilli(token.expiresMs()));
+                accessToken.id(),
+                accessToken.user(),
+                accessToken.label(),
+                Instant.ofEpochMilli(accessToken.createdMs()),
+                accessToken.expiresMs() == Long.MAX_VALUE ? null : Instant.ofEpochMilli(accessToken.expiresMs()));
     }
 }

@@ -18,16 +18,16 @@ public final class Audit {
     public static final String TOPIC = "TERN_AUDIT";
 
     private final ShardAccess shard;
-    private final Operator operator;
+    private final InternalProducer internalProducer;
     private final ShardAccess reader;
     private final Messages messages;
 
     /**
      * @param reader the caller's access, used only for listing; writing does not depend on the caller's permissions
      */
-    Audit(ShardAccess shard, Operator operator, ShardAccess reader) {
+    Audit(ShardAccess shard, InternalProducer internalProducer, ShardAccess reader) {
         this.shard = shard;
-        this.operator = operator;
+        this.internalProducer = internalProducer;
         this.reader = reader;
         this.messages = new Messages(reader);
     }
@@ -39,16 +39,16 @@ public final class Audit {
      * @param subject the affected topic or group; empty for the whole server
      * @param line the JSON object
      */
-    public void note(String action, String subject, byte[] line) {
+    public void append(String action, String subject, byte[] line) {
         if (shard.catalog().topic(TOPIC) == null) {
-            Topic unused = shard.ask(outcome -> StateCommands.putOwnTopicIfAbsent(TopicConfig.of(TOPIC, 1), outcome));
+            Topic unused = shard.execute(outcome -> StateCommands.putInternalTopicIfAbsent(TopicConfig.of(TOPIC, 1), outcome));
         }
         Map<String, String> properties = new HashMap<>(Map.of(PropertyNames.TAGS, action.replace(' ', '-')));
         if (!subject.isEmpty()) {
             properties.put(PropertyNames.KEYS, subject);
         }
-        SentMessage unused = operator.send(
-                new Resent(TOPIC, properties, line, 0, 0, shard.shard().timeMs()));
+        SentMessage unused = internalProducer.send(
+                new ResendRequest(TOPIC, properties, line, 0, 0, shard.shard().timeMs()));
     }
 
     /**
@@ -57,7 +57,7 @@ public final class Audit {
      * @param text a substring to match; null for all
      */
     public Page<MessageView> list(@Nullable String text, Page.Request page) {
-        reader.who().toLook();
+        reader.principal().requireRead();
         if (shard.catalog().topic(TOPIC) == null) {
             return new Page<>(List.of(), null);
         }

@@ -14,10 +14,10 @@ final class AuditText {
         return address.toSocketAddress().getAddress().getHostAddress();
     }
 
-    static byte[] line(long nowMs, String who, String action, String subject, Map<String, String> more) {
+    static byte[] line(long nowMs, String principal, String action, String subject, Map<String, String> more) {
         StringBuilder json = new StringBuilder(128).append('{');
         field(json, "when", Instant.ofEpochMilli(nowMs).toString());
-        field(json, "who", who);
+        field(json, "who", principal);
         field(json, "action", action);
         field(json, "subject", subject);
         more.forEach((name, value) -> field(json, name, value));

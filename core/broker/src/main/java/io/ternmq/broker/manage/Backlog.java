@@ -21,15 +21,15 @@ public final class Backlog {
     /** A result is cached for this long, or for twenty times its computation time if that is longer. */
     private static final long AGE_MS_MAX = 1_000;
 
-    private static final int AGE_OF_COST = 20;
+    private static final int AGE_COST_FACTOR = 20;
 
     private final ShardAccess shard;
-    private final StoreTimes storeTimes;
-    private @Nullable Recent recent;
+    private final StoreTimeCache storeTimeCache;
+    private @Nullable Snapshot snapshot;
 
     Backlog(ShardAccess shard) {
         this.shard = shard;
-        this.storeTimes = new StoreTimes(shard.shard().reader());
+        this.storeTimeCache = new StoreTimeCache(shard.shard().reader());
     }
 
     /**
@@ -55,7 +55,7 @@ public final class Backlog {
      *
      * @param lags one row per group and topic
      */
-    public record Recent(
+    public record Snapshot(
             List<Lag> lags, Map<String, List<Lag>> byTopic, Map<String, List<Lag>> byGroup, long freshUntilMs) {
         /** Returns the topic's lag in messages, summed over all groups. */
         public long ofTopic(String topic) {
@@ -89,24 +89,24 @@ public final class Backlog {
     private record Leased(long nextOffset, int openCount) {}
 
     /** Returns a cached result of {@link #lags}, possibly a second or more old. For frequent polling. */
-    public synchronized Recent recent() {
+    public synchronized Snapshot recent() {
         long nowMs = shard.shard().timeMs();
-        if (recent == null || nowMs >= recent.freshUntilMs) {
+        if (snapshot == null || nowMs >= snapshot.freshUntilMs) {
             List<Lag> lags = lags();
             long doneMs = shard.shard().timeMs();
-            recent = new Recent(
+            snapshot = new Snapshot(
                     lags,
                     lags.stream().collect(Collectors.groupingBy(Lag::topic)),
                     lags.stream().collect(Collectors.groupingBy(Lag::group)),
-                    doneMs + Math.max(AGE_MS_MAX, AGE_OF_COST * (doneMs - nowMs)));
+                    doneMs + Math.max(AGE_MS_MAX, AGE_COST_FACTOR * (doneMs - nowMs)));
         }
-        return recent;
+        return snapshot;
     }
 
     /** Returns one row per group and topic with committed offsets, in no particular order. */
     public synchronized List<Lag> lags() {
-        storeTimes.beginRound();
-        Map<Queue, Leased> leased = shard.ask(outcome -> new StateCommand<Map<Queue, Leased>>(
+        storeTimeCache.beginRound();
+        Map<Queue, Leased> leased = shard.execute(outcome -> new StateCommand<Map<Queue, Leased>>(
                 false,
                 decision -> {
                     Map<Queue, Leased> all = new HashMap<>();
@@ -122,10 +122,10 @@ public final class Backlog {
         int next = 0;
         while (next < Progress.PARTS) {
             int part = next;
-            PendingProgress.Some some =
-                    shard.ask(outcome -> StateCommands.readProgress(progress -> progress.from(part), outcome));
-            next = some.next();
-            some.groups()
+            PendingProgress.Page chunk =
+                    shard.execute(outcome -> StateCommands.readProgress(progress -> progress.page(part), outcome));
+            next = chunk.next();
+            chunk.groups()
                     .forEach((group, topics) -> topics.forEach((name, offsets) -> {
                         Topic topic = shard.catalog().topic(name);
                         if (topic != null) {
@@ -152,7 +152,7 @@ public final class Backlog {
             Leased leased = leases.isEmpty() ? null : leases.get(new Queue(group, topic.name(), queueId));
             ready += end - Math.max(offset, leased == null ? 0 : Math.min(leased.nextOffset, end));
             inFlight += leased == null ? 0 : leased.openCount;
-            long storedMs = storeTimes.of(queueNo, offset, shard.scratch());
+            long storedMs = storeTimeCache.of(queueNo, offset, shard.scratch());
             oldestMs = storedMs < 0 ? oldestMs : Math.min(oldestMs, storedMs);
         }
         boolean waits = ready + inFlight > 0 && oldestMs != Long.MAX_VALUE;

@@ -5,7 +5,7 @@ import io.ternmq.broker.catalog.Names;
 import io.ternmq.broker.catalog.Topic;
 import io.ternmq.broker.command.StateCommands;
 import io.ternmq.broker.member.ConsumerGroupView;
-import io.ternmq.broker.member.Subscription;
+import io.ternmq.broker.member.TopicSubscription;
 import io.ternmq.broker.state.PendingProgress;
 import io.ternmq.log.index.QueueIndex;
 import java.util.ArrayList;
@@ -32,9 +32,9 @@ public final class Consumption {
      * @param begin the offset of the oldest retained message
      * @param end the offset that the next message will get
      */
-    public record Standing(String topic, int partition, long committed, long inFlight, long begin, long end) {
+    public record PartitionOffsets(String topic, int partition, long committed, long inFlight, long begin, long end) {
         /** Returns whether the group has a committed offset. */
-        public boolean hasBegun() {
+        public boolean hasCommitted() {
             return committed >= 0;
         }
 
@@ -49,23 +49,23 @@ public final class Consumption {
     }
 
     /** Returns the group's position in each readable partition of the topics. Unknown topics are skipped. */
-    public List<Standing> of(String group, Collection<String> topics) {
+    public List<PartitionOffsets> of(String group, Collection<String> topics) {
         List<Topic> known = topics.stream()
                 .sorted()
                 .flatMap(name -> Stream.ofNullable(shard.catalog().topic(name)))
                 .toList();
-        return shard.ask(outcome -> StateCommands.readProgress(progress -> read(progress, group, known), outcome));
+        return shard.execute(outcome -> StateCommands.readProgress(progress -> read(progress, group, known), outcome));
     }
 
     /** Runs on the shard thread. */
-    private List<Standing> read(PendingProgress progress, String group, List<Topic> topics) {
+    private List<PartitionOffsets> read(PendingProgress progress, String group, List<Topic> topics) {
         QueueIndex queues = shard.shard().queues();
-        List<Standing> standings = new ArrayList<>();
+        List<PartitionOffsets> offsets = new ArrayList<>();
         for (Topic topic : topics) {
             int count = shard.readableQueues(topic);
             for (int queueId = 0; queueId < count; queueId++) {
                 int queueNo = topic.queueNo(queueId);
-                standings.add(new Standing(
+                offsets.add(new PartitionOffsets(
                         topic.name(),
                         queueId,
                         progress.get(group, topic.name(), queueId),
@@ -74,12 +74,12 @@ public final class Consumption {
                         queues.maxOffset(queueNo)));
             }
         }
-        return standings;
+        return offsets;
     }
 
     /** Returns the topics in which the group has committed offsets. */
     public Set<String> topics(String group) {
-        return shard.ask(outcome -> StateCommands.readProgress(progress -> progress.topics(group), outcome));
+        return shard.execute(outcome -> StateCommands.readProgress(progress -> progress.topics(group), outcome));
     }
 
     /**
@@ -90,7 +90,7 @@ public final class Consumption {
         ConsumerGroupView members = shard.broker().membership().consumers(group);
         Set<String> subscribed = members == null
                 ? Set.of()
-                : members.subscriptions().stream().map(Subscription::topic).collect(Collectors.toSet());
+                : members.subscriptions().stream().map(TopicSubscription::topic).collect(Collectors.toSet());
         return topics(group).stream()
                 .filter(topic -> subscribed.isEmpty() || subscribed.contains(topic) || Names.isRetryTopic(topic))
                 .toList();
@@ -99,9 +99,9 @@ public final class Consumption {
     /** Returns the groups that have committed offsets in the topic or subscribe to it, sorted by name. */
     public Set<String> groups(String topic) {
         Set<String> groups = new TreeSet<>(
-                shard.<Set<String>>ask(outcome -> StateCommands.readProgress(all -> all.groups(topic), outcome)));
+                shard.<Set<String>>execute(outcome -> StateCommands.readProgress(all -> all.groups(topic), outcome)));
         for (ConsumerGroupView group : shard.broker().membership().consumerGroups()) {
-            if (group.subscriptions().stream().anyMatch(wanted -> wanted.topic().equals(topic))) {
+            if (group.subscriptions().stream().anyMatch(subscription -> subscription.topic().equals(topic))) {
                 groups.add(group.name());
             }
         }
@@ -109,13 +109,13 @@ public final class Consumption {
     }
 
     /** Returns the store time of the message at the offset in epoch milliseconds, or {@link StoreTimes#NONE}. */
-    public long storedMs(Standing partition, long offset) {
+    public long storedMs(PartitionOffsets partition, long offset) {
         Topic topic = shard.topic(partition.topic);
         return new StoreTimes(shard.shard(), shard.scratch()).at(topic.queueNo(partition.partition), offset);
     }
 
     /** Returns the age of the group's next message; 0 if there is none. */
-    public long waitingMs(Standing partition) {
+    public long waitingMs(PartitionOffsets partition) {
         long sinceMs = partition.lag() == 0 ? StoreTimes.NONE : storedMs(partition, partition.next());
         return sinceMs == StoreTimes.NONE ? 0 : Math.max(0, shard.shard().timeMs() - sinceMs);
     }

@@ -3,8 +3,8 @@ package io.ternmq.broker.manage;
 import io.ternmq.broker.catalog.Names;
 import io.ternmq.broker.catalog.SettingKey;
 import io.ternmq.broker.catalog.Topic;
-import io.ternmq.broker.command.Refusal;
-import io.ternmq.broker.command.RefusedException;
+import io.ternmq.broker.command.ErrorCode;
+import io.ternmq.broker.command.RejectedException;
 import io.ternmq.broker.command.StateCommands;
 import io.ternmq.log.ReadLimits;
 import io.ternmq.log.ReadResult;
@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 public final class DeadLetters {
     private static final String NAMESPACE = "TERN_DLQ_REDRIVEN";
     /** Marks are saved after this many messages, which bounds the duplicates after an interrupted run. */
-    private static final int KEEP_EVERY = 100;
+    private static final int SAVE_EVERY = 100;
 
     /** The maximum number of groups in one search. */
     private static final int SEARCHED_MAX = 512;
@@ -38,20 +38,20 @@ public final class DeadLetters {
 
     private final ShardAccess shard;
     private final Messages messages;
-    private final Operator operator;
+    private final InternalProducer internalProducer;
     private final String brokerName;
-    private final Lock marking;
+    private final Lock redriveLock;
 
     /**
      * @param brokerName part of the key under which a queue's marks are stored
-     * @param marking shared by all instances; held during a redrive, from reading the marks until they are saved
+     * @param redriveLock shared by all instances; held during a redrive, from reading the marks until they are saved
      */
-    DeadLetters(ShardAccess shard, Operator operator, String brokerName, Lock marking) {
+    DeadLetters(ShardAccess shard, InternalProducer internalProducer, String brokerName, Lock redriveLock) {
         this.shard = shard;
         this.messages = new Messages(shard);
-        this.operator = operator;
+        this.internalProducer = internalProducer;
         this.brokerName = brokerName;
-        this.marking = marking;
+        this.redriveLock = redriveLock;
     }
 
     /**
@@ -120,13 +120,13 @@ public final class DeadLetters {
                         .filter(this::hasMessages)
                         .toList();
         if (topics.size() > SEARCHED_MAX) {
-            throw Refuse.illegal("group: none (expected: one, since " + topics.size()
+            throw AdminErrors.illegal("group: none (expected: one, since " + topics.size()
                     + " have dead letters and at most " + SEARCHED_MAX + " can be searched together)");
         }
         MessageQuery query = new MessageQuery("", 0, true, null, null, null, filter, Integer.MAX_VALUE);
         Map<String, RedriveMarks> marks = new HashMap<>();
         topics.forEach(topic -> marks.put(topic.name(), marks(topic)));
-        return messages.walk(topics, query, page.after())
+        return messages.scan(topics, query, page.after())
                 .page(page.limit())
                 .map(message -> view(message, Objects.requireNonNull(marks.get(message.topic()))));
     }
@@ -161,34 +161,34 @@ public final class DeadLetters {
     public DeadLetter redrive(String group, String id, Edit edit) {
         DeadLetter dead = get(group, id);
         Topic topic = topic(group);
-        marking.lock();
+        redriveLock.lock();
         try {
             RedriveMarks marks = marks(topic);
             if (!redrive(topic, dead.message.offset(), marks, edit)) {
-                throw new RefusedException(
-                        Refusal.BUSY,
+                throw new RejectedException(
+                        ErrorCode.BUSY,
                         "individually redriven dead letters: " + marks.aheadCount() + " after offset "
                                 + marks.floor() + " (expected: fewer; redrive the one at that offset, or all)");
             }
-            keep(topic, marks);
+            saveMarks(topic, marks);
         } finally {
-            marking.unlock();
+            redriveLock.unlock();
         }
         return dead;
     }
 
     /** A message ready to be resent, and the log position that identifies it in the marks. */
-    private record Found(Resent resent, long position) {}
+    private record Found(ResendRequest resent, long position) {}
 
     /** Returns false if no more marks fit. Throws if the message cannot be sent. */
     private boolean redrive(Topic dead, long offset, RedriveMarks marks, Edit edit) {
-        if (offset > marks.floor() && !marks.hasRoom()) {
+        if (offset > marks.floor() && !marks.hasCapacity()) {
             return false;
         }
         Found found = read(dead.queueNo(0), offset, edit);
         if (found != null) {
-            SentMessage unused = operator.send(found.resent);
-            marks.done(offset, found.position);
+            SentMessage unused = internalProducer.send(found.resent);
+            marks.markRedriven(offset, found.position);
         }
         return true;
     }
@@ -214,15 +214,15 @@ public final class DeadLetters {
         return found[0];
     }
 
-    private static Resent resent(MessageRecord record, Edit edit) {
+    private static ResendRequest resent(MessageRecord record, Edit edit) {
         String topic = edit.topic == null ? originTopic(record::property) : edit.topic;
         if (topic == null) {
-            throw Refuse.illegal("topic: none (expected: one, since the dead letter has no origin topic)");
+            throw AdminErrors.illegal("topic: none (expected: one, since the dead letter has no origin topic)");
         }
         String id = new OffsetMessageId(record.storeHost(), record.position()).encode();
-        return Resent.of(record, topic)
+        return ResendRequest.of(record, topic)
                 .with(edit.body, edit.properties == null ? Map.of() : edit.properties)
-                .with(null, Map.of(Resent.REDRIVEN_FROM, id));
+                .with(null, Map.of(ResendRequest.REDRIVEN_FROM, id));
     }
 
     private static @Nullable String originTopic(Function<String, @Nullable String> property) {
@@ -236,14 +236,14 @@ public final class DeadLetters {
      * @param perSecond the rate limit
      */
     public Jobs.Job redriveAll(String group, int perSecond, Jobs jobs) {
-        shard.who().toOperate();
+        shard.principal().requireOperator();
         Topic topic = topic(group);
         return jobs.start(
                 "send dead letters of " + group + " again", summary(group).left(), perSecond, new Jobs.Work() {
                     private final RedriveMarks marks = marks(topic);
                     private long offset =
                             Math.max(marks.floor(), shard.shard().queues().minOffset(topic.queueNo(0)));
-                    private int notKept;
+                    private int unsaved;
 
                     @Override
                     public String subject() {
@@ -252,12 +252,12 @@ public final class DeadLetters {
 
                     @Override
                     public boolean step() {
-                        marking.lock();
+                        redriveLock.lock();
                         try {
-                            marks.add(marks(topic)); // some may have been redriven individually in the meantime
+                            marks.merge(marks(topic)); // some may have been redriven individually in the meantime
                             return next();
                         } finally {
-                            marking.unlock();
+                            redriveLock.unlock();
                         }
                     }
 
@@ -265,14 +265,14 @@ public final class DeadLetters {
                         IndexEntries entries = new IndexEntries(1);
                         while (offset < shard.shard().queues().maxOffset(topic.queueNo(0))) {
                             long at = offset++;
-                            boolean isThere = shard.shard().queues().copy(topic.queueNo(0), at, 1, entries) == 1
+                            boolean exists = shard.shard().queues().copy(topic.queueNo(0), at, 1, entries) == 1
                                     && entries.firstOffset() == at
                                     && !entries.isHole(0);
-                            if (!isThere && marks.floor() == at) {
-                                marks.nothingBefore(offset);
-                            } else if (isThere && marks.isDone(at, entries.position(0))) {
-                                marks.done(at, entries.position(0)); // already redriven individually
-                            } else if (isThere) {
+                            if (!exists && marks.floor() == at) {
+                                marks.advanceFloor(offset);
+                            } else if (exists && marks.isRedriven(at, entries.position(0))) {
+                                marks.markRedriven(at, entries.position(0)); // already redriven individually
+                            } else if (exists) {
                                 sendNext(at);
                                 return true;
                             }
@@ -282,23 +282,23 @@ public final class DeadLetters {
 
                     private void sendNext(long at) {
                         if (!redrive(topic, at, marks, Edit.NONE)) {
-                            throw new RefusedException(
-                                    Refusal.BUSY, "offset " + at + ": too many earlier dead letters could not be redriven");
+                            throw new RejectedException(
+                                    ErrorCode.BUSY, "offset " + at + ": too many earlier dead letters could not be redriven");
                         }
-                        if (++notKept >= KEEP_EVERY) {
-                            notKept = 0;
-                            keep(topic, marks);
+                        if (++unsaved >= SAVE_EVERY) {
+                            unsaved = 0;
+                            saveMarks(topic, marks);
                         }
                     }
 
                     @Override
                     public void end() {
-                        marking.lock();
+                        redriveLock.lock();
                         try {
-                            marks.add(marks(topic));
-                            keep(topic, marks);
+                            marks.merge(marks(topic));
+                            saveMarks(topic, marks);
                         } finally {
-                            marking.unlock();
+                            redriveLock.unlock();
                         }
                     }
                 });
@@ -310,7 +310,7 @@ public final class DeadLetters {
      * @param perSecond the rate limit
      */
     public Jobs.Job redriveSome(String group, List<String> ids, int perSecond, Jobs jobs) {
-        shard.who().toOperate();
+        shard.principal().requireOperator();
         Topic unusedTopic = topic(group);
         return jobs.start("send dead letters of " + group + " again", ids.size(), perSecond, new Jobs.Work() {
             private int next;
@@ -339,17 +339,17 @@ public final class DeadLetters {
     /** Deletes all of a group's dead letters and returns the previous counts. Throws if the group never had any. */
     public Summary purge(String group) {
         Topic topic = topic(group);
-        Summary was = summary(group);
-        boolean unused = shard.<Boolean>ask(outcome -> StateCommands.deleteTopic(topic.name(), outcome));
-        boolean unusedToo = shard.<Boolean>ask(outcome -> StateCommands.deleteSetting(key(topic), outcome));
-        return was;
+        Summary before = summary(group);
+        boolean unused = shard.<Boolean>execute(outcome -> StateCommands.deleteTopic(topic.name(), outcome));
+        boolean unusedToo = shard.<Boolean>execute(outcome -> StateCommands.deleteSetting(key(topic), outcome));
+        return before;
     }
 
     private Topic topic(String group) {
         Topic topic = shard.catalog().topic(Names.deadLetterTopic(group));
         if (topic == null) {
-            throw new RefusedException(
-                    Refusal.UNKNOWN_GROUP, "group: " + group + " (expected: one that has dead letters)");
+            throw new RejectedException(
+                    ErrorCode.UNKNOWN_GROUP, "group: " + group + " (expected: one that has dead letters)");
         }
         return topic;
     }
@@ -360,29 +360,29 @@ public final class DeadLetters {
                 message.topic().substring(Names.DEAD_LETTER_PREFIX.length()),
                 message,
                 originTopic(message.properties()::get),
-                marks.isDone(message.offset(), position));
+                marks.isRedriven(message.offset(), position));
     }
 
     /** Loads the redrive marks, discarding a floor that belongs to an earlier queue of the same name. */
     private RedriveMarks marks(Topic topic) {
-        String kept = shard.catalog().setting(key(topic));
-        RedriveMarks marks = RedriveMarks.parse(kept == null ? "" : kept);
-        boolean isOther = marks.witnessOffset() >= 0 && !isWitnessThere(topic.queueNo(0), marks);
-        if (marks.floor() > shard.shard().queues().minOffset(topic.queueNo(0)) && isOther) {
-            marks.forgetFloor();
+        String stored = shard.catalog().setting(key(topic));
+        RedriveMarks marks = RedriveMarks.parse(stored == null ? "" : stored);
+        boolean isStale = marks.fenceOffset() >= 0 && !isFenceIntact(topic.queueNo(0), marks);
+        if (marks.floor() > shard.shard().queues().minOffset(topic.queueNo(0)) && isStale) {
+            marks.resetFloor();
         }
         return marks;
     }
 
-    private boolean isWitnessThere(int queueNo, RedriveMarks marks) {
+    private boolean isFenceIntact(int queueNo, RedriveMarks marks) {
         IndexEntries entries = new IndexEntries(1);
-        return shard.shard().queues().copy(queueNo, marks.witnessOffset(), 1, entries) == 1
-                && entries.firstOffset() == marks.witnessOffset()
-                && entries.position(0) == marks.witnessPosition();
+        return shard.shard().queues().copy(queueNo, marks.fenceOffset(), 1, entries) == 1
+                && entries.firstOffset() == marks.fenceOffset()
+                && entries.position(0) == marks.fencePosition();
     }
 
-    private void keep(Topic topic, RedriveMarks marks) {
-        String unused = shard.ask(outcome -> StateCommands.putSetting(key(topic), marks.text(), outcome));
+    private void saveMarks(Topic topic, RedriveMarks marks) {
+        String unused = shard.execute(outcome -> StateCommands.putSetting(key(topic), marks.text(), outcome));
     }
 
     private SettingKey key(Topic topic) {

@@ -101,9 +101,9 @@ public final class Definitions {
     }
 
     /** Creates or updates everything in the document. Validates all of it before changing anything. */
-    public Imported read(Document document) {
+    public Imported importDocument(Document document) {
         if (Objects.requireNonNullElse(document.version, VERSION) != VERSION) {
-            throw Refuse.illegal("version: " + document.version + " (expected: " + VERSION + ")");
+            throw AdminErrors.illegal("version: " + document.version + " (expected: " + VERSION + ")");
         }
         List<TopicConfig> topics = Objects.requireNonNullElse(document.topics, List.<TopicDefinition>of()).stream()
                 .map(Definitions::config)
@@ -119,14 +119,14 @@ public final class Definitions {
     /** Any field of a parsed document may be missing. */
     private static void requireName(String list, @Nullable String name) {
         if (name == null) {
-            throw Refuse.illegal("name: missing (expected: a name for each of the " + list + ")");
+            throw AdminErrors.illegal("name: missing (expected: a name for each of the " + list + ")");
         }
     }
 
     private static TopicConfig config(TopicDefinition topic) {
         requireName("topics", topic.name);
         if (Topics.Purpose.of(topic.name) != Topics.Purpose.NORMAL) {
-            throw Refuse.illegal("topic: " + topic.name + " (expected: an application topic)");
+            throw AdminErrors.illegal("topic: " + topic.name + " (expected: an application topic)");
         }
         int partitions = Objects.requireNonNullElse(topic.partitions, Topics.PARTITIONS_DEFAULT);
         TopicConfig defaults = TopicConfig.of(topic.name, partitions);

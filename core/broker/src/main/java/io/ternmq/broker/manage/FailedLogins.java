@@ -1,6 +1,6 @@
 package io.ternmq.broker.manage;
 
-import io.ternmq.broker.account.Attempts;
+import io.ternmq.broker.account.LoginThrottle;
 import java.util.Map;
 
 /** Writes failed logins to the audit log, aggregated by address and user name. */
@@ -14,11 +14,11 @@ public final class FailedLogins {
     private FailedLogins() {}
 
     /** Writes the failures since the previous call. */
-    public static void note(Desk desk) {
+    public static void report(AdminService adminService) {
         int lines = 0;
-        for (Attempts.Failure failure : desk.failedLogins()) {
+        for (LoginThrottle.Failure failure : adminService.failedLogins()) {
             if (lines++ < LINES_MAX) {
-                desk.note(
+                adminService.appendAudit(
                         "login failed",
                         failure.name(),
                         AuditText.address(failure.address()),

@@ -12,7 +12,7 @@ import io.ternmq.broker.command.StateCommands;
 import io.ternmq.broker.manage.GroupView.PartitionProgress;
 import io.ternmq.broker.manage.GroupView.TopicProgress;
 import io.ternmq.broker.member.ConsumerGroupView;
-import io.ternmq.broker.member.Subscription;
+import io.ternmq.broker.member.TopicSubscription;
 import io.ternmq.broker.traffic.Traffic;
 import java.time.Duration;
 import java.util.Collection;
@@ -72,8 +72,8 @@ public final class Groups {
         Page<GroupConfig> found = switch (sort) {
             case NAME -> Page.byName(groups, GroupConfig::name, page);
             case LAG -> {
-                Backlog.Recent recent = backlog.recent();
-                yield Page.byValue(groups, group -> recent.ofGroup(group.name()), GroupConfig::name, page);
+                Backlog.Snapshot snapshot = backlog.recent();
+                yield Page.byValue(groups, group -> snapshot.ofGroup(group.name()), GroupConfig::name, page);
             }
         };
         return found.map(group -> view(group, false));
@@ -162,10 +162,10 @@ public final class Groups {
      * and reset before its first consumer connects.
      */
     public GroupConfig put(GroupConfig config) {
-        GroupConfig made = shard.changeGroup(config.name(), outcome -> StateCommands.putGroup(config, outcome));
+        GroupConfig stored = shard.changeGroup(config.name(), outcome -> StateCommands.putGroup(config, outcome));
         Topic unused = shard.changeGroup(
-                made.name(), outcome -> StateCommands.putTopicIfAbsent(TopicTemplate.retryTopic(made), outcome));
-        return made;
+                stored.name(), outcome -> StateCommands.putTopicIfAbsent(TopicTemplate.retryTopic(stored), outcome));
+        return stored;
     }
 
     /**
@@ -173,31 +173,31 @@ public final class Groups {
      * exist.
      */
     public GroupView delete(String name) {
-        GroupView was = get(name);
+        GroupView before = get(name);
         boolean unused = remove(name, true);
-        return was;
+        return before;
     }
 
     /**
      * Deletes a group and returns whether it existed.
      *
-     * @param withProgress whether to delete its committed offsets too
+     * @param withOffsets whether to delete its committed offsets too
      */
-    public boolean remove(String name, boolean withProgress) {
-        return shard.<Boolean>changeGroup(name, outcome -> StateCommands.deleteGroup(name, withProgress, outcome));
+    public boolean remove(String name, boolean withOffsets) {
+        return shard.<Boolean>changeGroup(name, outcome -> StateCommands.deleteGroup(name, withOffsets, outcome));
     }
 
     private GroupView view(GroupConfig group, boolean withPartitions) {
         ConsumerGroupView members = shard.broker().membership().consumers(group.name());
         Map<String, String> filters = new HashMap<>();
         if (members != null) {
-            members.subscriptions().forEach(wanted -> filters.put(wanted.topic(), filter(wanted)));
+            members.subscriptions().forEach(subscription -> filters.put(subscription.topic(), filter(subscription)));
         }
         Map<String, TopicProgress> topics = new TreeMap<>();
         consumption.of(group.name(), consumption.topics(group.name())).stream()
-                .collect(Collectors.groupingBy(Consumption.Standing::topic))
-                .forEach((topic, standings) -> topics.put(
-                        topic, progress(group.name(), topic, standings, filters.get(topic), withPartitions)));
+                .collect(Collectors.groupingBy(Consumption.PartitionOffsets::topic))
+                .forEach((topic, partitionOffsets) -> topics.put(
+                        topic, progress(group.name(), topic, partitionOffsets, filters.get(topic), withPartitions)));
         for (String topic : new TreeSet<>(filters.keySet())) {
             topics.putIfAbsent(topic, new TopicProgress(topic, 0, 0, filters.get(topic), null));
         }
@@ -209,7 +209,7 @@ public final class Groups {
                         .mapToLong(TopicProgress::lagSeconds)
                         .max()
                         .orElse(0),
-                givenPerSecond(group.name(), topics.keySet()),
+                deliveredPerSecond(group.name(), topics.keySet()),
                 deadLetters(group.name()),
                 group.consumeEnabled(),
                 group.broadcastEnabled(),
@@ -221,18 +221,18 @@ public final class Groups {
     }
 
     /** Returns the group's delivery rate on these topics over the last minute. */
-    public double givenPerSecond(String group, Collection<String> topics) {
+    public double deliveredPerSecond(String group, Collection<String> topics) {
         return topics.stream()
                 .mapToDouble(topic -> shard.broker()
                         .traffic()
-                        .figures(Traffic.Direction.GIVEN, topic, group)
+                        .stats(Traffic.Direction.GIVEN, topic, group)
                         .minute()
                         .messagesPerSecond())
                 .sum();
     }
 
-    private static String filter(Subscription wanted) {
-        return wanted.isByTag() ? wanted.expression() : "SQL: " + wanted.expression();
+    private static String filter(TopicSubscription subscription) {
+        return subscription.isByTag() ? subscription.expression() : "SQL: " + subscription.expression();
     }
 
     private static List<String> delays(GroupConfig group) {
@@ -255,11 +255,11 @@ public final class Groups {
     private TopicProgress progress(
             String group,
             String topic,
-            List<Consumption.Standing> standings,
+            List<Consumption.PartitionOffsets> partitionOffsets,
             @Nullable String filter,
             boolean withPartitions) {
         List<PartitionProgress> partitions =
-                standings.stream().map(standing -> progress(group, standing)).toList();
+                partitionOffsets.stream().map(offsets -> progress(group, offsets)).toList();
         return new TopicProgress(
                 topic,
                 partitions.stream().mapToLong(PartitionProgress::lagMessages).sum(),
@@ -271,14 +271,14 @@ public final class Groups {
                 withPartitions ? partitions : null);
     }
 
-    private PartitionProgress progress(String group, Consumption.Standing standing) {
+    private PartitionProgress progress(String group, Consumption.PartitionOffsets offsets) {
         return new PartitionProgress(
-                standing.partition(),
-                standing.hasBegun() ? standing.committed() : null,
-                standing.end(),
-                standing.lag(),
-                Duration.ofMillis(consumption.waitingMs(standing)).toSeconds(),
-                reader(group, standing.topic(), standing.partition()));
+                offsets.partition(),
+                offsets.hasCommitted() ? offsets.committed() : null,
+                offsets.end(),
+                offsets.lag(),
+                Duration.ofMillis(consumption.waitingMs(offsets)).toSeconds(),
+                reader(group, offsets.topic(), offsets.partition()));
     }
 
     private @Nullable String reader(String group, String topic, int queueId) {

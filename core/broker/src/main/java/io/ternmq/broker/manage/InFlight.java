@@ -2,9 +2,9 @@ package io.ternmq.broker.manage;
 
 import io.ternmq.broker.catalog.Topic;
 import io.ternmq.broker.command.StateCommands;
-import io.ternmq.broker.lease.LeaseAnswer;
+import io.ternmq.broker.lease.LeaseStatus;
 import io.ternmq.broker.lease.LeaseHandle;
-import io.ternmq.broker.lease.OpenLease;
+import io.ternmq.broker.lease.LeaseSnapshot;
 import io.ternmq.broker.lease.QueueRef;
 import io.ternmq.broker.record.CommittedOffset;
 import java.time.Instant;
@@ -15,11 +15,11 @@ import org.jspecify.annotations.Nullable;
 /** Lists a group's in-flight (unacknowledged) messages and skips poison messages. Admin threads only. */
 public final class InFlight {
     private final ShardAccess shard;
-    private final Resets resets;
+    private final OffsetResets offsetResets;
 
-    InFlight(ShardAccess shard, Resets resets) {
+    InFlight(ShardAccess shard, OffsetResets offsetResets) {
         this.shard = shard;
-        this.resets = resets;
+        this.offsetResets = offsetResets;
     }
 
     /**
@@ -36,19 +36,19 @@ public final class InFlight {
             int partition,
             long offset,
             int attempts,
-            OpenLease.Standing standing,
+            LeaseSnapshot.Status standing,
             @Nullable Instant since,
             @Nullable Instant until,
             @Nullable String holder) {
-        static Given of(OpenLease lease) {
+        static Given of(LeaseSnapshot lease) {
             boolean ends =
-                    lease.standing() == OpenLease.Standing.HELD || lease.standing() == OpenLease.Standing.DELAYED;
+                    lease.status() == LeaseSnapshot.Status.HELD || lease.status() == LeaseSnapshot.Status.DELAYED;
             return new Given(
                     lease.topic(),
                     lease.queueId(),
                     lease.offset(),
                     lease.attempts(),
-                    lease.standing(),
+                    lease.status(),
                     lease.sinceMs() == 0 ? null : Instant.ofEpochMilli(lease.sinceMs()),
                     ends ? Instant.ofEpochMilli(lease.untilMs()) : null,
                     lease.holder() == null ? null : lease.holder().toString());
@@ -58,14 +58,14 @@ public final class InFlight {
     /** Returns the group's leased messages, oldest first, or throws if the group does not exist. */
     public List<Given> list(String group, int countMax) {
         String name = shard.group(group).name();
-        List<OpenLease> open = shard.ask(outcome -> shard.shard().leases().list(name, countMax, outcome));
+        List<LeaseSnapshot> open = shard.execute(outcome -> shard.shard().leases().list(name, countMax, outcome));
         return open.stream().map(Given::of).toList();
     }
 
     /** Returns the lease state of a message; null if it is not in flight. */
     @Nullable
     Given find(QueueRef queue, long offset) {
-        Optional<OpenLease> open = shard.ask(outcome -> shard.shard().leases().find(queue, offset, outcome));
+        Optional<LeaseSnapshot> open = shard.execute(outcome -> shard.shard().leases().find(queue, offset, outcome));
         return open.map(Given::of).orElse(null);
     }
 
@@ -76,23 +76,23 @@ public final class InFlight {
     public void skip(String group, String topicName, int partition, long offset) {
         Topic topic = shard.topic(topicName);
         if (!topic.hasQueue(partition)) {
-            throw Refuse.illegal("partition: " + partition + " (expected: 0.." + (topic.queueCount() - 1) + ")");
+            throw AdminErrors.illegal("partition: " + partition + " (expected: 0.." + (topic.queueCount() - 1) + ")");
         }
         QueueRef queue = new QueueRef(shard.group(group).name(), topic.name(), partition);
-        Optional<OpenLease> open = shard.ask(outcome -> shard.shard().leases().find(queue, offset, outcome));
+        Optional<LeaseSnapshot> open = shard.execute(outcome -> shard.shard().leases().find(queue, offset, outcome));
         if (open.isPresent()) {
             LeaseHandle handle =
                     new LeaseHandle(queue, new long[] {offset}, open.get().sinceMs());
-            LeaseAnswer unused = shard.ask(outcome -> shard.shard().leases().acknowledge(handle, outcome));
+            LeaseStatus unused = shard.execute(outcome -> shard.shard().leases().acknowledge(handle, outcome));
             return;
         }
-        long next = shard.ask(outcome ->
+        long next = shard.execute(outcome ->
                 StateCommands.readProgress(progress -> progress.get(queue.group(), topic.name(), partition), outcome));
         long first = Math.max(next, shard.shard().queues().minOffset(topic.queueNo(partition)));
         if (offset != first) {
-            throw Refuse.illegal("offset: " + offset + " (expected: " + first
+            throw AdminErrors.illegal("offset: " + offset + " (expected: " + first
                     + ", the group's next offset, or that of an unacknowledged message)");
         }
-        resets.goOnAt(queue.group(), List.of(new CommittedOffset(queue.group(), topic.name(), partition, offset + 1)));
+        offsetResets.seek(queue.group(), List.of(new CommittedOffset(queue.group(), topic.name(), partition, offset + 1)));
     }
 }

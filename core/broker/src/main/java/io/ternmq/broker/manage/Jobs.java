@@ -1,7 +1,7 @@
 package io.ternmq.broker.manage;
 
-import io.ternmq.broker.command.Refusal;
-import io.ternmq.broker.command.RefusedException;
+import io.ternmq.broker.command.ErrorCode;
+import io.ternmq.broker.command.RejectedException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -25,7 +25,7 @@ public final class Jobs {
     /** Outcomes are retained for this many initial steps of a job. */
     static final int OUTCOMES_MAX = 1_000;
 
-    private static final int TICKS_A_SECOND = 10;
+    private static final int TICKS_PER_SECOND = 10;
     private static final long SECOND_MS = 1_000;
 
     private final Map<Long, Run> runs = new LinkedHashMap<>();
@@ -42,7 +42,7 @@ public final class Jobs {
     /** The work of a job. Called by one admin thread at a time. */
     interface Work {
         /**
-         * Performs the next step, or returns false if none is left. A {@link RefusedException} fails only this step.
+         * Performs the next step, or returns false if none is left. A {@link RejectedException} fails only this step.
          */
         boolean step();
 
@@ -102,13 +102,13 @@ public final class Jobs {
      */
     synchronized Job start(String name, long total, int perSecond, Work work) {
         if (perSecond < 1) {
-            throw Refuse.illegal("rate: " + perSecond + " (expected: 1 or more a second)");
+            throw AdminErrors.illegal("rate: " + perSecond + " (expected: 1 or more a second)");
         }
         long running =
                 runs.values().stream().filter(run -> run.state == State.RUNNING).count();
         if (running >= RUNNING_MAX) {
-            throw new RefusedException(
-                    Refusal.BUSY, "jobs: " + running + " running (expected: fewer than " + RUNNING_MAX + ")");
+            throw new RejectedException(
+                    ErrorCode.BUSY, "jobs: " + running + " running (expected: fewer than " + RUNNING_MAX + ")");
         }
         Run run = new Run(++lastId, name, total, perSecond, work, Instant.ofEpochMilli(clockMs.getAsLong()));
         runs.put(run.id, run);
@@ -137,15 +137,15 @@ public final class Jobs {
 
     Job stop(long id) {
         Run run = find(id);
-        run.stops = true;
+        run.stopRequested = true;
         return run.view();
     }
 
     private synchronized Run find(long id) {
         Run run = runs.get(id);
         if (run == null) {
-            throw new RefusedException(
-                    Refusal.UNKNOWN_MESSAGE, "job: " + id + " (expected: a running or recently finished job)");
+            throw new RejectedException(
+                    ErrorCode.UNKNOWN_MESSAGE, "job: " + id + " (expected: a running or recently finished job)");
         }
         return run;
     }
@@ -160,7 +160,7 @@ public final class Jobs {
         private final Instant started;
         private final List<String> failures = new ArrayList<>();
         private final List<StepOutcome> outcomes = new ArrayList<>();
-        private volatile boolean stops;
+        private volatile boolean stopRequested;
         private volatile State state = State.RUNNING;
         private long done;
         private long failed;
@@ -194,31 +194,31 @@ public final class Jobs {
                 state = next;
             }
             if (next == State.RUNNING && !threads.isShutdown()) {
-                var unused = threads.schedule(this::tick, SECOND_MS / TICKS_A_SECOND, TimeUnit.MILLISECONDS);
+                var unused = threads.schedule(this::tick, SECOND_MS / TICKS_PER_SECOND, TimeUnit.MILLISECONDS);
             }
         }
 
         private State steps() {
             tick++;
-            long upTo = (long) perSecond * tick / TICKS_A_SECOND - (long) perSecond * (tick - 1) / TICKS_A_SECOND;
-            for (long i = 0; i < upTo; i++) {
-                if (stops) {
+            long stepCount = (long) perSecond * tick / TICKS_PER_SECOND - (long) perSecond * (tick - 1) / TICKS_PER_SECOND;
+            for (long i = 0; i < stepCount; i++) {
+                if (stopRequested) {
                     return State.STOPPED;
                 }
                 if (!step()) {
                     return State.DONE;
                 }
             }
-            return stops ? State.STOPPED : State.RUNNING;
+            return stopRequested ? State.STOPPED : State.RUNNING;
         }
 
         private boolean step() {
             @Nullable String problem = null;
-            boolean goesOn = true;
+            boolean hasMore = true;
             try {
-                goesOn = work.step();
-            } catch (RefusedException refused) {
-                problem = refused.detail();
+                hasMore = work.step();
+            } catch (RejectedException rejected) {
+                problem = rejected.detail();
             }
             synchronized (this) {
                 if (problem != null) {
@@ -226,14 +226,14 @@ public final class Jobs {
                     if (failures.size() < FAILURES_MAX) {
                         failures.add(problem);
                     }
-                } else if (goesOn) {
+                } else if (hasMore) {
                     done++;
                 }
-                if (goesOn && outcomes.size() < OUTCOMES_MAX) {
+                if (hasMore && outcomes.size() < OUTCOMES_MAX) {
                     outcomes.add(new StepOutcome(work.subject(), problem));
                 }
             }
-            return goesOn;
+            return hasMore;
         }
     }
 }

@@ -1,8 +1,8 @@
 package io.ternmq.broker.manage;
 
 import io.ternmq.broker.catalog.SettingKey;
-import io.ternmq.broker.command.Refusal;
-import io.ternmq.broker.command.RefusedException;
+import io.ternmq.broker.command.ErrorCode;
+import io.ternmq.broker.command.RejectedException;
 import io.ternmq.broker.command.StateCommands;
 import java.util.Map;
 import java.util.Optional;
@@ -20,12 +20,12 @@ public final class KeyValues {
     }
 
     public Optional<String> get(SettingKey key) {
-        refuseOwn(key.namespace());
+        rejectInternal(key.namespace());
         return Optional.ofNullable(shard.catalog().setting(key));
     }
 
     public Map<String, String> in(String namespace) {
-        refuseOwn(namespace);
+        rejectInternal(namespace);
         Map<String, String> found = new TreeMap<>();
         shard.catalog().settings().forEach((key, value) -> {
             if (key.namespace().equals(namespace)) {
@@ -37,20 +37,20 @@ public final class KeyValues {
 
     /** Stores and returns the value. Durable on return. */
     public String put(SettingKey key, String value) {
-        refuseOwn(key.namespace());
-        return shard.ask(outcome -> StateCommands.putSetting(key, value, outcome));
+        rejectInternal(key.namespace());
+        return shard.execute(outcome -> StateCommands.putSetting(key, value, outcome));
     }
 
     /** Removes the value and returns whether it existed. */
     public boolean remove(SettingKey key) {
-        refuseOwn(key.namespace());
-        return shard.<Boolean>ask(outcome -> StateCommands.deleteSetting(key, outcome));
+        rejectInternal(key.namespace());
+        return shard.<Boolean>execute(outcome -> StateCommands.deleteSetting(key, outcome));
     }
 
-    private static void refuseOwn(String namespace) {
-        if (SettingKey.isOwn(namespace)) {
-            throw new RefusedException(
-                    Refusal.NOT_PERMITTED, "namespace: " + namespace + " (expected: one that is not internal)");
+    private static void rejectInternal(String namespace) {
+        if (SettingKey.isInternal(namespace)) {
+            throw new RejectedException(
+                    ErrorCode.NOT_PERMITTED, "namespace: " + namespace + " (expected: one that is not internal)");
         }
     }
 }

@@ -8,13 +8,13 @@ import org.jspecify.annotations.Nullable;
 
 /** Passes on only the records that really have the key or tag, filtering out hash collisions. */
 final class MatchingRecords implements RecordSink {
-    private final KeyQuery query;
+    private final MessageKeyQuery query;
     private final RecordSink next;
     private final MessageRecord record = new MessageRecord();
     private int found;
     private boolean full;
 
-    MatchingRecords(KeyQuery query, RecordSink next) {
+    MatchingRecords(MessageKeyQuery query, RecordSink next) {
         this.query = query;
         this.next = next;
     }

@@ -19,7 +19,7 @@ public final class Members {
      * @param withThreads whether to include a thread dump
      */
     public CompletableFuture<ConsumerReport> describe(String group, String clientId, boolean withThreads) {
-        return shard.broker().consumerQuestions().describe(group, clientId, withThreads);
+        return shard.broker().consumerInspector().describe(group, clientId, withThreads);
     }
 
     /**
@@ -29,7 +29,7 @@ public final class Members {
      * @param id the producer-assigned id or the offset id
      */
     public CompletableFuture<ConsumerTrial> consume(String group, String clientId, String topic, String id) {
-        shard.who().toOperate();
+        shard.principal().requireOperator();
         Messages messages = new Messages(shard);
         MessageView message = messages.get(topic, id);
         byte[][] record = {null};
@@ -42,6 +42,6 @@ public final class Members {
         if (!found) {
             throw Messages.unknown(topic, id);
         }
-        return shard.broker().consumerQuestions().consume(group, clientId, record[0]);
+        return shard.broker().consumerInspector().consume(group, clientId, record[0]);
     }
 }

@@ -33,7 +33,7 @@ public record MessageQuery(
 
     public MessageQuery {
         if (offset != null && partition == null) {
-            throw Refuse.illegal("partition: none (expected: one, since there is an offset)");
+            throw AdminErrors.illegal("partition: none (expected: one, since there is an offset)");
         }
     }
 
@@ -60,7 +60,7 @@ public record MessageQuery(
         }
 
         /** Compiles the filter for use by one thread. Throws if the SQL expression is invalid. */
-        Test test() {
+        RecordFilter compile() {
             try {
                 RecordMatcher matcher =
                         sql == null ? null : SqlFilter.compile(sql).matcher();
@@ -71,8 +71,8 @@ public record MessageQuery(
                         && (key == null || hasKey(record, key))
                         && (matcher == null || matches(matcher, record))
                         && (bytes == null || body(record).contains(bytes));
-            } catch (BadFilterException wrong) {
-                throw Refuse.illegal("sql: " + wrong.getMessage());
+            } catch (BadFilterException invalid) {
+                throw AdminErrors.illegal("sql: " + invalid.getMessage());
             }
         }
 
@@ -92,7 +92,7 @@ public record MessageQuery(
     }
 
     @FunctionalInterface
-    interface Test {
+    interface RecordFilter {
         boolean passes(MessageRecord record);
     }
 }

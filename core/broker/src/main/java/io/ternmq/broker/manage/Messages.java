@@ -1,8 +1,8 @@
 package io.ternmq.broker.manage;
 
 import io.ternmq.broker.catalog.Topic;
-import io.ternmq.broker.command.Refusal;
-import io.ternmq.broker.command.RefusedException;
+import io.ternmq.broker.command.ErrorCode;
+import io.ternmq.broker.command.RejectedException;
 import io.ternmq.broker.command.StateCommands;
 import io.ternmq.log.ReadLimits;
 import io.ternmq.log.ReadResult;
@@ -41,7 +41,7 @@ public final class Messages {
     static final int TOPICS_MAX = 10_000;
 
     private static final long SCAN_BYTES_MAX = 64L * 1024 * 1024;
-    private static final int CANDIDATES_A_MESSAGE = 4;
+    private static final int CANDIDATES_PER_MESSAGE = 4;
 
     private final ShardAccess shard;
 
@@ -54,7 +54,7 @@ public final class Messages {
      * have a next page.
      */
     public Page<MessageView> browse(MessageQuery query, Page.Request page) {
-        return walk(List.of(shard.topic(query.topic())), query, page.after()).page(page.limit());
+        return scan(List.of(shard.topic(query.topic())), query, page.after()).page(page.limit());
     }
 
     /**
@@ -63,7 +63,7 @@ public final class Messages {
      * @param items oldest first
      * @param cursor to pass to the next call
      */
-    public record News(List<MessageView> items, String cursor) {}
+    public record Tail(List<MessageView> items, String cursor) {}
 
     /**
      * Returns the messages stored since the cursor was issued. An empty cursor yields no messages, only a cursor at
@@ -71,17 +71,17 @@ public final class Messages {
      *
      * @param query must be oldest first
      */
-    public News news(MessageQuery query, String cursor, int limit) {
+    public Tail tail(MessageQuery query, String cursor, int limit) {
         Topic topic = shard.topic(query.topic());
         if (!cursor.isEmpty()) {
-            MergedWalk walk = walk(List.of(topic), query, cursor);
-            return new News(walk.take(limit), walk.cursor());
+            MergedScan scan = scan(List.of(topic), query, cursor);
+            return new Tail(scan.take(limit), scan.cursor());
         }
         String ends = IntStream.of(partitions(topic, query.partition()))
                 .map(topic::queueNo)
                 .mapToObj(queueNo -> queueNo + "-" + shard.shard().queues().maxOffset(queueNo))
                 .collect(Collectors.joining("."));
-        return new News(List.of(), ends);
+        return new Tail(List.of(), ends);
     }
 
     public Page<MessageView> newest(String topic, Page.Request page) {
@@ -91,36 +91,36 @@ public final class Messages {
     }
 
     /** @param topics scanned together; the query's topic is ignored */
-    MergedWalk walk(List<Topic> topics, MessageQuery query, String cursor) {
-        Map<Integer, Long> positions = MergedWalk.positions(cursor);
-        var budget = new PartitionWalk.Budget(SCAN_COUNT_MAX, SCAN_BYTES_MAX);
-        List<PartitionWalk> walks = new ArrayList<>();
+    MergedScan scan(List<Topic> topics, MessageQuery query, String cursor) {
+        Map<Integer, Long> positions = MergedScan.positions(cursor);
+        var budget = new PartitionScan.Budget(SCAN_COUNT_MAX, SCAN_BYTES_MAX);
+        List<PartitionScan> scans = new ArrayList<>();
         for (Topic topic : topics) {
             for (int partition : partitions(topic, query.partition())) {
-                PartitionWalk.Way way = way(topic.queueNo(partition), query);
-                long at = positions.getOrDefault(way.queueNo(), query.newestFirst() ? way.end() : way.begin());
-                walks.add(new PartitionWalk(shard.shard().reader(), shard.scratch(), way, at, query, budget));
+                PartitionScan.Range range = range(topic.queueNo(partition), query);
+                long at = positions.getOrDefault(range.queueNo(), query.newestFirst() ? range.end() : range.begin());
+                scans.add(new PartitionScan(shard.shard().reader(), shard.scratch(), range, at, query, budget));
             }
         }
-        return new MergedWalk(walks, query.newestFirst());
+        return new MergedScan(scans, query.newestFirst());
     }
 
     private int[] partitions(Topic topic, @Nullable Integer only) {
         if (only != null) {
             if (!topic.hasQueue(only)) {
-                throw Refuse.illegal("partition: " + only + " (expected: 0.." + (topic.queueCount() - 1) + ")");
+                throw AdminErrors.illegal("partition: " + only + " (expected: 0.." + (topic.queueCount() - 1) + ")");
             }
             return new int[] {only};
         }
         int count = shard.readableQueues(topic);
         if (count > PARTITIONS_MAX) {
-            throw Refuse.illegal("partition: none (expected: one, since the topic has " + count + " and at most "
+            throw AdminErrors.illegal("partition: none (expected: one, since the topic has " + count + " and at most "
                     + PARTITIONS_MAX + " can be browsed together)");
         }
         return IntStream.range(0, count).toArray();
     }
 
-    private PartitionWalk.Way way(int queueNo, MessageQuery query) {
+    private PartitionScan.Range range(int queueNo, MessageQuery query) {
         QueueIndex queues = shard.shard().queues();
         long begin = queues.minOffset(queueNo);
         long end = queues.maxOffset(queueNo);
@@ -135,7 +135,7 @@ public final class Messages {
         } else if (query.offset() != null) {
             begin = Math.max(begin, query.offset());
         }
-        return new PartitionWalk.Way(queueNo, begin, Math.max(begin, end));
+        return new PartitionScan.Range(queueNo, begin, Math.max(begin, end));
     }
 
     private long offsetOf(int queueNo, Instant time) {
@@ -151,9 +151,9 @@ public final class Messages {
         return find(topic, id).orElseThrow(() -> unknown(topic, id));
     }
 
-    static RefusedException unknown(String topic, String id) {
-        return new RefusedException(
-                Refusal.UNKNOWN_MESSAGE,
+    static RejectedException unknown(String topic, String id) {
+        return new RejectedException(
+                ErrorCode.UNKNOWN_MESSAGE,
                 "message: " + id + " (expected: the id of one that topic " + topic + " still has)");
     }
 
@@ -170,7 +170,7 @@ public final class Messages {
     Optional<MessageView> atOffsetId(String id) {
         try {
             return Optional.ofNullable(at(OffsetMessageId.decode(id).position(), Integer.MAX_VALUE));
-        } catch (MalformedMessageException otherForm) {
+        } catch (MalformedMessageException notOffsetId) {
             return Optional.empty();
         }
     }
@@ -190,10 +190,10 @@ public final class Messages {
      *
      * @param text an id or a key
      */
-    public List<MessageView> anywhere(String text, int countMax, int bodyBytesMax) {
+    public List<MessageView> findInAllTopics(String text, int countMax, int bodyBytesMax) {
         Collection<Topic> topics = shard.catalog().topics();
         if (topics.size() > TOPICS_MAX) {
-            throw Refuse.illegal("topics: " + topics.size() + " (expected: at most " + TOPICS_MAX
+            throw AdminErrors.illegal("topics: " + topics.size() + " (expected: at most " + TOPICS_MAX
                     + " for a search across all topics; specify a topic)");
         }
         Map<String, MessageView> found = new LinkedHashMap<>();
@@ -220,19 +220,19 @@ public final class Messages {
     }
 
     private List<MessageView> withKey(
-            String topic, String key, int countMax, int bodyBytesMax, Predicate<MessageView> isMeant) {
+            String topic, String key, int countMax, int bodyBytesMax, Predicate<MessageView> matches) {
         List<MessageView> found = new ArrayList<>();
         long[] bytes = {0};
         MessageRecord record = new MessageRecord();
         find(
-                new KeyQuery(topic, false, key, 0, Long.MAX_VALUE, countMax * CANDIDATES_A_MESSAGE),
+                new MessageKeyQuery(topic, false, key, 0, Long.MAX_VALUE, countMax * CANDIDATES_PER_MESSAGE),
                 (buffer, index, length, offset) -> {
                     MessageView message = MessageView.of(record.wrap(buffer, index, length), bodyBytesMax);
-                    if (isMeant.test(message)) {
+                    if (matches.test(message)) {
                         found.add(message);
                         bytes[0] += message.body().length;
                     }
-                    return found.size() < countMax && bytes[0] < MergedWalk.PAGE_BYTES_MAX;
+                    return found.size() < countMax && bytes[0] < MergedScan.PAGE_BYTES_MAX;
                 });
         found.sort(Comparator.comparing(MessageView::stored).reversed());
         return found;
@@ -243,7 +243,7 @@ public final class Messages {
      *
      * @param sink receives the records until it returns false
      */
-    public void find(KeyQuery query, RecordSink sink) {
+    public void find(MessageKeyQuery query, RecordSink sink) {
         long[] positions = query.byTag() ? positionsByTag(query) : positionsByKey(query);
         MatchingRecords matching = new MatchingRecords(query, sink);
         for (int i = 0; i < positions.length && matching.wantsMore(); i++) {
@@ -251,14 +251,14 @@ public final class Messages {
         }
     }
 
-    private long[] positionsByTag(KeyQuery query) {
+    private long[] positionsByTag(MessageKeyQuery query) {
         Topic topic = shard.catalog().topic(query.topic());
         return topic == null
                 ? new long[0]
                 : new TagSearch(shard.shard().queues(), shard.shard().reader(), shard.scratch()).find(topic, query);
     }
 
-    private long[] positionsByKey(KeyQuery query) {
+    private long[] positionsByKey(MessageKeyQuery query) {
         LongArrayList positions = new LongArrayList();
         try {
             int unused = shard.shard()
@@ -267,7 +267,7 @@ public final class Messages {
                             KeyHash.of(query.topic(), query.key()),
                             query.fromMs(),
                             query.toMs(),
-                            query.countMax() * CANDIDATES_A_MESSAGE,
+                            query.countMax() * CANDIDATES_PER_MESSAGE,
                             positions);
         } catch (IOException e) {
             throw new UncheckedIOException("key index: a query failed", e);
@@ -313,20 +313,20 @@ public final class Messages {
         Topic topic = shard.topic(topicName);
         int count = 0;
         long rest = 0;
-        for (Consumption.Standing standing : new Consumption(shard).of(group, List.of(topicName))) {
-            long next = standing.next();
-            if (partition != null && partition != standing.partition()) {
+        for (Consumption.PartitionOffsets partitionOffsets : new Consumption(shard).of(group, List.of(topicName))) {
+            long next = partitionOffsets.next();
+            if (partition != null && partition != partitionOffsets.partition()) {
                 continue;
             }
             if (count < countMax) {
                 ReadLimits limits = new ReadLimits(countMax - count, bytesMax, countMax);
                 ReadResult result = shard.shard()
                         .reader()
-                        .read(topic.queueNo(standing.partition()), next, limits, TagFilter.ALL, sink, shard.scratch());
+                        .read(topic.queueNo(partitionOffsets.partition()), next, limits, TagFilter.ALL, sink, shard.scratch());
                 count += result.count();
                 next = result.nextOffset();
             }
-            rest += Math.max(0, standing.end() - next);
+            rest += Math.max(0, partitionOffsets.end() - next);
         }
         return rest;
     }
@@ -352,7 +352,7 @@ public final class Messages {
         if (shard.broker().readMessage(position, sink, shard.scratch())) {
             return true;
         }
-        long half = shard.ask(outcome -> StateCommands.locateHalfMessage(position, outcome));
+        long half = shard.execute(outcome -> StateCommands.locateHalfMessage(position, outcome));
         return half != position && shard.broker().readMessage(half, sink, shard.scratch());
     }
 }

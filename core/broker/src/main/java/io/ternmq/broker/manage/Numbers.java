@@ -1,6 +1,6 @@
 package io.ternmq.broker.manage;
 
-import io.ternmq.broker.command.RefusedException;
+import io.ternmq.broker.command.RejectedException;
 
 /** Parses numeric request parameters. */
 final class Numbers {
@@ -14,12 +14,12 @@ final class Numbers {
                 return value;
             }
         } catch (NumberFormatException e) {
-            throw refused(name, text, min, max);
+            throw invalid(name, text, min, max);
         }
-        throw refused(name, text, min, max);
+        throw invalid(name, text, min, max);
     }
 
-    private static RefusedException refused(String name, String text, int min, int max) {
-        return Refuse.illegal(name + ": " + text + " (expected: " + min + ".." + max + ")");
+    private static RejectedException invalid(String name, String text, int min, int max) {
+        return AdminErrors.illegal(name + ": " + text + " (expected: " + min + ".." + max + ")");
     }
 }

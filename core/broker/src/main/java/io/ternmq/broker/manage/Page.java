@@ -35,7 +35,7 @@ public record Page<T>(List<T> items, @Nullable String next) {
 
         public Request {
             if (limit < 1 || limit > LIMIT_MAX) {
-                throw Refuse.illegal("limit: " + limit + " (expected: 1.." + LIMIT_MAX + ")");
+                throw AdminErrors.illegal("limit: " + limit + " (expected: 1.." + LIMIT_MAX + ")");
             }
         }
     }
@@ -96,7 +96,7 @@ public record Page<T>(List<T> items, @Nullable String next) {
             return new Ranked<>(
                     "", Double.parseDouble(cursor.substring(0, Math.max(0, blank))), cursor.substring(blank + 1));
         } catch (NumberFormatException e) {
-            throw Refuse.illegal("cursor: " + cursor + " (expected: the 'next' value of the previous page)");
+            throw AdminErrors.illegal("cursor: " + cursor + " (expected: the 'next' value of the previous page)");
         }
     }
 

@@ -23,8 +23,8 @@ public final class RedriveMarks {
 
     private final NavigableMap<Long, Long> positionAhead = new TreeMap<>();
     private long floor;
-    private long witnessOffset = NO_OFFSET;
-    private long witnessPosition;
+    private long fenceOffset = NO_OFFSET;
+    private long fencePosition;
 
     private RedriveMarks() {}
 
@@ -44,7 +44,7 @@ public final class RedriveMarks {
             throw new IllegalArgumentException(
                     "marks of dead letters that were redriven: '" + text + "' (expected: 7|6:4096|9:8192)", e);
         }
-        marks.forgetBelowFloor();
+        marks.pruneBelowFloor();
         return marks;
     }
 
@@ -54,8 +54,8 @@ public final class RedriveMarks {
         }
         floor = Long.parseLong(parts[0]);
         if (!parts[1].isEmpty()) {
-            witnessOffset = offset(parts[1]);
-            witnessPosition = position(parts[1]);
+            fenceOffset = offset(parts[1]);
+            fencePosition = position(parts[1]);
         }
         for (String mark : parts[2].isEmpty() ? new String[0] : parts[2].split(",", -1)) {
             positionAhead.put(offset(mark), position(mark));
@@ -72,8 +72,8 @@ public final class RedriveMarks {
 
     /** Returns the stored form. */
     public String text() {
-        String witness = witnessOffset == NO_OFFSET ? "" : witnessOffset + ":" + witnessPosition;
-        return floor + "|" + witness + "|"
+        String fence = fenceOffset == NO_OFFSET ? "" : fenceOffset + ":" + fencePosition;
+        return floor + "|" + fence + "|"
                 + positionAhead.entrySet().stream().map(RedriveMarks::text).collect(Collectors.joining(","));
     }
 
@@ -90,19 +90,19 @@ public final class RedriveMarks {
      * Returns the offset of the fence message, which proves that {@link #floor} refers to this queue; negative if
      * there is none.
      */
-    public long witnessOffset() {
-        return witnessOffset;
+    public long fenceOffset() {
+        return fenceOffset;
     }
 
     /** Returns the log position of the fence message. */
-    public long witnessPosition() {
-        return witnessPosition;
+    public long fencePosition() {
+        return fencePosition;
     }
 
     /** Call when the fence does not match, which means that the queue was recreated. */
-    public void forgetFloor() {
+    public void resetFloor() {
         floor = 0;
-        witnessOffset = NO_OFFSET;
+        fenceOffset = NO_OFFSET;
     }
 
     /** Returns the number of individual marks above {@link #floor}. */
@@ -110,46 +110,46 @@ public final class RedriveMarks {
         return positionAhead.size();
     }
 
-    public boolean isDone(long offset, long position) {
+    public boolean isRedriven(long offset, long position) {
         Long marked = positionAhead.get(offset);
         return offset < floor || (marked != null && marked == position);
     }
 
     /** Returns whether another individual mark fits. */
-    public boolean hasRoom() {
+    public boolean hasCapacity() {
         return positionAhead.size() < AHEAD_MAX;
     }
 
     /** Marks a message as redriven. Also called for an already marked message when the floor reaches it. */
-    public void done(long offset, long position) {
+    public void markRedriven(long offset, long position) {
         if (offset == floor) {
             floor++;
-            witnessOffset = offset;
-            witnessPosition = position;
-            forgetBelowFloor();
+            fenceOffset = offset;
+            fencePosition = position;
+            pruneBelowFloor();
         } else if (offset > floor) {
             positionAhead.put(offset, position);
         }
     }
 
     /** Merges the marks that others have set in the same queue in the meantime. */
-    public void add(RedriveMarks others) {
+    public void merge(RedriveMarks others) {
         if (others.floor > floor) {
             floor = others.floor;
-            witnessOffset = others.witnessOffset;
-            witnessPosition = others.witnessPosition;
+            fenceOffset = others.fenceOffset;
+            fencePosition = others.fencePosition;
         }
         positionAhead.putAll(others.positionAhead);
-        forgetBelowFloor();
+        pruneBelowFloor();
     }
 
     /** Advances the floor over offsets whose messages no longer exist. */
-    public void nothingBefore(long offset) {
+    public void advanceFloor(long offset) {
         floor = Math.max(floor, offset);
-        forgetBelowFloor();
+        pruneBelowFloor();
     }
 
-    private void forgetBelowFloor() {
+    private void pruneBelowFloor() {
         positionAhead.headMap(floor, false).clear();
     }
 }

@@ -8,8 +8,8 @@ import io.ternmq.broker.catalog.GroupConfig;
 import io.ternmq.broker.catalog.Topic;
 import io.ternmq.broker.command.Command;
 import io.ternmq.broker.command.Outcome;
-import io.ternmq.broker.command.Refusal;
-import io.ternmq.broker.command.RefusedException;
+import io.ternmq.broker.command.ErrorCode;
+import io.ternmq.broker.command.RejectedException;
 import io.ternmq.log.ReadScratch;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -21,9 +21,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Blocking, permission-checked access to the shard. Only admin threads may block on the shard like this. */
 public final class ShardAccess {
-    private static final long ANSWER_MS_MAX = 30_000;
+    private static final long TIMEOUT_MS = 30_000;
     private static final int TRIES_MAX = 500;
-    private static final long TRY_AGAIN_NS = 1_000_000;
+    private static final long RETRY_NS = 1_000_000;
 
     private final Broker broker;
     private final Principal who;
@@ -34,9 +34,9 @@ public final class ShardAccess {
         this(broker, Principal.OWNER, ThreadLocal.withInitial(ReadScratch::new));
     }
 
-    private ShardAccess(Broker broker, Principal who, ThreadLocal<ReadScratch> scratch) {
+    private ShardAccess(Broker broker, Principal principal, ThreadLocal<ReadScratch> scratch) {
         this.broker = broker;
-        this.who = who;
+        this.who = principal;
         this.scratch = scratch;
     }
 
@@ -45,7 +45,7 @@ public final class ShardAccess {
         return principal == who ? this : new ShardAccess(broker, principal, scratch);
     }
 
-    Principal who() {
+    Principal principal() {
         return who;
     }
 
@@ -59,7 +59,7 @@ public final class ShardAccess {
 
     /** Returns the committed topics, groups and settings. Requires the reader role. */
     public Catalog catalog() {
-        who.toLook();
+        who.requireRead();
         return broker.shard().catalog();
     }
 
@@ -70,13 +70,13 @@ public final class ShardAccess {
 
     @Nullable
     Topic find(String name) {
-        who.toSeeTopic(name);
+        who.requireViewTopic(name);
         return broker.catalog().topic(name);
     }
 
     @Nullable
     GroupConfig findGroup(String name) {
-        who.toSeeGroup(name);
+        who.requireViewGroup(name);
         return broker.catalog().group(name);
     }
 
@@ -84,7 +84,7 @@ public final class ShardAccess {
     Topic topic(String name) {
         Topic topic = find(name);
         if (topic == null) {
-            throw Refuse.unknownTopic(name);
+            throw AdminErrors.unknownTopic(name);
         }
         return topic;
     }
@@ -93,7 +93,7 @@ public final class ShardAccess {
     GroupConfig group(String name) {
         GroupConfig group = findGroup(name);
         if (group == null) {
-            throw Refuse.unknownGroup(name);
+            throw AdminErrors.unknownGroup(name);
         }
         return group;
     }
@@ -104,43 +104,43 @@ public final class ShardAccess {
     }
 
     /**
-     * Submits the command and blocks for its result. Throws {@link RefusedException} if it is rejected. A command that
+     * Submits the command and blocks for its result. Throws {@link RejectedException} if it is rejected. A command that
      * changes state requires the operator role.
      */
-    public <T> T ask(Function<Outcome<T>, Command> command) {
-        return ask(command, false);
+    public <T> T execute(Function<Outcome<T>, Command> command) {
+        return execute(command, false);
     }
 
     /** Executes a command that requires the manage right on the topic. */
     <T> T changeTopic(String name, Function<Outcome<T>, Command> command) {
-        who.toManageTopic(name);
-        return ask(command, true);
+        who.requireManageTopic(name);
+        return execute(command, true);
     }
 
     /** Executes a command that requires the manage right on the group. */
     <T> T changeGroup(String name, Function<Outcome<T>, Command> command) {
-        who.toManageGroup(name);
-        return ask(command, true);
+        who.requireManageGroup(name);
+        return execute(command, true);
     }
 
-    private <T> T ask(Function<Outcome<T>, Command> wanted, boolean isPermitted) {
-        CompletableFuture<T> answer = new CompletableFuture<>();
-        Command command = wanted.apply(new Outcome<>() {
+    private <T> T execute(Function<Outcome<T>, Command> factory, boolean isPermitted) {
+        CompletableFuture<T> future = new CompletableFuture<>();
+        Command command = factory.apply(new Outcome<>() {
             @Override
-            public void committed(T result) {
-                answer.complete(result);
+            public void onCommitted(T result) {
+                future.complete(result);
             }
 
             @Override
-            public void refused(Refusal refusal, String detail) {
-                answer.completeExceptionally(new RefusedException(refusal, detail));
+            public void onRejected(ErrorCode errorCode, String detail) {
+                future.completeExceptionally(new RejectedException(errorCode, detail));
             }
         });
         if (!isPermitted && command.isChange()) {
-            who.toOperate();
+            who.requireOperator();
         }
         submit(command);
-        return await(answer);
+        return await(future);
     }
 
     /** Retries briefly while the shard's mailbox is full. */
@@ -149,28 +149,28 @@ public final class ShardAccess {
             if (tries == TRIES_MAX) {
                 throw busy();
             }
-            LockSupport.parkNanos(TRY_AGAIN_NS);
+            LockSupport.parkNanos(RETRY_NS);
         }
     }
 
     /** Blocks for the future's result, and rethrows a rejection. */
-    public static <T> T await(CompletableFuture<T> answer) {
+    public static <T> T await(CompletableFuture<T> future) {
         try {
-            return answer.get(ANSWER_MS_MAX, TimeUnit.MILLISECONDS);
+            return future.get(TIMEOUT_MS, TimeUnit.MILLISECONDS);
         } catch (ExecutionException e) {
-            if (e.getCause() instanceof RefusedException refused) {
-                throw refused;
+            if (e.getCause() instanceof RejectedException rejected) {
+                throw rejected;
             }
             throw new IllegalStateException("an admin request failed", e.getCause());
         } catch (TimeoutException e) {
             throw busy();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new RefusedException(Refusal.STOPPED, "the server is stopping");
+            throw new RejectedException(ErrorCode.STOPPED, "the server is stopping");
         }
     }
 
-    private static RefusedException busy() {
-        return RefusedException.busy();
+    private static RejectedException busy() {
+        return RejectedException.busy();
     }
 }

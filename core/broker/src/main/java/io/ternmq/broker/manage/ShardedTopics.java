@@ -1,7 +1,7 @@
 package io.ternmq.broker.manage;
 
 import io.ternmq.broker.access.Broker;
-import io.ternmq.broker.access.OtherShard;
+import io.ternmq.broker.access.PeerShard;
 import io.ternmq.broker.catalog.Catalog;
 import io.ternmq.broker.catalog.Topic;
 import io.ternmq.broker.catalog.TopicConfig;
@@ -44,32 +44,32 @@ public final class ShardedTopics {
      * Delays a route response until all shards have replicated the topic from the metadata shard, so that clients can
      * use every queue at once. Waits at most {@value #WAIT_MS_MAX} ms, in case a shard has no leader.
      *
-     * @param answer runs once; on the calling thread if there is nothing to wait for
+     * @param completion runs once; on the calling thread if there is nothing to wait for
      */
-    public void whenCopied(String name, Scheduler scheduler, Completion answer) {
-        whenCopied(name, scheduler, answer, 0);
+    public void whenReplicated(String name, Scheduler scheduler, Completion completion) {
+        whenReplicated(name, scheduler, completion, 0);
     }
 
-    private void whenCopied(String name, Scheduler scheduler, Completion answer, long waitedMs) {
-        if (waitedMs >= WAIT_MS_MAX || isCopied(name)) {
-            answer.finish();
+    private void whenReplicated(String name, Scheduler scheduler, Completion completion, long waitedMs) {
+        if (waitedMs >= WAIT_MS_MAX || isReplicated(name)) {
+            completion.finish();
         } else {
-            scheduler.later(POLL_MS, () -> whenCopied(name, scheduler, answer, waitedMs + POLL_MS));
+            scheduler.later(POLL_MS, () -> whenReplicated(name, scheduler, completion, waitedMs + POLL_MS));
         }
     }
 
-    private boolean isCopied(String name) {
+    private boolean isReplicated(String name) {
         TopicConfig shared = shared(name);
         return shared == null
                 || (shared.equals(config(broker.catalog(), name))
-                        && broker.otherShards().stream()
+                        && broker.peerShards().stream()
                                 .allMatch(shard -> shared.equals(config(shard.catalog(), name))));
     }
 
-    /** Returns the metadata shard's configuration of a topic that {@link CatalogCopy} replicates to all shards. */
+    /** Returns the metadata shard's configuration of a topic that {@link MetadataReplicator} replicates to all shards. */
     private @Nullable TopicConfig shared(String name) {
         return Topics.Purpose.of(name) == Topics.Purpose.NORMAL
-                ? config(broker.firstShard().map(OtherShard::catalog).orElse(broker.catalog()), name)
+                ? config(broker.metadataShard().map(PeerShard::catalog).orElse(broker.catalog()), name)
                 : null;
     }
 

@@ -31,7 +31,7 @@ final class TagSearch {
     }
 
     /** Returns log positions, newest first, up to the requested count per queue. */
-    long[] find(Topic topic, KeyQuery query) {
+    long[] find(Topic topic, MessageKeyQuery query) {
         LongArrayList found = new LongArrayList();
         int scanMax = Math.max(BLOCK, SCAN_MAX / topic.queueCount());
         for (int queueNo : topic.queueNos()) {
@@ -47,7 +47,7 @@ final class TagSearch {
         return positions;
     }
 
-    private void find(int queueNo, KeyQuery query, int scanMax, LongArrayList found) {
+    private void find(int queueNo, MessageKeyQuery query, int scanMax, LongArrayList found) {
         int tagHash = TagHash.of(query.key());
         long begin = reader.offsetOfTime(queueNo, query.fromMs(), scratch);
         long end = query.toMs() == Long.MAX_VALUE

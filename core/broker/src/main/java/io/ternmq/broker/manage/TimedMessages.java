@@ -1,7 +1,7 @@
 package io.ternmq.broker.manage;
 
-import io.ternmq.broker.command.Refusal;
-import io.ternmq.broker.command.RefusedException;
+import io.ternmq.broker.command.ErrorCode;
+import io.ternmq.broker.command.RejectedException;
 import io.ternmq.broker.command.StateCommands;
 import io.ternmq.broker.timer.NextTimers;
 import io.ternmq.broker.timer.RecallHandle;
@@ -22,14 +22,14 @@ public final class TimedMessages {
 
     private final ShardAccess shard;
     private final Messages messages;
-    private final Operator operator;
+    private final InternalProducer internalProducer;
     private final String brokerName;
 
     /** @param brokerName encoded in recall handles */
-    TimedMessages(ShardAccess shard, Operator operator, String brokerName) {
+    TimedMessages(ShardAccess shard, InternalProducer internalProducer, String brokerName) {
         this.shard = shard;
         this.messages = new Messages(shard);
-        this.operator = operator;
+        this.internalProducer = internalProducer;
         this.brokerName = brokerName;
     }
 
@@ -43,7 +43,7 @@ public final class TimedMessages {
 
     /** Returns the number of waiting messages by topic. */
     public Map<String, Long> counts() {
-        return shard.ask(StateCommands::countTimers);
+        return shard.execute(StateCommands::countTimers);
     }
 
     /**
@@ -67,17 +67,17 @@ public final class TimedMessages {
      */
     public NextTimers.Found find(String topic, String id, int countMax) {
         if (countMax < 1 || countMax > NextTimers.COUNT_MAX) {
-            throw Refuse.illegal("count: " + countMax + " (expected: 1.." + NextTimers.COUNT_MAX + ")");
+            throw AdminErrors.illegal("count: " + countMax + " (expected: 1.." + NextTimers.COUNT_MAX + ")");
         }
         if (topic.isEmpty() && !id.isEmpty()) {
-            throw Refuse.illegal("topic: '' (expected: that of the message " + id + ")");
+            throw AdminErrors.illegal("topic: '' (expected: that of the message " + id + ")");
         }
-        return shard.ask(outcome -> new NextTimers(
+        return shard.execute(outcome -> new NextTimers(
                 shard.shard().reader(), shard.shard().queues(), new NextTimers.Wanted(topic, id, countMax), outcome));
     }
 
     /** Returns empty if the message was delivered in the meantime. */
-    private Optional<TimedMessage> view(NextTimers.Waiting timer) {
+    private Optional<TimedMessage> view(NextTimers.PendingTimer timer) {
         return Optional.ofNullable(messages.at(position(timer), BODY_BYTES_MAX))
                 .map(message -> new TimedMessage(
                         timer.isTimer() ? new RecallHandle(brokerName, timer.key()).encode() : "",
@@ -86,7 +86,7 @@ public final class TimedMessages {
                         message));
     }
 
-    private static long position(NextTimers.Waiting timer) {
+    private static long position(NextTimers.PendingTimer timer) {
         return OffsetMessageId.decode(timer.offsetId()).position();
     }
 
@@ -99,7 +99,7 @@ public final class TimedMessages {
     }
 
     private int recall(TimerKey key) {
-        return shard.ask(
+        return shard.execute(
                 outcome -> new RecallTimer(shard.shard().reader(), shard.shard().queues(), key, outcome));
     }
 
@@ -111,11 +111,11 @@ public final class TimedMessages {
      */
     public @Nullable Instant move(String handle, @Nullable Instant deliverAt) {
         TimerKey key = key(handle);
-        Resent copy = find(key);
+        ResendRequest copy = find(key);
         if (copy == null) {
             throw unknown(handle);
         }
-        SentMessage unused = operator.send(
+        SentMessage unused = internalProducer.send(
                 deliverAt == null
                         ? copy
                         : copy.with(
@@ -124,14 +124,14 @@ public final class TimedMessages {
         return deliverAt;
     }
 
-    private @Nullable Resent find(TimerKey key) {
-        Resent[] copy = {null};
-        for (NextTimers.Waiting timer :
+    private @Nullable ResendRequest find(TimerKey key) {
+        ResendRequest[] copy = {null};
+        for (NextTimers.PendingTimer timer :
                 find(key.topic(), key.uniqueKey(), NextTimers.COUNT_MAX).timers()) {
             if (copy[0] == null && timer.isTimer() && timer.key().equals(key)) {
                 boolean unused = messages.read(position(timer), (buffer, index, length, offset) -> {
-                    copy[0] = Resent.of(new MessageRecord().wrap(buffer, index, length), key.topic())
-                            .with(null, Map.of(Resent.REDRIVEN_FROM, timer.offsetId())); // an intentional duplicate
+                    copy[0] = ResendRequest.of(new MessageRecord().wrap(buffer, index, length), key.topic())
+                            .with(null, Map.of(ResendRequest.REDRIVEN_FROM, timer.offsetId())); // an intentional duplicate
                     return true;
                 });
             }
@@ -142,13 +142,13 @@ public final class TimedMessages {
     private static TimerKey key(String handle) {
         RecallHandle decoded = RecallHandle.decode(handle);
         if (decoded == null) {
-            throw Refuse.illegal("handle: " + handle + " (expected: the handle returned when the timed message was sent)");
+            throw AdminErrors.illegal("handle: " + handle + " (expected: the handle returned when the timed message was sent)");
         }
         return decoded.key();
     }
 
-    private static RefusedException unknown(String handle) {
-        return new RefusedException(
-                Refusal.UNKNOWN_MESSAGE, "handle: " + handle + " (expected: that of a message that still waits)");
+    private static RejectedException unknown(String handle) {
+        return new RejectedException(
+                ErrorCode.UNKNOWN_MESSAGE, "handle: " + handle + " (expected: that of a message that still waits)");
     }
 }

@@ -8,8 +8,8 @@ import io.ternmq.broker.catalog.Permission;
 import io.ternmq.broker.catalog.SettingKey;
 import io.ternmq.broker.catalog.Topic;
 import io.ternmq.broker.catalog.TopicConfig;
-import io.ternmq.broker.command.Refusal;
-import io.ternmq.broker.command.RefusedException;
+import io.ternmq.broker.command.ErrorCode;
+import io.ternmq.broker.command.RejectedException;
 import io.ternmq.broker.command.StateCommands;
 import io.ternmq.broker.traffic.Meter;
 import io.ternmq.broker.traffic.Traffic;
@@ -87,7 +87,7 @@ public final class Topics {
                 .filter(topic -> selection.all || Purpose.of(topic.name()) == Purpose.NORMAL)
                 .filter(topic -> topic.name().toLowerCase(Locale.ROOT).contains(text))
                 .toList();
-        Backlog.Recent waiting = backlog.recent();
+        Backlog.Snapshot waiting = backlog.recent();
         Page<Topic> found = switch (sort) {
             case NAME -> Page.byName(topics, Topic::name, page);
             case RATE -> Page.byValue(topics, topic -> sent(topic).minute().messagesPerSecond(), Topic::name, page);
@@ -156,8 +156,8 @@ public final class Topics {
                 Math.max(0, end - begin),
                 queueId < topic.config().readQueues(),
                 queueId < topic.config().writeQueues(),
-                Moments.of(times.first(queueNo)),
-                Moments.of(times.last(queueNo)));
+                Timestamps.of(times.first(queueNo)),
+                Timestamps.of(times.last(queueNo)));
     }
 
     /**
@@ -187,14 +187,14 @@ public final class Topics {
 
     /** Creates or updates a topic and returns the result. Durable on return. */
     public TopicView put(String name, Change change, Mode mode) {
-        Topic known = shard.find(name);
-        if (known != null && mode == Mode.CREATE) {
-            throw new RefusedException(Refusal.ILLEGAL, "name: " + name + " (expected: one that does not exist yet)");
+        Topic existing = shard.find(name);
+        if (existing != null && mode == Mode.CREATE) {
+            throw new RejectedException(ErrorCode.ILLEGAL, "name: " + name + " (expected: one that does not exist yet)");
         }
-        if (known == null && mode == Mode.CHANGE) {
-            throw Refuse.unknownTopic(name);
+        if (existing == null && mode == Mode.CHANGE) {
+            throw AdminErrors.unknownTopic(name);
         }
-        return view(set(config(name, known == null ? null : known.config(), change)), backlog.recent());
+        return view(set(config(name, existing == null ? null : existing.config(), change)), backlog.recent());
     }
 
     /** Creates or replaces a topic's whole configuration and returns the result. Durable on return. */
@@ -204,13 +204,13 @@ public final class Topics {
 
     private Topic set(TopicConfig config) {
         if (Names.isSystemTopic(config.name())) {
-            throw Refuse.illegal("topic: " + config.name() + " (expected: one that is not a system topic)");
+            throw AdminErrors.illegal("topic: " + config.name() + " (expected: one that is not a system topic)");
         }
         return shard.changeTopic(config.name(), outcome -> StateCommands.putTopic(config, outcome));
     }
 
-    private static TopicConfig config(String name, @Nullable TopicConfig known, Change change) {
-        TopicConfig base = known == null ? TopicConfig.of(name, PARTITIONS_DEFAULT) : known;
+    private static TopicConfig config(String name, @Nullable TopicConfig existing, Change change) {
+        TopicConfig base = existing == null ? TopicConfig.of(name, PARTITIONS_DEFAULT) : existing;
         Map<String, String> attributes = new TreeMap<>(base.attributes());
         if (change.attributes != null) {
             change.attributes.forEach((key, value) -> put(attributes, key, value));
@@ -222,7 +222,7 @@ public final class Topics {
             put(attributes, CleanupPolicy.ATTRIBUTE, change.compacted ? CleanupPolicy.COMPACTION.name() : "");
         }
         if (change.partitions != null && (change.partitions < 1 || change.partitions > TopicConfig.QUEUES_MAX)) {
-            throw Refuse.illegal("partitions: " + change.partitions + " (expected: 1.." + TopicConfig.QUEUES_MAX + ")");
+            throw AdminErrors.illegal("partitions: " + change.partitions + " (expected: 1.." + TopicConfig.QUEUES_MAX + ")");
         }
         int permission = with(base.permission(), Permission.READ, change.readable);
         return new TopicConfig(
@@ -257,7 +257,7 @@ public final class Topics {
         if (MessageType.parse(type) != null) {
             return upper;
         }
-        throw Refuse.illegal("type: " + type + " (expected: any, normal, fifo, delay, transaction or priority)");
+        throw AdminErrors.illegal("type: " + type + " (expected: any, normal, fifo, delay, transaction or priority)");
     }
 
     /**
@@ -265,9 +265,9 @@ public final class Topics {
      * exist.
      */
     public TopicView delete(String name) {
-        TopicView was = get(name);
+        TopicView before = get(name);
         boolean unused = remove(name);
-        return was;
+        return before;
     }
 
     /** Like {@link #delete}, but returns whether the topic existed. */
@@ -275,9 +275,9 @@ public final class Topics {
         return shard.<Boolean>changeTopic(name, outcome -> StateCommands.deleteTopic(name, outcome));
     }
 
-    private TopicView view(Topic topic, Backlog.Recent waiting) {
+    private TopicView view(Topic topic, Backlog.Snapshot waiting) {
         TopicConfig config = topic.config();
-        Meter.Figures sent = sent(topic);
+        Meter.Windows sent = sent(topic);
         List<Backlog.Lag> groups = waiting.byTopic().getOrDefault(topic.name(), List.of());
         String type = config.attributes().getOrDefault(MessageType.ATTRIBUTE, "any");
         return new TopicView(
@@ -297,8 +297,8 @@ public final class Topics {
                 config.attributes());
     }
 
-    private Meter.Figures sent(Topic topic) {
-        return shard.broker().traffic().figures(Traffic.Direction.SENT, topic.name(), "");
+    private Meter.Windows sent(Topic topic) {
+        return shard.broker().traffic().stats(Traffic.Direction.SENT, topic.name(), "");
     }
 
     private long messages(Topic topic) {
@@ -319,8 +319,8 @@ public final class Topics {
             long sampled = 0;
             int samples = (int) Math.min(SAMPLES, count);
             for (int i = 0; i < samples; i++) {
-                boolean isThere = queues.copy(queueNo, begin + count * i / samples, 1, entries) == 1;
-                sampled += isThere ? entries.size(0) : 0;
+                boolean exists = queues.copy(queueNo, begin + count * i / samples, 1, entries) == 1;
+                sampled += exists ? entries.size(0) : 0;
             }
             bytes += samples == 0 ? 0 : (double) sampled / samples * count;
         }

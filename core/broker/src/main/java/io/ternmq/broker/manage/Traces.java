@@ -3,7 +3,7 @@ package io.ternmq.broker.manage;
 import io.ternmq.broker.catalog.Names;
 import io.ternmq.broker.catalog.Topic;
 import io.ternmq.broker.command.StateCommands;
-import io.ternmq.broker.lease.OpenLease;
+import io.ternmq.broker.lease.LeaseSnapshot;
 import io.ternmq.broker.lease.QueueRef;
 import io.ternmq.broker.manage.MessageTrace.Failure;
 import io.ternmq.broker.manage.MessageTrace.GroupTrace;
@@ -43,10 +43,10 @@ public final class Traces {
      *
      * @param id the producer-assigned id or the offset id
      */
-    public MessageTrace follow(String topic, String id) {
+    public MessageTrace trace(String topic, String id) {
         MessageView message = messages.get(topic, id);
         Map<String, Long> progress = new LinkedHashMap<>();
-        shard.<Map<String, Long>>ask(outcome -> StateCommands.readProgress(
+        shard.<Map<String, Long>>execute(outcome -> StateCommands.readProgress(
                         all -> {
                             Map<String, Long> found = new LinkedHashMap<>();
                             all.groups(message.topic()).stream()
@@ -66,54 +66,54 @@ public final class Traces {
 
     private GroupTrace trace(String group, long nextOffset, MessageView message) {
         List<Failure> failures = new ArrayList<>();
-        List<MessageView> again = copies(Names.retryTopic(group), message);
-        again.forEach(copy -> failures.add(failure(copy, false)));
+        List<MessageView> retries = copies(Names.retryTopic(group), message);
+        retries.forEach(copy -> failures.add(failure(copy, false)));
         List<MessageView> dead = copies(Names.deadLetterTopic(group), message);
         dead.forEach(copy -> failures.add(failure(copy, true)));
         failures.sort(Comparator.comparing(Failure::time));
-        InFlight.Given given = given(group, message, again);
+        InFlight.Given delivered = findInFlight(group, message, retries);
         int attempts = Math.max(
-                given == null ? 0 : given.attempts(),
+                delivered == null ? 0 : delivered.attempts(),
                 failures.stream().mapToInt(Failure::attempt).max().orElse(0));
-        if (given != null && given.standing() == OpenLease.Standing.HELD) {
-            return new GroupTrace(group, Standing.HELD, attempts, failures, given.holder(), given.until());
+        if (delivered != null && delivered.standing() == LeaseSnapshot.Status.HELD) {
+            return new GroupTrace(group, Standing.HELD, attempts, failures, delivered.holder(), delivered.until());
         }
-        if (given != null) {
-            return new GroupTrace(group, Standing.RETRYING, attempts, failures, null, given.until());
+        if (delivered != null) {
+            return new GroupTrace(group, Standing.RETRYING, attempts, failures, null, delivered.until());
         }
-        return new GroupTrace(group, standing(group, nextOffset, message, again, dead), attempts, failures, null, null);
+        return new GroupTrace(group, stateOf(group, nextOffset, message, retries, dead), attempts, failures, null, null);
     }
 
-    private Standing standing(
-            String group, long nextOffset, MessageView message, List<MessageView> again, List<MessageView> dead) {
+    private Standing stateOf(
+            String group, long nextOffset, MessageView message, List<MessageView> retries, List<MessageView> dead) {
         if (!dead.isEmpty()) {
             return Standing.DEAD;
         }
         QueueRef queue = new QueueRef(group, message.topic(), message.partition());
-        long handedOut = shard.ask(outcome -> shard.shard().leases().handedOutUpTo(queue, outcome));
-        if (message.offset() >= Math.max(nextOffset, handedOut)) {
+        long deliveredUpTo = shard.execute(outcome -> shard.shard().leases().deliveredUpTo(queue, outcome));
+        if (message.offset() >= Math.max(nextOffset, deliveredUpTo)) {
             return Standing.WAITING;
         }
-        return again.stream().anyMatch(copy -> isAhead(group, copy)) ? Standing.RETRYING : Standing.DONE;
+        return retries.stream().anyMatch(copy -> isAhead(group, copy)) ? Standing.RETRYING : Standing.DONE;
     }
 
     /** Returns whether the group has not reached the copy yet. */
     private boolean isAhead(String group, MessageView copy) {
-        long next = shard.ask(
+        long next = shard.execute(
                 outcome -> StateCommands.readProgress(all -> all.get(group, copy.topic(), copy.partition()), outcome));
         return copy.offset() >= next;
     }
 
-    private InFlight.@Nullable Given given(String group, MessageView message, List<MessageView> again) {
-        InFlight.Given given = null;
-        List<MessageView> all = new ArrayList<>(again);
+    private InFlight.@Nullable Given findInFlight(String group, MessageView message, List<MessageView> retries) {
+        InFlight.Given delivered = null;
+        List<MessageView> all = new ArrayList<>(retries);
         all.add(message);
         for (MessageView copy : all) {
-            given = given == null
+            delivered = delivered == null
                     ? inFlight.find(new QueueRef(group, copy.topic(), copy.partition()), copy.offset())
-                    : given;
+                    : delivered;
         }
-        return given;
+        return delivered;
     }
 
     /** Returns the message's copies in a retry or dead-letter topic; empty if that topic does not exist. */

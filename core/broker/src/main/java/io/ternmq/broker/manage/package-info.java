@@ -1,6 +1,6 @@
 /**
  * Admin operations on topics, groups, offsets, messages, dead letters, scheduled messages, transactions and clients.
- * Start at {@link io.ternmq.broker.manage.Management}, which runs the requests of every protocol adapter
+ * Start at {@link io.ternmq.broker.manage.AdminExecutor}, which runs the requests of every protocol adapter
  * asynchronously.
  */
 @NullMarked

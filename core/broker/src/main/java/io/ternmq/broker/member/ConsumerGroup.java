@@ -16,7 +16,7 @@ final class ConsumerGroup {
     private final String name;
     private final MemberTable members = new MemberTable();
     private final IdentityHashMap<Connection, ConsumerKind> kinds = new IdentityHashMap<>(2);
-    private final Map<String, Subscription> subscriptions = new TreeMap<>();
+    private final Map<String, TopicSubscription> subscriptions = new TreeMap<>();
     private ConsumerKind kind;
     private long heldBytes;
     private int fingerprint;
@@ -36,7 +36,7 @@ final class ConsumerGroup {
     }
 
     /** Records a member's consumer type. The latest heartbeat also determines the type of the group. */
-    void describe(Connection member, ConsumerKind newKind, boolean newNotifyMembers) {
+    void updateKind(Connection member, ConsumerKind newKind, boolean newNotifyMembers) {
         kind = newKind;
         kinds.put(member, newKind);
         notifyMembers = newNotifyMembers;
@@ -56,15 +56,15 @@ final class ConsumerGroup {
     }
 
     @Nullable
-    Subscription subscription(String topic) {
+    TopicSubscription subscription(String topic) {
         return subscriptions.get(topic);
     }
 
     /** Replaces existing subscriptions with newer versions. */
-    void renew(Collection<Subscription> wanted) {
-        for (Subscription subscription : wanted) {
+    void renew(Collection<TopicSubscription> requested) {
+        for (TopicSubscription topicSubscription : requested) {
             subscriptions.computeIfPresent(
-                    subscription.topic(), (topic, old) -> subscription.version() > old.version() ? subscription : old);
+                    topicSubscription.topic(), (topic, old) -> topicSubscription.version() > old.version() ? topicSubscription : old);
         }
         heldBytes = MemberMemory.of(subscriptions.values());
     }
@@ -73,14 +73,14 @@ final class ConsumerGroup {
      * Replaces the group's subscriptions with those of the latest heartbeat, and returns whether the set of topics
      * changed.
      */
-    boolean subscribe(Collection<Subscription> wanted) {
+    boolean subscribe(Collection<TopicSubscription> requested) {
         boolean changed = false;
         Set<String> topics = new HashSet<>();
-        for (Subscription subscription : wanted) {
-            topics.add(subscription.topic());
-            Subscription old = subscriptions.get(subscription.topic());
-            if (old == null || subscription.version() > old.version()) {
-                subscriptions.put(subscription.topic(), subscription);
+        for (TopicSubscription topicSubscription : requested) {
+            topics.add(topicSubscription.topic());
+            TopicSubscription old = subscriptions.get(topicSubscription.topic());
+            if (old == null || topicSubscription.version() > old.version()) {
+                subscriptions.put(topicSubscription.topic(), topicSubscription);
                 changed |= old == null;
             }
         }
@@ -95,10 +95,10 @@ final class ConsumerGroup {
     }
 
     /** Returns whether the client must resend its full subscriptions. */
-    boolean mustHearInFull(ConsumerJoin join) {
-        boolean strange = fingerprint != 0 && fingerprint != join.fingerprint();
+    boolean needsFullSubscriptions(ConsumerJoin join) {
+        boolean mismatch = fingerprint != 0 && fingerprint != join.fingerprint();
         boolean missing = join.abridged() && subscriptions.isEmpty();
-        return strange || missing;
+        return mismatch || missing;
     }
 
     void rememberFingerprint(int newFingerprint) {
@@ -106,7 +106,7 @@ final class ConsumerGroup {
     }
 
     ConsumerGroupView view() {
-        List<Subscription> all = new ArrayList<>(subscriptions.values());
+        List<TopicSubscription> all = new ArrayList<>(subscriptions.values());
         return new ConsumerGroupView(name, kind, members.members(), all);
     }
 }

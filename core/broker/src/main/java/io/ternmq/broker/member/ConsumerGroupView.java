@@ -9,7 +9,7 @@ import java.util.List;
  * @param subscriptions sorted by topic
  */
 public record ConsumerGroupView(
-        String name, ConsumerKind kind, List<Member> members, List<Subscription> subscriptions) {
+        String name, ConsumerKind kind, List<Member> members, List<TopicSubscription> subscriptions) {
     public ConsumerGroupView {
         members = List.copyOf(members);
         subscriptions = List.copyOf(subscriptions);

@@ -14,7 +14,7 @@ import java.util.List;
 public record ConsumerJoin(
         String group,
         ConsumerKind kind,
-        Collection<Subscription> subscriptions,
+        Collection<TopicSubscription> subscriptions,
         boolean abridged,
         int fingerprint,
         boolean notifyMembers) {

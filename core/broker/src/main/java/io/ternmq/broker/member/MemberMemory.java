@@ -19,14 +19,14 @@ public record MemberMemory(long connectionBytesMax, long allBytesMax) {
             new MemberMemory(2 * MIB, Math.max(16 * MIB, Runtime.getRuntime().maxMemory() / SHARE_OF_HEAP));
 
     /** Returns the estimated bytes of one membership. */
-    static int ofPlace(String clientId, String group) {
+    static int ofMembership(String clientId, String group) {
         return MEMBER_BYTES + Character.BYTES * (clientId.length() + group.length());
     }
 
-    static long of(Collection<Subscription> subscriptions) {
+    static long of(Collection<TopicSubscription> subscriptions) {
         long bytes = 0;
-        for (Subscription subscription : subscriptions) {
-            bytes += subscription.heldBytes();
+        for (TopicSubscription topicSubscription : subscriptions) {
+            bytes += topicSubscription.heldBytes();
         }
         return bytes;
     }

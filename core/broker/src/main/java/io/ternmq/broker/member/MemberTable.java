@@ -14,7 +14,7 @@ final class MemberTable {
 
     /** Records a heartbeat and returns the connection's previous member, or null. */
     @Nullable
-    Member heardOf(Member member, long nowMs) {
+    Member onHeartbeat(Member member, long nowMs) {
         Entry old = byConnection.put(member.connection(), new Entry(member, nowMs));
         return old == null ? null : old.member;
     }
@@ -27,10 +27,10 @@ final class MemberTable {
     }
 
     /** Adds the connections whose last heartbeat was before the deadline. */
-    void collectSilentSince(long deadlineMs, List<Connection> silent) {
+    void collectExpired(long deadlineMs, List<Connection> expired) {
         for (Map.Entry<Connection, Entry> entry : byConnection.entrySet()) {
-            if (entry.getValue().heardOfMs < deadlineMs) {
-                silent.add(entry.getKey());
+            if (entry.getValue().lastHeartbeatMs < deadlineMs) {
+                expired.add(entry.getKey());
             }
         }
     }
@@ -64,5 +64,5 @@ final class MemberTable {
         return byConnection.size();
     }
 
-    private record Entry(Member member, long heardOfMs) {}
+    private record Entry(Member member, long lastHeartbeatMs) {}
 }

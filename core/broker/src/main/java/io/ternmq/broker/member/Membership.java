@@ -22,24 +22,24 @@ import org.jspecify.annotations.Nullable;
  * The members of all groups. Thread-safe with a single lock; members are notified after the lock is released.
  *
  * <p>A client is a member from its first heartbeat until it leaves, disconnects, or sends no heartbeat for
- * {@link #SILENCE_MS_MAX}. When a consumer joins or leaves, the rest of its group is notified immediately so that it
+ * {@link #HEARTBEAT_TIMEOUT_MS}. When a consumer joins or leaves, the rest of its group is notified immediately so that it
  * can rebalance.
  */
 public final class Membership {
     /** A member without a heartbeat for this long is removed and its connection is closed. */
-    public static final long SILENCE_MS_MAX = 120_000;
+    public static final long HEARTBEAT_TIMEOUT_MS = 120_000;
 
-    /** The maximum number of groups per connection, since each takes memory. See {@link #obstacle}. */
+    /** The maximum number of groups per connection, since each takes memory. See {@link #checkJoinLimits}. */
     public static final int GROUPS_PER_CONNECTION_MAX = 1_024;
 
-    private static final Joined NOTHING = new Joined(0);
+    private static final ConnectionGroups NO_GROUPS = new ConnectionGroups(0);
 
     private final Object lock = new Object();
     private final Map<String, ConsumerGroup> consumers = new HashMap<>();
     private final Map<String, MemberTable> producers = new HashMap<>();
     private final Map<String, Member> producersById = new HashMap<>();
-    private final IdentityHashMap<Connection, Joined> joined = new IdentityHashMap<>();
-    private final List<BiConsumer<String, Connection>> departures = new CopyOnWriteArrayList<>();
+    private final IdentityHashMap<Connection, ConnectionGroups> joined = new IdentityHashMap<>();
+    private final List<BiConsumer<String, Connection>> departureListeners = new CopyOnWriteArrayList<>();
     private final QueueLocks locks;
     private final Pollers pollers;
     private final MemberMemory memory;
@@ -89,8 +89,8 @@ public final class Membership {
      * Registers a listener for consumers that leave a group. It runs on the thread that detects the departure, before
      * the other members are notified.
      */
-    public void whenConsumerLeft(BiConsumer<String, Connection> departure) {
-        departures.add(departure);
+    public void addDepartureListener(BiConsumer<String, Connection> listener) {
+        departureListeners.add(listener);
     }
 
     /**
@@ -99,25 +99,25 @@ public final class Membership {
      * @param consumers the subscriptions by group; empty for a group whose subscriptions are already known
      * @return the reason for rejection, or null if the client may join
      */
-    public @Nullable String obstacle(
+    public @Nullable String checkJoinLimits(
             Connection connection,
             String clientId,
-            Map<String, List<Subscription>> consumers,
+            Map<String, List<TopicSubscription>> consumers,
             Collection<String> producerGroups) {
         synchronized (lock) {
-            Joined known = joined.getOrDefault(connection, NOTHING);
+            ConnectionGroups known = joined.getOrDefault(connection, NO_GROUPS);
             int newCount = 0;
             long newBytes = 0;
-            for (Map.Entry<String, List<Subscription>> consumer : consumers.entrySet()) {
+            for (Map.Entry<String, List<TopicSubscription>> consumer : consumers.entrySet()) {
                 Integer before = known.consumers().get(consumer.getKey());
                 newCount += before == null ? 1 : 0;
-                newBytes += MemberMemory.ofPlace(clientId, consumer.getKey()) + MemberMemory.of(consumer.getValue());
+                newBytes += MemberMemory.ofMembership(clientId, consumer.getKey()) + MemberMemory.of(consumer.getValue());
                 newBytes -= before == null ? 0 : before;
             }
             for (String group : Set.copyOf(producerGroups)) {
                 if (!known.producers().containsKey(group)) {
                     newCount++;
-                    newBytes += MemberMemory.ofPlace(clientId, group);
+                    newBytes += MemberMemory.ofMembership(clientId, group);
                 }
             }
             if (newCount > 0 && known.count() + newCount > GROUPS_PER_CONNECTION_MAX) {
@@ -128,7 +128,7 @@ public final class Membership {
                 return "groups and subscriptions: " + (known.heldBytes() + newBytes)
                         + " bytes for one connection (expected: at most " + memory.connectionBytesMax() + ")";
             }
-            if (account != null && !account.hasRoom(MemoryUse.SUBSCRIPTIONS, newBytes)) {
+            if (account != null && !account.hasCapacity(MemoryUse.SUBSCRIPTIONS, newBytes)) {
                 return account.reportRejection(MemoryUse.SUBSCRIPTIONS);
             }
             return newBytes > 0 && heldBytes + newBytes > memory.allBytesMax()
@@ -140,16 +140,16 @@ public final class Membership {
 
     /** Adds a consumer to a group or records its heartbeat. */
     public JoinResult joinConsumers(Member member, ConsumerJoin join) {
-        member.principal().toReceive(join.group());
-        List<Connection> told = List.of();
+        member.principal().requireReceive(join.group());
+        List<Connection> toNotify = List.of();
         JoinResult result;
         synchronized (lock) {
             ConsumerGroup group = consumers.computeIfAbsent(join.group(), name -> new ConsumerGroup(name, join.kind()));
-            group.describe(member.connection(), join.kind(), join.notifyMembers());
-            boolean wantsSubscriptions = group.mustHearInFull(join);
+            group.updateKind(member.connection(), join.kind(), join.notifyMembers());
+            boolean wantsSubscriptions = group.needsFullSubscriptions(join);
             group.rememberFingerprint(join.fingerprint());
-            boolean changed = heardOf(group.members(), member, join.group());
-            Joined own = joined(member.connection());
+            boolean changed = onHeartbeat(group.members(), member, join.group());
+            ConnectionGroups own = joined(member.connection());
             if (!join.abridged()) {
                 long before = group.heldBytes();
                 changed |= group.subscribe(join.subscriptions());
@@ -157,20 +157,20 @@ public final class Membership {
             }
             if (!join.abridged() || !own.consumers().containsKey(join.group())) {
                 long bytes =
-                        MemberMemory.ofPlace(member.clientId(), join.group()) + MemberMemory.of(join.subscriptions());
+                        MemberMemory.ofMembership(member.clientId(), join.group()) + MemberMemory.of(join.subscriptions());
                 own.put(own.consumers(), join.group(), (int) Math.min(bytes, Integer.MAX_VALUE));
             }
             result = new JoinResult(changed, wantsSubscriptions);
             if (changed && join.notifyMembers()) {
-                told = group.members().connections();
+                toNotify = group.members().connections();
             }
         }
-        tell(told, join.group());
+        notifyMembers(toNotify, join.group());
         return result;
     }
 
     /** Applies newer subscription versions that a member sent between heartbeats. */
-    public void renewSubscriptions(String group, Collection<Subscription> subscriptions) {
+    public void renewSubscriptions(String group, Collection<TopicSubscription> subscriptions) {
         synchronized (lock) {
             ConsumerGroup found = consumers.get(group);
             if (found != null && heldBytes + MemberMemory.of(subscriptions) <= memory.allBytesMax()) {
@@ -183,26 +183,26 @@ public final class Membership {
 
     /** Adds a producer to a group or records its heartbeat. */
     public void joinProducers(Member member, String group) {
-        member.principal().toBeKnown();
+        member.principal().requireAuthenticated();
         synchronized (lock) {
             Member before = replace(producers.computeIfAbsent(group, name -> new MemberTable()), member, group);
             if (before != null && !before.clientId().equals(member.clientId())) {
-                forgetProducer(before); // it had not reported its client id yet
+                unindexProducer(before); // it had not reported its client id yet
             }
-            producersById.merge(member.clientId(), member, Membership::replyAddressee);
-            Joined own = joined(member.connection());
-            own.put(own.producers(), group, MemberMemory.ofPlace(member.clientId(), group));
+            producersById.merge(member.clientId(), member, Membership::replyTarget);
+            ConnectionGroups own = joined(member.connection());
+            own.put(own.producers(), group, MemberMemory.ofMembership(member.clientId(), group));
         }
     }
 
     /** Removes a consumer from a group, if it is a member. */
     public void leaveConsumers(Connection connection, String group) {
-        List<Connection> told;
+        List<Connection> toNotify;
         synchronized (lock) {
-            told = removeConsumer(connection, group);
+            toNotify = removeConsumer(connection, group);
         }
-        if (told != null) {
-            hasLeft(connection, group, told);
+        if (toNotify != null) {
+            onConsumerLeft(connection, group, toNotify);
         }
     }
 
@@ -215,29 +215,29 @@ public final class Membership {
 
     /** Removes a closed connection from all its groups, in time linear in their number. */
     public void connectionLost(Connection connection) {
-        Map<String, List<Connection>> told = new HashMap<>();
+        Map<String, List<Connection>> toNotify = new HashMap<>();
         synchronized (lock) {
-            Joined own = joined.getOrDefault(connection, NOTHING);
+            ConnectionGroups own = joined.getOrDefault(connection, NO_GROUPS);
             for (String group : List.copyOf(own.consumers().keySet())) {
                 List<Connection> others = removeConsumer(connection, group);
                 if (others != null) {
-                    told.put(group, others);
+                    toNotify.put(group, others);
                 }
             }
             List.copyOf(own.producers().keySet()).forEach(group -> removeProducer(connection, group));
         }
-        told.forEach((group, connections) -> hasLeft(connection, group, connections));
+        toNotify.forEach((group, connections) -> onConsumerLeft(connection, group, connections));
     }
 
     /** Removes members whose heartbeat timed out, closes their connections, and returns the number of connections. */
-    public int removeSilent() {
-        List<Connection> silent = new ArrayList<>();
+    public int removeExpired() {
+        List<Connection> expired = new ArrayList<>();
         synchronized (lock) {
-            long deadlineMs = nowMs() - SILENCE_MS_MAX;
-            consumers.values().forEach(group -> group.members().collectSilentSince(deadlineMs, silent));
-            producers.values().forEach(members -> members.collectSilentSince(deadlineMs, silent));
+            long deadlineMs = nowMs() - HEARTBEAT_TIMEOUT_MS;
+            consumers.values().forEach(group -> group.members().collectExpired(deadlineMs, expired));
+            producers.values().forEach(members -> members.collectExpired(deadlineMs, expired));
         }
-        List<Connection> distinct = silent.stream().distinct().toList();
+        List<Connection> distinct = expired.stream().distinct().toList();
         for (Connection connection : distinct) {
             connectionLost(connection);
             connection.close();
@@ -288,13 +288,13 @@ public final class Membership {
     /** Returns the time since the connection joined its first group; negative if it is in none. */
     public long presentMs(Connection connection) {
         synchronized (lock) {
-            Joined known = joined.get(connection);
+            ConnectionGroups known = joined.get(connection);
             return known == null ? -1 : nowMs() - known.sinceMs();
         }
     }
 
     /** Returns the group's subscription to the topic; null if there is none or the group has no members. */
-    public @Nullable Subscription subscription(String group, String topic) {
+    public @Nullable TopicSubscription subscription(String group, String topic) {
         synchronized (lock) {
             ConsumerGroup found = consumers.get(group);
             return found == null ? null : found.subscription(topic);
@@ -336,19 +336,19 @@ public final class Membership {
     }
 
     /** Records a heartbeat and returns whether the member is new. */
-    private boolean heardOf(MemberTable members, Member member, String group) {
+    private boolean onHeartbeat(MemberTable members, Member member, String group) {
         return replace(members, member, group) == null;
     }
 
     /** Returns the connection's previous member, or null. */
     private @Nullable Member replace(MemberTable members, Member member, String group) {
-        Member before = members.heardOf(member, nowMs());
-        addBytes(MemberMemory.ofPlace(member.clientId(), group)
-                - (before == null ? 0 : MemberMemory.ofPlace(before.clientId(), group)));
+        Member before = members.onHeartbeat(member, nowMs());
+        addBytes(MemberMemory.ofMembership(member.clientId(), group)
+                - (before == null ? 0 : MemberMemory.ofMembership(before.clientId(), group)));
         return before;
     }
 
-    private static Member replyAddressee(Member present, Member joining) {
+    private static Member replyTarget(Member present, Member joining) {
         String owner = present.principal().name();
         boolean isTakeover = present.connection() != joining.connection()
                 && !owner.isEmpty()
@@ -356,13 +356,13 @@ public final class Membership {
         return isTakeover ? present : joining;
     }
 
-    private void forgetProducer(Member member) {
+    private void unindexProducer(Member member) {
         producersById.computeIfPresent(
                 member.clientId(), (id, known) -> known.connection() == member.connection() ? null : known);
     }
 
-    private Joined joined(Connection connection) {
-        return joined.computeIfAbsent(connection, missing -> new Joined(nowMs()));
+    private ConnectionGroups joined(Connection connection) {
+        return joined.computeIfAbsent(connection, missing -> new ConnectionGroups(nowMs()));
     }
 
     /** Returns the members to notify, possibly none; null if the connection was not a member. */
@@ -372,8 +372,8 @@ public final class Membership {
         if (group == null || left == null) {
             return null;
         }
-        addBytes(-MemberMemory.ofPlace(left.clientId(), name));
-        forget(connection, own -> own.remove(own.consumers(), name));
+        addBytes(-MemberMemory.ofMembership(left.clientId(), name));
+        untrack(connection, own -> own.remove(own.consumers(), name));
         if (group.members().isEmpty()) {
             consumers.remove(name);
             addBytes(-group.heldBytes());
@@ -388,18 +388,18 @@ public final class Membership {
         if (members == null || left == null) {
             return;
         }
-        addBytes(-MemberMemory.ofPlace(left.clientId(), group));
+        addBytes(-MemberMemory.ofMembership(left.clientId(), group));
         if (members.isEmpty()) {
             producers.remove(group);
         }
-        forget(connection, own -> own.remove(own.producers(), group));
-        if (joined.getOrDefault(connection, NOTHING).producers().isEmpty()) {
-            forgetProducer(left);
+        untrack(connection, own -> own.remove(own.producers(), group));
+        if (joined.getOrDefault(connection, NO_GROUPS).producers().isEmpty()) {
+            unindexProducer(left);
         }
     }
 
-    private void forget(Connection connection, Consumer<Joined> group) {
-        Joined own = joined.get(connection);
+    private void untrack(Connection connection, Consumer<ConnectionGroups> group) {
+        ConnectionGroups own = joined.get(connection);
         if (own != null) {
             group.accept(own);
             if (own.count() == 0) {
@@ -408,12 +408,12 @@ public final class Membership {
         }
     }
 
-    private void hasLeft(Connection connection, String group, List<Connection> others) {
-        departures.forEach(departure -> departure.accept(group, connection));
-        tell(others, group);
+    private void onConsumerLeft(Connection connection, String group, List<Connection> others) {
+        departureListeners.forEach(listener -> listener.accept(group, connection));
+        notifyMembers(others, group);
     }
 
-    private static void tell(List<Connection> connections, String group) {
+    private static void notifyMembers(List<Connection> connections, String group) {
         for (Connection connection : connections) {
             connection.membersChanged(group);
         }

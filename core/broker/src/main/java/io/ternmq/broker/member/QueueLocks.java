@@ -39,10 +39,10 @@ public final class QueueLocks {
      * The result of a lock request.
      *
      * @param queues the requested queues that the client now holds
-     * @param taken those that it newly acquired
+     * @param acquired those that it newly acquired
      * @param full whether the lock limit was reached
      */
-    public record Locked(List<LockedQueue> queues, List<LockedQueue> taken, boolean full) {}
+    public record Locked(List<LockedQueue> queues, List<LockedQueue> acquired, boolean full) {}
 
     private record Holder(String clientId, long renewedNs) {}
 
@@ -78,7 +78,7 @@ public final class QueueLocks {
             put(holders, queue, new Holder(clientId, nowNs));
             locked.add(queue);
         }
-        forgetIfEmpty(group, holders);
+        removeIfEmpty(group, holders);
         return new Locked(locked, taken, full);
     }
 
@@ -96,7 +96,7 @@ public final class QueueLocks {
                 freed.add(queue);
             }
         }
-        forgetIfEmpty(group, holders);
+        removeIfEmpty(group, holders);
         return freed;
     }
 
@@ -106,7 +106,7 @@ public final class QueueLocks {
         if (count < COUNT_MAX && !holders.containsKey(queue.queue())) {
             put(holders, queue.queue(), new Holder(clientId, clock.nanoTime()));
         }
-        forgetIfEmpty(queue.group(), holders);
+        removeIfEmpty(queue.group(), holders);
     }
 
     /** Returns whether any member of the group holds a lock. Linear in the group's locks. */
@@ -125,7 +125,7 @@ public final class QueueLocks {
         for (GroupQueue queue : expired) {
             Map<LockedQueue, Holder> holders = groups.getOrDefault(queue.group(), Map.of());
             remove(holders, queue.queue());
-            forgetIfEmpty(queue.group(), holders);
+            removeIfEmpty(queue.group(), holders);
         }
         return expired;
     }
@@ -162,7 +162,7 @@ public final class QueueLocks {
         }
     }
 
-    private void forgetIfEmpty(String group, Map<LockedQueue, Holder> holders) {
+    private void removeIfEmpty(String group, Map<LockedQueue, Holder> holders) {
         if (holders.isEmpty()) {
             groups.remove(group);
         }

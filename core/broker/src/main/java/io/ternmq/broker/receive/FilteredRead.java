@@ -1,6 +1,6 @@
 package io.ternmq.broker.receive;
 
-import io.ternmq.broker.claim.DoneOffsets;
+import io.ternmq.broker.claim.AcknowledgedOffsets;
 import io.ternmq.log.LogReader;
 import io.ternmq.log.ReadLimits;
 import io.ternmq.log.ReadResult;
@@ -40,7 +40,7 @@ final class FilteredRead implements RecordSink {
     record Wanted(
             TagFilter tags,
             @Nullable RecordFilter matcher,
-            @Nullable DoneOffsets done) {
+            @Nullable AcknowledgedOffsets done) {
         boolean includes(DirectBuffer buffer, int index, int length, long offset) {
             return (done == null || !done.contains(offset))
                     && (matcher == null || matcher.matches(buffer, index, length));
@@ -64,7 +64,7 @@ final class FilteredRead implements RecordSink {
         int stepCount = Math.max(STEP_COUNT_MIN, limits.countMax());
         int leftCount = SCAN_COUNT_MAX;
         long scannedBytes = 0;
-        int damagedCount = 0;
+        int corruptCount = 0;
         long at = offset;
         ReadResult step;
         do {
@@ -74,10 +74,10 @@ final class FilteredRead implements RecordSink {
             leftCount -= (int) (step.nextOffset() - at);
             at = step.nextOffset();
             scannedBytes += step.bytes();
-            damagedCount += step.damagedCount();
+            corruptCount += step.corruptCount();
             stepCount *= 2;
         } while (step.end() == ReadResult.End.LIMIT && !full && leftCount > 0 && scannedBytes < SCAN_BYTES_MAX);
-        return new ReadResult(at, count, bytes, damagedCount, step.end());
+        return new ReadResult(at, count, bytes, corruptCount, step.end());
     }
 
     @Override

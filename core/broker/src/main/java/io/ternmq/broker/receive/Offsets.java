@@ -6,13 +6,13 @@ import io.ternmq.broker.access.StoreTimes;
 import io.ternmq.broker.catalog.Topic;
 import io.ternmq.broker.claim.Connection;
 import io.ternmq.broker.command.Outcome;
-import io.ternmq.broker.command.Refusal;
-import io.ternmq.broker.command.RefusedException;
+import io.ternmq.broker.command.ErrorCode;
+import io.ternmq.broker.command.RejectedException;
 import io.ternmq.broker.command.StateCommands;
 import io.ternmq.broker.record.CommittedOffset;
-import io.ternmq.broker.request.Answer;
+import io.ternmq.broker.request.Callback;
 import io.ternmq.broker.request.Client;
-import io.ternmq.broker.request.LoopAnswer;
+import io.ternmq.broker.request.LoopCallback;
 import io.ternmq.broker.state.PendingProgress;
 import io.ternmq.broker.state.Progress;
 import io.ternmq.log.ReadScratch;
@@ -33,51 +33,51 @@ public final class Offsets {
     }
 
     /** Commits an offset. A member's commit has no effect while other members consume the queue by lease. */
-    public void commit(Client client, CommittedOffset offset, Answer<CommittedOffset> answer) {
-        client.principal().toReceive(offset.group());
+    public void commit(Client client, CommittedOffset offset, Callback<CommittedOffset> callback) {
+        client.principal().requireReceive(offset.group());
         Connection member = client.member();
-        Outcome<CommittedOffset> noted = new LoopAnswer<>(client, answer);
-        Receiving.submit(
+        Outcome<CommittedOffset> outcome = new LoopCallback<>(client, callback);
+        ConsumeService.submit(
                 client,
                 member == null
-                        ? StateCommands.commitOffset(offset, noted)
-                        : broker.turns().commit(offset, member, noted),
-                answer);
+                        ? StateCommands.commitOffset(offset, outcome)
+                        : broker.queueOwnership().commit(offset, member, outcome),
+                callback);
     }
 
     /** Queries the committed offset; {@link #NONE} if there is none. */
-    public void committed(Client client, String group, String topic, int queueId, Answer<Long> answer) {
-        client.principal().toSeeGroup(group);
-        Receiving.submit(
+    public void committed(Client client, String group, String topic, int queueId, Callback<Long> callback) {
+        client.principal().requireViewGroup(group);
+        ConsumeService.submit(
                 client,
                 StateCommands.readProgress(
-                        progress -> progress.get(group, topic, queueId), new LoopAnswer<>(client, answer)),
-                answer);
+                        progress -> progress.get(group, topic, queueId), new LoopCallback<>(client, callback)),
+                callback);
     }
 
     /** Queries a group's lag on a topic; {@link #NONE} if it has no committed offset there. */
-    public void backlog(Client client, String group, String topicName, Answer<Long> answer) {
-        client.principal().toSeeGroup(group);
-        client.principal().toSeeTopic(topicName);
-        Receiving.submit(
+    public void backlog(Client client, String group, String topicName, Callback<Long> callback) {
+        client.principal().requireViewGroup(group);
+        client.principal().requireViewTopic(topicName);
+        ConsumeService.submit(
                 client,
                 StateCommands.readProgress(
-                        progress -> backlog(progress, group, topicName), new LoopAnswer<>(client, answer)),
-                answer);
+                        progress -> backlog(progress, group, topicName), new LoopCallback<>(client, callback)),
+                callback);
     }
 
     private long backlog(PendingProgress progress, String group, String topicName) {
         Topic topic = shard.catalog().topic(topicName);
         long all = 0;
-        boolean hasBegun = false;
+        boolean hasCommitted = false;
         for (int queueId = 0; topic != null && queueId < topic.queueCount(); queueId++) {
             long offset = progress.get(group, topicName, queueId);
             int queueNo = topic.queueNo(queueId);
-            hasBegun |= offset != NONE;
+            hasCommitted |= offset != NONE;
             all += shard.queues().maxOffset(queueNo)
                     - Math.max(offset, shard.queues().minOffset(queueNo));
         }
-        return hasBegun ? all : NONE;
+        return hasCommitted ? all : NONE;
     }
 
     /**
@@ -107,7 +107,7 @@ public final class Offsets {
 
     /** Returns the queue's offset range, or throws if the queue does not exist. */
     public Range range(Client client, String topic, int queueId) {
-        client.principal().toSeeTopic(topic);
+        client.principal().requireViewTopic(topic);
         int queueNo = queueNo(topic, queueId);
         return new Range(shard.queues().minOffset(queueNo), shard.queues().maxOffset(queueNo));
     }
@@ -117,46 +117,46 @@ public final class Offsets {
      *
      * @param timeMs epoch milliseconds
      */
-    public void ofTime(Client client, String topic, int queueId, long timeMs, Answer<Long> answer) {
-        client.principal().toSeeTopic(topic);
+    public void ofTime(Client client, String topic, int queueId, long timeMs, Callback<Long> callback) {
+        client.principal().requireViewTopic(topic);
         int queueNo = queueNo(topic, queueId);
-        read(client, scratch -> shard.reader().offsetOfTime(queueNo, timeMs, scratch), answer);
+        read(client, scratch -> shard.reader().offsetOfTime(queueNo, timeMs, scratch), callback);
     }
 
     /**
      * Queries the store time of the queue's oldest message in epoch milliseconds; {@link StoreTimes#NONE} if the queue
      * is empty.
      */
-    public void oldestMs(Client client, String topic, int queueId, Answer<Long> answer) {
-        client.principal().toSeeTopic(topic);
+    public void oldestMs(Client client, String topic, int queueId, Callback<Long> callback) {
+        client.principal().requireViewTopic(topic);
         int queueNo = queueNo(topic, queueId);
-        read(client, scratch -> new StoreTimes(shard, scratch).first(queueNo), answer);
+        read(client, scratch -> new StoreTimes(shard, scratch).first(queueNo), callback);
     }
 
     private int queueNo(String name, int queueId) {
         Topic topic = shard.catalog().topic(name);
         if (topic == null) {
-            throw new RefusedException(Refusal.UNKNOWN_TOPIC, "the topic '" + name + "' does not exist");
+            throw new RejectedException(ErrorCode.UNKNOWN_TOPIC, "the topic '" + name + "' does not exist");
         }
         if (!topic.hasQueue(queueId)) {
-            throw new RefusedException(
-                    Refusal.ILLEGAL,
+            throw new RejectedException(
+                    ErrorCode.ILLEGAL,
                     "queue: " + queueId + " (expected: 0.." + (topic.queueCount() - 1) + " of '" + name + "')");
         }
         return topic.queueNo(queueId);
     }
 
-    private void read(Client client, Function<ReadScratch, Long> reading, Answer<Long> answer) {
-        boolean taken = broker.readers()
+    private void read(Client client, Function<ReadScratch, Long> reading, Callback<Long> callback) {
+        boolean accepted = broker.readers()
                 .submit(
                         client.replies(),
                         scratch -> {
                             long found = reading.apply(scratch);
-                            return () -> answer.done(found);
+                            return () -> callback.onSuccess(found);
                         },
-                        () -> answer.unknown("the log could not be read"));
-        if (!taken) {
-            answer.refused(RefusedException.busy());
+                        () -> callback.onUnknown("the log could not be read"));
+        if (!accepted) {
+            callback.onRejected(RejectedException.busy());
         }
     }
 }

@@ -2,20 +2,20 @@ package io.ternmq.broker.receive;
 
 import io.ternmq.broker.Shard;
 import io.ternmq.broker.access.Broker;
-import io.ternmq.broker.access.QueueTurns;
+import io.ternmq.broker.access.QueueOwnership;
 import io.ternmq.broker.account.Principal;
 import io.ternmq.broker.claim.Connection;
-import io.ternmq.broker.claim.DoneOffsets;
+import io.ternmq.broker.claim.AcknowledgedOffsets;
 import io.ternmq.broker.claim.QueueClaim;
-import io.ternmq.broker.command.RefusedException;
+import io.ternmq.broker.command.RejectedException;
 import io.ternmq.broker.command.StateCommands;
 import io.ternmq.broker.lease.QueueRef;
 import io.ternmq.broker.memory.MemoryUse;
 import io.ternmq.broker.request.Client;
 import io.ternmq.broker.request.Completion;
-import io.ternmq.broker.request.LoopAnswer;
+import io.ternmq.broker.request.LoopCallback;
 import io.ternmq.broker.state.Progress;
-import io.ternmq.broker.traffic.Gate;
+import io.ternmq.broker.traffic.ConsumeLimiter;
 import io.ternmq.log.ReadLimits;
 import io.ternmq.log.ReadResult;
 import io.ternmq.log.ReadScratch;
@@ -41,18 +41,18 @@ final class ReadJob {
     /** The maximum number of messages scanned before the client gets a response with the next offset. */
     private static final int SCAN_COUNT_MAX = 4_096;
 
-    private final Receiving receiving;
+    private final ConsumeService consumeService;
     private final Client client;
     private final Principal principal;
 
-    private final Read request;
-    private final Gathering<? extends RecordSink, ReadEnd> answer;
+    private final OffsetReadRequest request;
+    private final ResponseCollector<? extends RecordSink, OffsetReadResult> response;
     private final int queueNo;
-    private final Gate gate;
+    private final ConsumeLimiter consumeLimiter;
     private final @Nullable RecordFilter filter;
     private final @Nullable Connection member;
     private @Nullable QueueClaim claim;
-    private @Nullable DoneOffsets done;
+    private @Nullable AcknowledgedOffsets done;
     private ReadLimits limits;
     private long offset;
     private int bytesExpected;
@@ -61,29 +61,29 @@ final class ReadJob {
 
     /** @param claim the claim on the queue, whether or not the member holds it yet; null if none is needed */
     ReadJob(
-            Receiving receiving,
+            ConsumeService consumeService,
             Client client,
-            Read request,
-            Gathering<? extends RecordSink, ReadEnd> answer,
+            OffsetReadRequest request,
+            ResponseCollector<? extends RecordSink, OffsetReadResult> response,
             int queueNo,
-            Gate gate,
+            ConsumeLimiter consumeLimiter,
             @Nullable QueueClaim claim) {
-        this.receiving = receiving;
+        this.consumeService = consumeService;
         this.client = client;
         this.principal = client.principal();
         this.request = request;
-        this.answer = answer;
+        this.response = response;
         this.queueNo = queueNo;
-        this.gate = gate;
+        this.consumeLimiter = consumeLimiter;
         this.claim = claim;
         this.member = client.member();
-        this.filter = ExactTags.matcher(request.subscription(), request.isExact());
+        this.filter = TagCollisionFilter.matcher(request.subscription(), request.isExact());
         this.limits = new ReadLimits(request.countMax(), request.bytesMax(), SCAN_COUNT_MAX);
         this.offset = request.offset();
     }
 
     void start() {
-        client.whenReady(this::enter);
+        client.whenReady(this::acquireAndRead);
     }
 
     int subscriptionBytes() {
@@ -95,23 +95,23 @@ final class ReadJob {
     }
 
     /** Returns whether the client still awaits the response. Callable from any thread. */
-    boolean isWanted() {
-        return client.isOpen() && !answer.isAbandoned();
+    boolean isAwaited() {
+        return client.isOpen() && !response.isAbandoned();
     }
 
     /**
      * Ends the long poll after a message or the timeout. Checks access again, since the topic may have been deleted or
      * made unreadable.
      */
-    void wokenUp() {
+    void onWakeUp() {
         client.endWaiting();
         waited = true;
         try {
             authorize();
-            receiving.rules().queue(request.topic(), request.queueId());
+            consumeService.rules().queue(request.topic(), request.queueId());
             start();
-        } catch (RefusedException why) {
-            answer.refused(why);
+        } catch (RejectedException rejection) {
+            response.onRejected(rejection);
         }
     }
 
@@ -120,72 +120,72 @@ final class ReadJob {
     }
 
     /** Called when the long poll is rejected. */
-    void notWaiting(RefusedException why) {
+    void onWaitRejected(RejectedException rejection) {
         client.endWaiting();
-        answer.refused(why);
+        response.onRejected(rejection);
     }
 
     void failed() {
-        answer.unknown("the log could not be read");
+        response.onUnknown("the log could not be read");
     }
 
     /** Acquires the queue first if the member does not own it. */
-    private void enter() {
+    private void acquireAndRead() {
         if (claim != null) {
-            claim.pulls(request.offset());
+            claim.onPull(request.offset());
         }
-        if (claim == null || member == null || turns().isOpen(claim, member)) {
+        if (claim == null || member == null || ownership().mayRead(claim, member)) {
             read();
             return;
         }
         QueueRef queue = new QueueRef(request.group(), request.topic(), request.queueId());
-        Connection asking = member;
-        Receiving.submit(
+        Connection connection = member;
+        ConsumeService.submit(
                 client,
-                turns().ask(
+                ownership().acquire(
                                 queue,
-                                asking,
-                                new LoopAnswer<>(
+                                connection,
+                                new LoopCallback<>(
                                         client,
-                                        answer.after(
-                                                (Boolean isGiven) -> asked(turns().asked(queue, asking), isGiven)))),
-                answer);
+                                        response.after(
+                                                (Boolean acquired) -> onAcquireResult(ownership().claimAfterAcquire(queue, connection), acquired)))),
+                response);
     }
 
-    private void asked(@Nullable QueueClaim newClaim, boolean isGiven) {
+    private void onAcquireResult(@Nullable QueueClaim newClaim, boolean acquired) {
         claim = newClaim;
-        if (isGiven) {
+        if (acquired) {
             read();
         } else if (request.waitMs() > 0) {
-            again(
-                    QueueTurns.ASK_AGAIN_MS,
-                    ReadEnd.Kind.NOTHING); // other members hold the queue: behave as if it were empty
+            retryLater(
+                    QueueOwnership.RETRY_MS,
+                    OffsetReadResult.Kind.NOTHING); // other members hold the queue: behave as if it were empty
         } else {
-            end(ReadEnd.Kind.NOTHING, request.offset());
+            end(OffsetReadResult.Kind.NOTHING, request.offset());
         }
     }
 
     private void read() {
-        passOverDone();
+        skipAcknowledged();
         long available = queues().maxOffset(queueNo) - offset;
         if (available == 0) {
             nothingFound(offset);
-        } else if (hasRoom() && (gate.isOpen() || isAdmitted())) {
-            RecentReads.Loop here = receiving.recent().here();
-            boolean isInMemory = client.hasTimeToRead() && here.isInMemory(queueNo, offset);
+        } else if (checkMemory() && (consumeLimiter.isUnlimited() || isAdmitted())) {
+            RecentReads.Loop loop = consumeService.recent().current();
+            boolean isInMemory = client.mayReadInline() && loop.isInMemory(queueNo, offset);
             bytesExpected = Math.min(
-                    limits.bytesMax(), here.expectedBytes(Math.max(1, Math.min(limits.countMax(), available))));
+                    limits.bytesMax(), loop.expectedBytes(Math.max(1, Math.min(limits.countMax(), available))));
             if (isInMemory) {
-                readHere(here.scratch());
+                readInline(loop.scratch());
             } else {
-                readElsewhere();
+                readOnReaderThread();
             }
         }
     }
 
     /** Skips messages that were already acknowledged by lease. */
-    private void passOverDone() {
-        done = claim == null ? null : claim.done();
+    private void skipAcknowledged() {
+        done = claim == null ? null : claim.acknowledged();
         if (done != null) {
             offset = done.next(offset);
             done = offset < done.end() ? done : null;
@@ -196,26 +196,26 @@ final class ReadJob {
      * Applies back-pressure: as unread responses pile up, for this client or for all, reads get smaller and finally
      * pause.
      */
-    private boolean hasRoom() {
-        long room = client.memory().room();
-        if (room == 0) {
-            again(Receiving.LOOK_FOR_ROOM_MS, ReadEnd.Kind.PASSED_OVER);
-        } else if (room < request.bytesMax()) {
-            limits = new ReadLimits(request.countMax(), (int) room, SCAN_COUNT_MAX);
+    private boolean checkMemory() {
+        long availableBytes = client.memory().availableBytes();
+        if (availableBytes == 0) {
+            retryLater(ConsumeService.MEMORY_RETRY_MS, OffsetReadResult.Kind.PASSED_OVER);
+        } else if (availableBytes < request.bytesMax()) {
+            limits = new ReadLimits(request.countMax(), (int) availableBytes, SCAN_COUNT_MAX);
         }
-        return room > 0;
+        return availableBytes > 0;
     }
 
     /** Delays the read if the group is over its rate limit. Returns whether it may proceed now. */
     private boolean isAdmitted() {
         long nowMs = nowMs();
-        long holdMs = gate.holdMs(nowMs);
+        long holdMs = consumeLimiter.delayMs(nowMs);
         if (holdMs > 0) {
-            again(holdMs, ReadEnd.Kind.PASSED_OVER);
+            retryLater(holdMs, OffsetReadResult.Kind.PASSED_OVER);
             return false;
         }
         limits = new ReadLimits(
-                gate.messagesMax(request.countMax(), nowMs), gate.bytesMax(limits.bytesMax(), nowMs), SCAN_COUNT_MAX);
+                consumeLimiter.messagesMax(request.countMax(), nowMs), consumeLimiter.bytesMax(limits.bytesMax(), nowMs), SCAN_COUNT_MAX);
         return true;
     }
 
@@ -224,29 +224,29 @@ final class ReadJob {
      *
      * @param kind the result in case of a timeout
      */
-    private void again(long delayMs, ReadEnd.Kind kind) {
+    private void retryLater(long delayMs, OffsetReadResult.Kind kind) {
         long nowMs = nowMs();
         long leftMs = deadlineMs(nowMs) - nowMs;
         if (leftMs <= 0) {
             end(kind, offset);
         } else if (client.beginWaiting()) {
-            if (!receiving.delay(client, Math.min(delayMs, leftMs), subscriptionBytes(), this::held)) {
-                notWaiting(RefusedException.overBudget(broker().memory(), MemoryUse.WAITING));
+            if (!consumeService.delay(client, Math.min(delayMs, leftMs), subscriptionBytes(), this::onDelayElapsed)) {
+                onWaitRejected(RejectedException.overBudget(broker().memory(), MemoryUse.WAITING));
             }
         } else {
-            answer.refused(RefusedException.busy());
+            response.onRejected(RejectedException.busy());
         }
     }
 
-    private void held() {
+    private void onDelayElapsed() {
         client.endWaiting();
-        if (isWanted()) {
+        if (isAwaited()) {
             start();
         }
     }
 
     /** Reads on the event loop. The client gets a response even if the read throws. */
-    private void readHere(ReadScratch scratch) {
+    private void readInline(ReadScratch scratch) {
         Completion next = this::failed;
         try {
             next = read(scratch, true);
@@ -255,42 +255,42 @@ final class ReadJob {
         }
     }
 
-    private void readElsewhere() {
-        boolean unused = receiving.readElsewhere(client, scratch -> read(scratch, false), this::failed, answer);
+    private void readOnReaderThread() {
+        boolean unused = consumeService.readOnReaderThread(client, scratch -> read(scratch, false), this::failed, response);
     }
 
-    private Completion read(ReadScratch scratch, boolean isQuick) {
-        boolean whole = false;
+    private Completion read(ReadScratch scratch, boolean onEventLoop) {
+        boolean completed = false;
         try {
-            OldestMessage oldest = new OldestMessage(answer.begin(bytesExpected, isQuick));
+            FirstStoreTimeSink oldest = new FirstStoreTimeSink(response.begin(bytesExpected, onEventLoop));
             ReadResult result = read(oldest, scratch);
-            whole = true;
-            return answer.isLaborious() ? this::readElsewhere : () -> ended(result, oldest.storedMs());
+            completed = true;
+            return response.needsReaderThread() ? this::readOnReaderThread : () -> onRead(result, oldest.storedMs());
         } finally {
-            if (!whole) {
-                answer.drop();
+            if (!completed) {
+                response.discard();
             }
         }
     }
 
     private ReadResult read(RecordSink records, ReadScratch scratch) {
-        var tags = TagHashes.of(request.subscription());
+        var tags = TagHashFilter.of(request.subscription());
         return filter == null && done == null
                 ? shard().reader().read(queueNo, offset, limits, tags, records, scratch)
                 : new FilteredRead(new FilteredRead.Wanted(tags, filter, done), limits, records)
                         .read(shard().reader(), queueNo, offset, scratch);
     }
 
-    private void ended(ReadResult result, long oldestMs) {
+    private void onRead(ReadResult result, long oldestMs) {
         if (result.count() > 0) {
             deliver(result, oldestMs);
             return;
         }
-        answer.drop();
+        response.discard();
         switch (result.end()) {
-            case BEFORE_MIN -> end(ReadEnd.Kind.OUT_OF_RANGE, queues().minOffset(queueNo));
-            case BEHIND_MAX -> behindMax();
-            case LIMIT -> end(ReadEnd.Kind.PASSED_OVER, result.nextOffset());
+            case BEFORE_MIN -> end(OffsetReadResult.Kind.OUT_OF_RANGE, queues().minOffset(queueNo));
+            case BEHIND_MAX -> onOffsetPastEnd();
+            case LIMIT -> end(OffsetReadResult.Kind.PASSED_OVER, result.nextOffset());
             case QUEUE_END -> nothingFound(result.nextOffset());
         }
     }
@@ -298,15 +298,15 @@ final class ReadJob {
     private void deliver(ReadResult result, long oldestMs) {
         try {
             authorize();
-        } catch (RefusedException why) {
-            answer.drop();
-            answer.refused(why);
+        } catch (RejectedException rejection) {
+            response.discard();
+            response.onRejected(rejection);
             return;
         }
-        broker().traffic().given(request.topic(), request.group(), result.count(), result.bytes());
-        broker().traffic().delivered(oldestMs);
-        gate.took(result.count(), result.bytes(), nowMs());
-        end(ReadEnd.Kind.FOUND, result.nextOffset());
+        broker().traffic().recordDelivered(request.topic(), request.group(), result.count(), result.bytes());
+        broker().traffic().recordDeliveryLatency(oldestMs);
+        consumeLimiter.charge(result.count(), result.bytes(), nowMs());
+        end(OffsetReadResult.Kind.FOUND, result.nextOffset());
     }
 
     /**
@@ -314,29 +314,29 @@ final class ReadJob {
      * continues at the end only if its group has a committed offset in this queue; otherwise it would miss the
      * existing messages.
      */
-    private void behindMax() {
+    private void onOffsetPastEnd() {
         long maxOffset = queues().maxOffset(queueNo);
         if (claim == null || request.waitMs() == 0 || queues().minOffset(queueNo) > 0) {
-            end(ReadEnd.Kind.OUT_OF_RANGE, maxOffset);
+            end(OffsetReadResult.Kind.OUT_OF_RANGE, maxOffset);
             return;
         }
-        Receiving.submit(
+        ConsumeService.submit(
                 client,
                 StateCommands.readProgress(
                         progress -> progress.get(request.group(), request.topic(), request.queueId()),
-                        new LoopAnswer<>(
+                        new LoopCallback<>(
                                 client,
-                                answer.after((Long known) ->
-                                        end(ReadEnd.Kind.OUT_OF_RANGE, known == Progress.NONE ? 0 : maxOffset)))),
-                answer);
+                                response.after((Long known) ->
+                                        end(OffsetReadResult.Kind.OUT_OF_RANGE, known == Progress.NONE ? 0 : maxOffset)))),
+                response);
     }
 
     /** Handles a read that reached the end of the queue without a match. */
     private void nothingFound(long nextOffset) {
         offset = nextOffset;
-        boolean isPassedOver = nextOffset > request.offset();
-        if ((isPassedOver && !waited) || request.waitMs() == 0 || isOver() || (waited && !isWanted())) {
-            end(isPassedOver ? ReadEnd.Kind.PASSED_OVER : ReadEnd.Kind.NOTHING, nextOffset);
+        boolean skipped = nextOffset > request.offset();
+        if ((skipped && !waited) || request.waitMs() == 0 || isTimedOut() || (waited && !isAwaited())) {
+            end(skipped ? OffsetReadResult.Kind.PASSED_OVER : OffsetReadResult.Kind.NOTHING, nextOffset);
         } else {
             await();
         }
@@ -344,19 +344,19 @@ final class ReadJob {
 
     private void await() {
         if (!client.beginWaiting()) {
-            answer.refused(RefusedException.busy());
+            response.onRejected(RejectedException.busy());
             return;
         }
         long untilMs = deadlineMs(nowMs());
         if (claim != null && member != null) {
-            claim.waits(member, untilMs);
+            claim.onLongPoll(member, untilMs);
         }
-        if (!client.submit(new ReadWait(this, queueNo, offset, request.subscription(), untilMs))) {
-            notWaiting(RefusedException.busy());
+        if (!client.submit(new ReadLongPoll(this, queueNo, offset, request.subscription(), untilMs))) {
+            onWaitRejected(RejectedException.busy());
         }
     }
 
-    private boolean isOver() {
+    private boolean isTimedOut() {
         long nowMs = nowMs();
         return nowMs >= deadlineMs(nowMs);
     }
@@ -364,13 +364,13 @@ final class ReadJob {
     /** Returns the request's deadline, which covers both long polling and throttling. */
     private long deadlineMs(long nowMs) {
         if (deadlineMs == 0) {
-            deadlineMs = nowMs + (request.waitMs() == 0 ? Gate.HOLD_MS_MAX : request.waitMs());
+            deadlineMs = nowMs + (request.waitMs() == 0 ? ConsumeLimiter.DELAY_MS_MAX : request.waitMs());
         }
         return deadlineMs;
     }
 
-    private void end(ReadEnd.Kind kind, long nextOffset) {
-        answer.done(new ReadEnd(kind, nextOffset, queues().minOffset(queueNo), queues().maxOffset(queueNo)));
+    private void end(OffsetReadResult.Kind kind, long nextOffset) {
+        response.onSuccess(new OffsetReadResult(kind, nextOffset, queues().minOffset(queueNo), queues().maxOffset(queueNo)));
     }
 
     private long nowMs() {
@@ -381,8 +381,8 @@ final class ReadJob {
         return shard().queues();
     }
 
-    private QueueTurns turns() {
-        return broker().turns();
+    private QueueOwnership ownership() {
+        return broker().queueOwnership();
     }
 
     private Shard shard() {
@@ -390,6 +390,6 @@ final class ReadJob {
     }
 
     private Broker broker() {
-        return receiving.broker();
+        return consumeService.broker();
     }
 }

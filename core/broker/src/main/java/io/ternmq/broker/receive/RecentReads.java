@@ -27,7 +27,7 @@ final class RecentReads {
     }
 
     /** Returns the calling event loop's state. */
-    Loop here() {
+    Loop current() {
         return loops.get();
     }
 
@@ -42,7 +42,7 @@ final class RecentReads {
 
         /** Returns whether a read at this offset will probably not hit the disk. */
         boolean isInMemory(int queueNo, long offset) {
-            return queues.copy(queueNo, offset, 1, first) > 0 && pageCache.has(first.position(0));
+            return queues.copy(queueNo, offset, 1, first) > 0 && pageCache.isCached(first.position(0));
         }
 
         /** Estimates the size of {@code count} records from the record that {@link #isInMemory} looked up last. */

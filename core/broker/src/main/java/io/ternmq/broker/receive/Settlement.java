@@ -3,19 +3,19 @@ package io.ternmq.broker.receive;
 /** A consumer's disposition of a leased message. */
 public sealed interface Settlement {
     /** Acknowledges the message. */
-    Settlement DONE = new Done();
+    Settlement ACKNOWLEDGED = new Acknowledged();
 
     /** Dead-letters the message. */
-    Settlement BURIED = new Buried("");
+    Settlement DEAD_LETTERED = new DeadLettered("");
 
-    record Done() implements Settlement {}
+    record Acknowledged() implements Settlement {}
 
     /**
      * Dead-letters the message with a reason.
      *
      * @param failure a single line; may be empty
      */
-    record Buried(String failure) implements Settlement {}
+    record DeadLettered(String failure) implements Settlement {}
 
     /**
      * Extends the lease.
@@ -33,5 +33,5 @@ public sealed interface Settlement {
     record Retried(long delayMs, int retryMax) implements Settlement {}
 
     /** Releases an unprocessed message for redelivery without counting an attempt. */
-    record PutBack(long delayMs) implements Settlement {}
+    record Released(long delayMs) implements Settlement {}
 }

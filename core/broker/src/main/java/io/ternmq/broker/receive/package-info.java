@@ -9,7 +9,7 @@
  *                 ▲                                          │  the rest are acknowledged, released or forwarded
  *                 └──────────────────────────────────────────┴─ no match
  * </pre>
- * Start at {@link io.ternmq.broker.receive.Receiving}.
+ * Start at {@link io.ternmq.broker.receive.ConsumeService}.
  */
 @NullMarked
 package io.ternmq.broker.receive;

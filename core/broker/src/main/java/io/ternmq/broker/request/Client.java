@@ -61,7 +61,7 @@ public interface Client {
     default void endWaiting() {}
 
     /** Returns whether the event loop may read cached data itself. If not, reader threads perform all reads. */
-    default boolean hasTimeToRead() {
+    default boolean mayReadInline() {
         return true;
     }
 
@@ -75,7 +75,7 @@ public interface Client {
     LoopReplies replies();
 
     /** Accounts for accepted messages. A client over its rate limit is throttled by the means of its protocol. */
-    default void sent(int messages, long bytes, long nowMs) {}
+    default void onSent(int messages, long bytes, long nowMs) {}
 
     default ClientThrottles throttles() {
         return ClientThrottles.UNLIMITED;

@@ -14,8 +14,8 @@ public final class ClientLoop {
     private final Runnable shardWork;
     private final Runnable beforeWork;
     private final LoopReplies replies;
-    private final Runnable working = this::work;
-    private boolean worksSoon;
+    private final Runnable workTask = this::work;
+    private boolean workScheduled;
 
     /**
      * @param loop runs the clients' completions
@@ -44,24 +44,24 @@ public final class ClientLoop {
 
     /** Submits a command. Returns false if the shard is overloaded. */
     public boolean submit(Command command) {
-        boolean taken = shard.test(command);
-        if (taken) {
-            workSoon();
+        boolean accepted = shard.test(command);
+        if (accepted) {
+            scheduleWork();
         }
-        return taken;
+        return accepted;
     }
 
     /** Schedules {@link #work} for after the loop has read from all readable connections. */
-    public void workSoon() {
-        if (!worksSoon) {
-            worksSoon = true;
-            loop.execute(working);
+    public void scheduleWork() {
+        if (!workScheduled) {
+            workScheduled = true;
+            loop.execute(workTask);
         }
     }
 
     /** Makes the shard process the submitted commands. */
     public void work() {
-        worksSoon = false;
+        workScheduled = false;
         beforeWork.run();
         shardWork.run();
     }

@@ -8,14 +8,14 @@ public final class CommittedReplies {
     private final List<LoopReplies> waiting = new ArrayList<>();
 
     /** Ends the batch by giving each event loop one task with all its completions. */
-    public void handOver() {
+    public void flush() {
         for (int i = 0; i < waiting.size(); i++) {
-            waiting.get(i).handOver();
+            waiting.get(i).flush();
         }
         waiting.clear();
     }
 
-    void collecting(LoopReplies replies) {
+    void register(LoopReplies replies) {
         waiting.add(replies);
     }
 }

@@ -29,7 +29,7 @@ public final class LoopReplies {
     /** Adds a completion to the current batch. Shard thread only. */
     public void add(Completion completion) {
         if (collected.isEmpty()) {
-            batch.collecting(this);
+            batch.register(this);
         }
         collected.add(completion);
     }
@@ -39,7 +39,7 @@ public final class LoopReplies {
         execute(List.of(completion));
     }
 
-    void handOver() {
+    void flush() {
         List<Completion> finished = collected;
         collected = new ArrayList<>(finished.size());
         execute(finished);
@@ -66,11 +66,11 @@ public final class LoopReplies {
             completion.finish();
         } catch (Throwable e) { // even after an Error, such as running out of memory for a large response, the other requests need their responses
             LOG.error("Failed to send a response", e);
-            tell(completion);
+            notifyFailure(completion);
         }
     }
 
-    private static void tell(Completion failed) {
+    private static void notifyFailure(Completion failed) {
         try {
             failed.failed();
         } catch (Throwable e) {

@@ -21,7 +21,7 @@ public final class MemoryLimit {
     private static final int TIGHT_REST = 4;
 
     /** How long a client may stall while memory is scarce. */
-    private static final long PATIENCE_MS = 3_000;
+    private static final long STALL_TIMEOUT_MS = 3_000;
 
     private final long bytesMax;
     private final long shareMax;
@@ -50,9 +50,9 @@ public final class MemoryLimit {
         this.account = account;
     }
 
-    private long restBytes() {
-        long rest = bytesMax - heldBytes.get();
-        return account == null ? rest : Math.min(rest, account.availableWithHeadroom(MemoryUse.DELIVERIES));
+    private long remainingBytes() {
+        long remaining = bytesMax - heldBytes.get();
+        return account == null ? remaining : Math.min(remaining, account.availableWithHeadroom(MemoryUse.DELIVERIES));
     }
 
     private long add(long bytes) {
@@ -78,23 +78,23 @@ public final class MemoryLimit {
 
         private Share() {}
 
-        public boolean hasRoom() {
-            return room() > 0;
+        public boolean hasCapacity() {
+            return availableBytes() > 0;
         }
 
         /**
          * Returns how long the client may leave responses unread: the usual timeout, or less while memory is scarce.
          */
-        public long patienceMs(long usualMs) {
-            long rest = restBytes();
-            boolean isTight = rest < (heldBytes.get() + rest) / TIGHT_REST;
-            return isTight ? Math.min(PATIENCE_MS, usualMs) : usualMs;
+        public long stallTimeoutMs(long usualMs) {
+            long remaining = remainingBytes();
+            boolean isScarce = remaining < (heldBytes.get() + remaining) / TIGHT_REST;
+            return isScarce ? Math.min(STALL_TIMEOUT_MS, usualMs) : usualMs;
         }
 
         /** Returns the additional bytes that may be held; 0 if the share or the total is exhausted. */
-        public synchronized long room() {
-            long rest = restBytes();
-            return rest <= 0 ? 0 : Math.max(0, Math.min(shareMax, rest / SHARE_OF_REST + 1) - held);
+        public synchronized long availableBytes() {
+            long remaining = remainingBytes();
+            return remaining <= 0 ? 0 : Math.max(0, Math.min(shareMax, remaining / SHARE_OF_REST + 1) - held);
         }
 
         /**

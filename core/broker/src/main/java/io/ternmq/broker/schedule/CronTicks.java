@@ -1,7 +1,7 @@
 package io.ternmq.broker.schedule;
 
-import io.ternmq.broker.command.Refusal;
-import io.ternmq.broker.command.RefusedException;
+import io.ternmq.broker.command.ErrorCode;
+import io.ternmq.broker.command.RejectedException;
 import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
@@ -29,19 +29,19 @@ final class CronTicks implements Ticks {
         this.hasEveryHour = cron.hasWildcardHour();
     }
 
-    /** Throws {@link RefusedException} if the expression is invalid in its dialect. */
+    /** Throws {@link RejectedException} if the expression is invalid in its dialect. */
     static CronTicks of(Timing.Cron timing) {
         try {
             return new CronTicks(CronExpression.parse(timing.expression(), timing.form()), timing.zone());
-        } catch (IllegalArgumentException wrong) {
-            throw new RefusedException(
-                    Refusal.ILLEGAL,
-                    "cron: " + timing.expression() + " (expected: " + words(timing.form()) + "; " + wrong.getMessage()
+        } catch (IllegalArgumentException invalid) {
+            throw new RejectedException(
+                    ErrorCode.ILLEGAL,
+                    "cron: " + timing.expression() + " (expected: " + syntaxHint(timing.form()) + "; " + invalid.getMessage()
                             + ")");
         }
     }
 
-    private static String words(CronForm form) {
+    private static String syntaxHint(CronForm form) {
         return switch (form) {
             case UNIX -> "minute, hour, day, month, weekday, such as '30 8 * * 1-5'";
             case QUARTZ -> "second, minute, hour, day, month, weekday, perhaps year, such as '0 30 8 ? * MON-FRI'";
@@ -50,15 +50,15 @@ final class CronTicks implements Ticks {
     }
 
     @Override
-    public long after(long momentMs) {
-        Instant moment = Instant.ofEpochMilli(momentMs);
-        Instant next = hasEveryHour ? byRealTime(moment) : byTimeOfDay(moment);
+    public long after(long timeMs) {
+        Instant instant = Instant.ofEpochMilli(timeMs);
+        Instant next = hasEveryHour ? byRealTime(instant) : byTimeOfDay(instant);
         return next == null ? NEVER : next.toEpochMilli();
     }
 
     /** The zone offset is constant between transitions, so the expression is evaluated again from each transition. */
-    private @Nullable Instant byRealTime(Instant moment) {
-        Instant from = moment;
+    private @Nullable Instant byRealTime(Instant instant) {
+        Instant from = instant;
         while (true) {
             ZoneOffset offset = rules.getOffset(from);
             ZoneOffsetTransition change = rules.nextTransition(from);
@@ -76,9 +76,9 @@ final class CronTicks implements Ticks {
         }
     }
 
-    private @Nullable Instant byTimeOfDay(Instant moment) {
-        LocalDateTime from = LocalDateTime.ofInstant(moment, rules.getOffset(moment));
-        ZoneOffsetTransition last = rules.previousTransition(moment.plusMillis(1));
+    private @Nullable Instant byTimeOfDay(Instant instant) {
+        LocalDateTime from = LocalDateTime.ofInstant(instant, rules.getOffset(instant));
+        ZoneOffsetTransition last = rules.previousTransition(instant.plusMillis(1));
         if (last != null && last.isOverlap() && from.isBefore(last.getDateTimeBefore())) {
             from = last.getDateTimeBefore()
                     .minusSeconds(1); // the repeated hour already fired the first time
@@ -89,7 +89,7 @@ final class CronTicks implements Ticks {
                 return null;
             }
             Instant next = instant(local);
-            if (next.isAfter(moment)) {
+            if (next.isAfter(instant)) {
                 return next;
             }
             from = local;

@@ -12,11 +12,11 @@ final class PastTicks {
      */
     static long firstOfLatest(Ticks ticks, long doneMs, long nowMs, int countMax) {
         long from = doneMs;
-        if (has(ticks, from, nowMs, countMax)) {
+        if (hasAtLeast(ticks, from, nowMs, countMax)) {
             long tooLate = nowMs;
             while (tooLate - from > 1) {
                 long middle = from + (tooLate - from) / 2;
-                if (has(ticks, middle, nowMs, countMax)) {
+                if (hasAtLeast(ticks, middle, nowMs, countMax)) {
                     from = middle;
                 } else {
                     tooLate = middle;
@@ -28,7 +28,7 @@ final class PastTicks {
     }
 
     /** Returns whether the range contains at least {@code count} ticks. */
-    private static boolean has(Ticks ticks, long fromMs, long nowMs, int count) {
+    private static boolean hasAtLeast(Ticks ticks, long fromMs, long nowMs, int count) {
         long tick = fromMs;
         for (int i = 0; i < count; i++) {
             tick = ticks.after(tick);

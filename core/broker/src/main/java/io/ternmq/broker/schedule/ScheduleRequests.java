@@ -1,8 +1,8 @@
 package io.ternmq.broker.schedule;
 
-import io.ternmq.broker.access.TextRequests;
-import io.ternmq.broker.command.Refusal;
-import io.ternmq.broker.command.RefusedException;
+import io.ternmq.broker.access.GenericRequests;
+import io.ternmq.broker.command.ErrorCode;
+import io.ternmq.broker.command.RejectedException;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -15,45 +15,45 @@ import org.jspecify.annotations.Nullable;
  * Serves generic string-map requests for schedules, with the fields of {@link ScheduleText} plus each schedule's
  * status. Thread-safe.
  */
-public final class ScheduleRequests implements TextRequests.Answerer {
+public final class ScheduleRequests implements GenericRequests.Handler {
     public static final String SUBJECT = "schedules";
 
-    private final Schedules schedules;
+    private final ScheduleService scheduleService;
 
-    public ScheduleRequests(Schedules schedules) {
-        this.schedules = schedules;
+    public ScheduleRequests(ScheduleService scheduleService) {
+        this.scheduleService = scheduleService;
     }
 
     @Override
-    public CompletableFuture<List<Map<String, String>>> answer(String action, String name, Map<String, String> fields) {
+    public CompletableFuture<List<Map<String, String>>> handle(String action, String name, Map<String, String> fields) {
         try {
             return switch (action) {
                 case "list" ->
-                    schedules
+                    scheduleService
                             .list()
                             .thenApply(all ->
-                                    all.stream().map(ScheduleRequests::texts).toList());
-                case "get" -> one(schedules.get(name));
-                case "put" -> one(schedules.put(ScheduleText.schedule(name, fields)));
-                case "delete" -> one(schedules.delete(name));
-                case "pause" -> one(schedules.pause(name));
-                case "resume" -> one(schedules.resume(name));
-                case "run" -> one(schedules.run(name));
+                                    all.stream().map(ScheduleRequests::toFields).toList());
+                case "get" -> one(scheduleService.get(name));
+                case "put" -> one(scheduleService.put(ScheduleText.schedule(name, fields)));
+                case "delete" -> one(scheduleService.delete(name));
+                case "pause" -> one(scheduleService.pause(name));
+                case "resume" -> one(scheduleService.resume(name));
+                case "run" -> one(scheduleService.run(name));
                 default ->
-                    throw new RefusedException(
-                            Refusal.ILLEGAL,
+                    throw new RejectedException(
+                            ErrorCode.ILLEGAL,
                             "action: " + action + " (expected: list, get, put, delete, pause, resume or run)");
             };
-        } catch (RefusedException refused) {
+        } catch (RejectedException refused) {
             return CompletableFuture.failedFuture(refused);
         }
     }
 
     private static CompletableFuture<List<Map<String, String>>> one(CompletableFuture<ScheduleView> view) {
-        return view.thenApply(found -> List.of(texts(found)));
+        return view.thenApply(found -> List.of(toFields(found)));
     }
 
-    private static Map<String, String> texts(ScheduleView view) {
+    private static Map<String, String> toFields(ScheduleView view) {
         Map<String, String> texts = new LinkedHashMap<>(ScheduleText.fields(view.schedule()));
         texts.put("name", view.schedule().name());
         texts.put("next", view.next().stream().map(Instant::toString).collect(Collectors.joining(",")));

@@ -43,14 +43,14 @@ final class ScheduleStore {
     }
 
     /** Stores the schedule and its progress atomically. */
-    void put(Schedule schedule, String progress) {
-        String text = TextFields.format(ScheduleText.fields(schedule));
+    void put(ScheduleDefinition scheduleDefinition, String progress) {
+        String text = TextFields.format(ScheduleText.fields(scheduleDefinition));
         change(decision -> {
-            SettingKey key = new SettingKey(SCHEDULES, schedule.name());
+            SettingKey key = new SettingKey(SCHEDULES, scheduleDefinition.name());
             decision.requireMemory(
                     MemoryUse.METADATA, decision.state().settings().growthBytes(key, text));
             decision.append(new SettingPut(key, text));
-            decision.append(new SettingPut(progressKey(schedule.name()), progress));
+            decision.append(new SettingPut(progressKey(scheduleDefinition.name()), progress));
         });
     }
 
@@ -70,10 +70,10 @@ final class ScheduleStore {
     }
 
     private void change(Change change) {
-        boolean unused = shard.<Boolean>ask(outcome -> new StateCommand<>(
+        boolean unused = shard.<Boolean>execute(outcome -> new StateCommand<>(
                 true,
                 decision -> {
-                    decision.requireRoom(Decision.RECORDS_BYTES + Schedule.BODY_BYTES_MAX * 2L);
+                    decision.requireSpace(Decision.RECORDS_BYTES + ScheduleDefinition.BODY_BYTES_MAX * 2L);
                     change.decide(decision);
                     return true;
                 },

@@ -1,7 +1,7 @@
 package io.ternmq.broker.schedule;
 
-import io.ternmq.broker.command.Refusal;
-import io.ternmq.broker.command.RefusedException;
+import io.ternmq.broker.command.ErrorCode;
+import io.ternmq.broker.command.RejectedException;
 import io.ternmq.broker.schedule.Timing.Cron;
 import io.ternmq.broker.schedule.Timing.Interval;
 import io.ternmq.protocol.message.PropertyNames;
@@ -28,30 +28,30 @@ public final class ScheduleText {
     private ScheduleText() {}
 
     /** Returns the schedule's fields, without its name. */
-    public static Map<String, String> fields(Schedule schedule) {
+    public static Map<String, String> fields(ScheduleDefinition scheduleDefinition) {
         Map<String, String> fields = new LinkedHashMap<>();
-        if (schedule.timing() instanceof Cron cron) {
+        if (scheduleDefinition.timing() instanceof Cron cron) {
             fields.put("cron", cron.expression());
-            fields.put("form", word(cron.form()));
+            fields.put("form", label(cron.form()));
             fields.put("timeZone", cron.zone().getId());
-        } else if (schedule.timing() instanceof Interval interval) {
+        } else if (scheduleDefinition.timing() instanceof Interval interval) {
             fields.put("everyMs", Long.toString(interval.everyMs()));
             fields.put("startMs", Long.toString(interval.startMs()));
         }
-        fields.put("missed", word(schedule.missed()));
-        if (schedule.paused()) {
+        fields.put("missed", label(scheduleDefinition.missed()));
+        if (scheduleDefinition.paused()) {
             fields.put("paused", "true");
         }
-        fields.put("topic", schedule.topic());
-        if (schedule.body().length > 0) {
-            fields.put("body", Base64.getEncoder().encodeToString(schedule.body()));
+        fields.put("topic", scheduleDefinition.topic());
+        if (scheduleDefinition.body().length > 0) {
+            fields.put("body", Base64.getEncoder().encodeToString(scheduleDefinition.body()));
         }
-        schedule.properties().forEach((name, value) -> fields.put(PROPERTY_PREFIX + name, value));
+        scheduleDefinition.properties().forEach((name, value) -> fields.put(PROPERTY_PREFIX + name, value));
         return fields;
     }
 
     /** Builds a schedule from its fields. Throws if one is missing or invalid. */
-    public static Schedule schedule(String name, Map<String, String> fields) {
+    public static ScheduleDefinition schedule(String name, Map<String, String> fields) {
         Map<String, String> properties = new LinkedHashMap<>();
         fields.forEach((field, value) -> {
             if (field.startsWith(PROPERTY_PREFIX)) {
@@ -60,12 +60,12 @@ public final class ScheduleText {
                 properties.put(SHORT_NAMES.getOrDefault(field, field), value);
             }
         });
-        return new Schedule(
+        return new ScheduleDefinition(
                 name,
                 timing(fields),
                 constant("missed", MissedTicks.class, fields.getOrDefault("missed", "latest")),
                 Boolean.parseBoolean(fields.get("paused")),
-                needed(fields, "topic", "the topic to send to"),
+                required(fields, "topic", "the topic to send to"),
                 properties,
                 body(fields.getOrDefault("body", "")));
     }
@@ -74,12 +74,12 @@ public final class ScheduleText {
         String every = fields.get("everyMs");
         String cron = fields.get("cron");
         if ((every == null) == (cron == null)) {
-            throw refused(every == null ? "cron: missing" : "cron: " + cron, "either cron or every");
+            throw invalidField(every == null ? "cron: missing" : "cron: " + cron, "either cron or every");
         }
         if (every != null) {
             return new Interval(number("every", every), number("start", fields.getOrDefault("startMs", "0")));
         }
-        String form = needed(fields, "form", "unix, quartz or spring: a weekday of 2 does not mean the same in each");
+        String form = required(fields, "form", "unix, quartz or spring: a weekday of 2 does not mean the same in each");
         return new Cron(String.valueOf(cron), constant("form", CronForm.class, form), zone(fields.get("timeZone")));
     }
 
@@ -87,52 +87,52 @@ public final class ScheduleText {
         try {
             return zone == null ? ZoneId.systemDefault() : ZoneId.of(zone);
         } catch (DateTimeException unknown) {
-            throw refused("timeZone: " + zone, "a name such as Europe/Berlin or UTC");
+            throw invalidField("timeZone: " + zone, "a name such as Europe/Berlin or UTC");
         }
     }
 
     private static byte[] body(String text) {
         try {
             return Base64.getDecoder().decode(text);
-        } catch (IllegalArgumentException wrong) {
-            throw refused("body: no Base64", "bytes in Base64");
+        } catch (IllegalArgumentException invalid) {
+            throw invalidField("body: no Base64", "bytes in Base64");
         }
     }
 
     private static long number(String name, String text) {
         try {
             return Long.parseLong(text);
-        } catch (NumberFormatException wrong) {
-            throw refused(name + ": " + text, "milliseconds");
+        } catch (NumberFormatException invalid) {
+            throw invalidField(name + ": " + text, "milliseconds");
         }
     }
 
-    private static String needed(Map<String, String> fields, String name, String expected) {
+    private static String required(Map<String, String> fields, String name, String expected) {
         String value = fields.get(name);
         if (value == null || value.isEmpty()) {
-            throw refused(name + ": missing", expected);
+            throw invalidField(name + ": missing", expected);
         }
         return value;
     }
 
     private static <E extends Enum<E>> E constant(String name, Class<E> type, String text) {
         for (E constant : type.getEnumConstants()) {
-            if (word(constant).equals(text)) {
+            if (label(constant).equals(text)) {
                 return constant;
             }
         }
         StringBuilder words = new StringBuilder();
         for (E constant : type.getEnumConstants()) {
-            words.append(words.length() == 0 ? "" : ", ").append(word(constant));
+            words.append(words.length() == 0 ? "" : ", ").append(label(constant));
         }
-        throw refused(name + ": " + text, "one of " + words);
+        throw invalidField(name + ": " + text, "one of " + words);
     }
 
-    private static String word(Enum<?> constant) {
+    private static String label(Enum<?> constant) {
         return constant.name().toLowerCase(Locale.ROOT);
     }
 
-    private static RefusedException refused(String what, String expected) {
-        return new RefusedException(Refusal.ILLEGAL, what + " (expected: " + expected + ")");
+    private static RejectedException invalidField(String what, String expected) {
+        return new RejectedException(ErrorCode.ILLEGAL, what + " (expected: " + expected + ")");
     }
 }

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param waiting why the due message cannot be sent yet; normally null
  */
 public record ScheduleView(
-        Schedule schedule,
+        ScheduleDefinition schedule,
         List<Instant> next,
         long sent,
         @Nullable LastRun last,

@@ -2,7 +2,7 @@ package io.ternmq.broker.schedule;
 
 import io.ternmq.broker.catalog.Names;
 import io.ternmq.broker.command.AppendRule;
-import io.ternmq.broker.send.Draft;
+import io.ternmq.broker.send.ProduceRequest;
 import io.ternmq.protocol.message.MessageFields;
 import io.ternmq.protocol.message.MessageProperties;
 import io.ternmq.protocol.message.PropertyNames;
@@ -18,7 +18,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * @param nowMs the creation time
  * @param alongside records the tick as done, atomically with the message
  */
-record ScheduledMessage(Schedule schedule, String id, long tickMs, long nowMs, AppendRule alongside) implements Draft {
+record ScheduledMessage(ScheduleDefinition schedule, String id, long tickMs, long nowMs, AppendRule alongside) implements ProduceRequest {
     /** The property that holds the schedule's name. */
     static final String SCHEDULE = "SCHEDULE";
     /** The property that holds the fire time in ISO 8601. */

@@ -5,7 +5,7 @@ import io.ternmq.broker.command.AppendRule;
 import io.ternmq.broker.command.Command;
 import io.ternmq.broker.command.Decision;
 import io.ternmq.broker.command.EncodedMessage;
-import io.ternmq.broker.command.Refusal;
+import io.ternmq.broker.command.ErrorCode;
 import io.ternmq.broker.record.SettingPut;
 
 /**
@@ -24,7 +24,7 @@ record TickDone(SettingKey key, String before, String done) implements AppendRul
     public boolean admits(Command command, Decision decision) {
         boolean isDue = before.equals(decision.state().settings().get(key));
         if (!isDue) {
-            command.refuse(Refusal.ILLEGAL, REPEATED + " (expected: the next one)");
+            command.reject(ErrorCode.ILLEGAL, REPEATED + " (expected: the next one)");
         }
         return isDue;
     }

@@ -13,5 +13,5 @@ interface Ticks {
     }
 
     /** Returns the first tick after the given time, in epoch milliseconds, or {@link #NEVER}. */
-    long after(long momentMs);
+    long after(long timeMs);
 }

@@ -1,7 +1,7 @@
 package io.ternmq.broker.schedule;
 
-import io.ternmq.broker.command.Refusal;
-import io.ternmq.broker.command.RefusedException;
+import io.ternmq.broker.command.ErrorCode;
+import io.ternmq.broker.command.RejectedException;
 import java.time.ZoneId;
 import java.util.concurrent.TimeUnit;
 
@@ -13,7 +13,7 @@ public sealed interface Timing {
     /**
      * A fixed interval.
      *
-     * @param startMs the first fire time in epoch milliseconds; 0 lets {@link Schedules#put} choose
+     * @param startMs the first fire time in epoch milliseconds; 0 lets {@link ScheduleService#put} choose
      */
     record Interval(long everyMs, long startMs) implements Timing {
         private static final long EVERY_MS_MIN = 1_000;
@@ -21,8 +21,8 @@ public sealed interface Timing {
 
         public Interval {
             if (everyMs < EVERY_MS_MIN || everyMs > EVERY_MS_MAX || startMs < 0) {
-                throw new RefusedException(
-                        Refusal.ILLEGAL,
+                throw new RejectedException(
+                        ErrorCode.ILLEGAL,
                         startMs < 0
                                 ? "start: " + startMs + " (expected: a time after 1970)"
                                 : "every: " + everyMs + " ms (expected: 1 s to 366 days)");

@@ -1,5 +1,5 @@
 /**
- * Recurring messages, sent on a cron or interval schedule. Start at {@link io.ternmq.broker.schedule.Schedules}. A
+ * Recurring messages, sent on a cron or interval schedule. Start at {@link io.ternmq.broker.schedule.ScheduleService}. A
  * schedule and its progress are settings of the shard. Each message is stored atomically with the progress of its
  * tick, so a crash never duplicates it.
  */

@@ -5,13 +5,13 @@ import io.ternmq.broker.catalog.Names;
 import io.ternmq.broker.catalog.Topic;
 import io.ternmq.broker.command.AppendRule;
 import io.ternmq.broker.command.EncodedMessage;
-import io.ternmq.broker.command.OnceRule;
-import io.ternmq.broker.command.Refusal;
-import io.ternmq.broker.command.RefusedException;
+import io.ternmq.broker.command.DeduplicationRule;
+import io.ternmq.broker.command.ErrorCode;
+import io.ternmq.broker.command.RejectedException;
 import io.ternmq.broker.delay.DelayLevels;
 import io.ternmq.broker.delay.DelayRule;
 import io.ternmq.broker.record.MessageId;
-import io.ternmq.broker.repeat.Repeats;
+import io.ternmq.broker.repeat.RetriedSends;
 import io.ternmq.broker.send.SendCommand.Request;
 import io.ternmq.broker.timer.PlaceTimer;
 import io.ternmq.broker.timer.TimerKey;
@@ -29,49 +29,49 @@ import org.jspecify.annotations.Nullable;
  */
 final class Placement {
     private final Shard shard;
-    private final SendTerms terms;
+    private final ProduceOptions options;
     private final StoredListener listener;
 
-    Placement(Shard shard, SendTerms terms, StoredListener listener) {
+    Placement(Shard shard, ProduceOptions options, StoredListener listener) {
         this.shard = shard;
-        this.terms = terms;
+        this.options = options;
         this.listener = listener;
     }
 
     /** Returns the command that stores the writer's current message. */
     SendCommand place(Request request, RecordWriter writer, long nowMs) {
         SentProperties properties = writer.properties();
-        boolean undecided = properties.isTransactional()
+        boolean isHalf = properties.isTransactional()
                 && !Names.isRetryTopic(request.topic().name());
         int level = writer.delayLevel();
-        if (undecided && (level > 0 || properties.isTimed())) {
-            throw new RefusedException(Refusal.WRONG_KIND, "a transactional message cannot be delayed");
+        if (isHalf && (level > 0 || properties.isTimed())) {
+            throw new RejectedException(ErrorCode.WRONG_KIND, "a transactional message cannot be delayed");
         }
-        if (undecided) {
+        if (isHalf) {
             return half(request, writer);
         }
         if (level > 0) {
-            return afterLevel(request, writer, level);
+            return withDelayLevel(request, writer, level);
         }
         long dueMs = properties.isTimed() ? dueMs(writer, nowMs) : 0;
         if (dueMs > nowMs) {
             return atTime(request, writer, dueMs);
         }
-        if (properties.isRequest() && !terms.clusterName().isEmpty()) {
+        if (properties.isRequest() && !options.clusterName().isEmpty()) {
             writer.change(
-                    noted -> noted.put(PropertyNames.CLUSTER, terms.clusterName())); // lets the responder route its reply
+                    updated -> updated.put(PropertyNames.CLUSTER, options.clusterName())); // lets the responder route its reply
         }
-        return now(request, writer);
+        return immediate(request, writer);
     }
 
     /** Returns the command that stores the message directly in its target queue. */
-    SendCommand now(Request request, RecordWriter writer) {
+    SendCommand immediate(Request request, RecordWriter writer) {
         EncodedMessage message = write(request, writer, request.topic().name(), request.queueId());
         if (request.topic().isCompacted()) {
             message.findKeyIn(request.queueNo());
         }
         AppendRule alongside = writer.alongside(); // schedules deduplicate their own messages
-        AppendRule rule = alongside == AppendRule.NONE ? once(request, writer, message, AppendRule.NONE, 0) : alongside;
+        AppendRule rule = alongside == AppendRule.NONE ? deduplicated(request, writer, message, AppendRule.NONE, 0) : alongside;
         return command(request, writer, rule, request.queueNo(), null, message);
     }
 
@@ -81,25 +81,25 @@ final class Placement {
      *
      * @param message the last message that the writer encoded
      */
-    private AppendRule once(Request request, RecordWriter writer, EncodedMessage message, AppendRule rule, long dueMs) {
+    private AppendRule deduplicated(Request request, RecordWriter writer, EncodedMessage message, AppendRule rule, long dueMs) {
         Topic topic = request.topic();
         return topic.deduplicationMs() == 0
-                ? unrepeated(request, writer, message, rule)
-                : new OnceRule(rule, topic, request.queueId(), dueMs, writer.messageId());
+                ? idempotent(request, writer, message, rule)
+                : new DeduplicationRule(rule, topic, request.queueId(), dueMs, writer.messageId());
     }
 
-    private AppendRule unrepeated(Request request, RecordWriter writer, EncodedMessage message, AppendRule rule) {
-        Repeats repeats = shard.repeats();
-        return repeats == null ? rule : repeats.once(rule, request.client().member(), sendHash(writer, message));
+    private AppendRule idempotent(Request request, RecordWriter writer, EncodedMessage message, AppendRule rule) {
+        RetriedSends retriedSends = shard.retriedSends();
+        return retriedSends == null ? rule : retriedSends.deduplicate(rule, request.client().member(), sendHash(writer, message));
     }
 
-    /** Returns the hash by which a cluster detects a repeated send; {@link Repeats#ANEW} if duplicates are allowed. */
+    /** Returns the hash by which a cluster detects a repeated send; {@link RetriedSends#ALWAYS_STORE} if duplicates are allowed. */
     static long sendHash(RecordWriter writer, EncodedMessage message) {
         SentProperties properties = writer.properties();
         int length = properties.uniqueKeyLength();
         return length == 0 || properties.isRedriven()
-                ? Repeats.ANEW
-                : Repeats.hash(message, writer.uniqueKeyIndex(message.length()), length);
+                ? RetriedSends.ALWAYS_STORE
+                : RetriedSends.hash(message, writer.uniqueKeyIndex(message.length()), length);
     }
 
     /**
@@ -108,19 +108,19 @@ final class Placement {
      * @param ids the message ids if the topic has a deduplication window; otherwise empty
      * @param sendHashes the send hashes in a cluster; otherwise empty
      */
-    SendCommand together(Request request, EncodedMessage[] messages, @Nullable MessageId[] ids, long... sendHashes) {
+    SendCommand batch(Request request, EncodedMessage[] messages, @Nullable MessageId[] ids, long... sendHashes) {
         int queueNo = request.queueNo();
         if (request.topic().isCompacted()) {
             for (EncodedMessage message : messages) {
                 message.findKeyIn(queueNo);
             }
         }
-        Repeats repeats = shard.repeats();
+        RetriedSends retriedSends = shard.retriedSends();
         AppendRule rule = AppendRule.NONE;
         if (ids.length > 0) {
-            rule = new OnceRule(AppendRule.NONE, request.topic(), request.queueId(), 0, ids);
-        } else if (repeats != null) {
-            rule = repeats.once(AppendRule.NONE, request.client().member(), sendHashes);
+            rule = new DeduplicationRule(AppendRule.NONE, request.topic(), request.queueId(), 0, ids);
+        } else if (retriedSends != null) {
+            rule = retriedSends.deduplicate(AppendRule.NONE, request.client().member(), sendHashes);
         }
         return new SendCommand(request, listener, rule, queueNo, null, messages);
     }
@@ -132,42 +132,42 @@ final class Placement {
 
     /** Encodes the record for the given topic and queue into a buffer provided by the sender. */
     EncodedMessage write(Request request, RecordWriter writer, String topic, int queueId) {
-        int length = writer.measure(topic, queueId, request.client().address(), terms.storeHost());
+        int length = writer.measure(topic, queueId, request.client().address(), options.storeHost());
         UnsafeBuffer record = new UnsafeBuffer(0, 0);
-        request.answer().lend(record, length);
+        request.callback().allocate(record, length);
         return writer.write(record, 0, length, topic.equals(request.topic().name()));
     }
 
-    private SendCommand afterLevel(Request request, RecordWriter writer, int level) {
-        writer.change(noted -> {
-            TimerRule.forget(noted);
-            DelayRule.delay(noted, request.topic().name(), request.queueId(), level);
+    private SendCommand withDelayLevel(Request request, RecordWriter writer, int level) {
+        writer.change(updated -> {
+            TimerRule.removeTimerProperties(updated);
+            DelayRule.delay(updated, request.topic().name(), request.queueId(), level);
         });
         int queueId = DelayLevels.queueId(level);
         EncodedMessage message = write(request, writer, Names.SCHEDULE_TOPIC, queueId);
-        int queueNo = ownTopic(Names.SCHEDULE_TOPIC).queueNo(queueId);
-        return command(request, writer, once(request, writer, message, AppendRule.NONE, 0), queueNo, null, message);
+        int queueNo = systemTopic(Names.SCHEDULE_TOPIC).queueNo(queueId);
+        return command(request, writer, deduplicated(request, writer, message, AppendRule.NONE, 0), queueNo, null, message);
     }
 
     private SendCommand atTime(Request request, RecordWriter writer, long dueMs) {
         String topic = request.topic().name();
-        Map<String, String> noted =
-                writer.change(properties -> TimerRule.note(properties, topic, request.queueId(), dueMs));
-        TimerKey key = new TimerKey(topic, noted.getOrDefault(PropertyNames.UNIQUE_KEY, ""), dueMs);
+        Map<String, String> updated =
+                writer.change(properties -> TimerRule.addDestination(properties, topic, request.queueId(), dueMs));
+        TimerKey key = new TimerKey(topic, updated.getOrDefault(PropertyNames.UNIQUE_KEY, ""), dueMs);
         EncodedMessage message = write(request, writer, Names.TIMER_TOPIC, 0);
-        AppendRule rule = once(request, writer, message, new PlaceTimer(key), dueMs);
+        AppendRule rule = deduplicated(request, writer, message, new PlaceTimer(key), dueMs);
         return command(request, writer, rule, request.queueNo(), key, message);
     }
 
     private SendCommand half(Request request, RecordWriter writer) {
-        Map<String, String> noted = writer.change(properties -> {
+        Map<String, String> updated = writer.change(properties -> {
             HalfRule.prepare(properties, request.topic().name(), request.queueId(), writer.producerGroup());
             HalfRule.preparedBy(properties, request.client().id());
         });
         EncodedMessage message = write(request, writer, Names.HALF_TOPIC, 0);
-        int queueNo = ownTopic(Names.HALF_TOPIC).queueNo(0);
+        int queueNo = systemTopic(Names.HALF_TOPIC).queueNo(0);
         AppendRule rule =
-                unrepeated(request, writer, message, shard.transactions().prepare(noted));
+                idempotent(request, writer, message, shard.transactions().prepare(updated));
         return command(request, writer, rule, queueNo, null, message);
     }
 
@@ -184,7 +184,7 @@ final class Placement {
                         writer.properties().uniqueKeyLength());
     }
 
-    private Topic ownTopic(String name) {
+    private Topic systemTopic(String name) {
         return Objects.requireNonNull(shard.catalog().topic(name), "created by the shard");
     }
 }

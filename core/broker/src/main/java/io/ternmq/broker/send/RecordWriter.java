@@ -2,8 +2,8 @@ package io.ternmq.broker.send;
 
 import io.ternmq.broker.command.AppendRule;
 import io.ternmq.broker.command.EncodedMessage;
-import io.ternmq.broker.command.Refusal;
-import io.ternmq.broker.command.RefusedException;
+import io.ternmq.broker.command.ErrorCode;
+import io.ternmq.broker.command.RejectedException;
 import io.ternmq.broker.delay.DelayRule;
 import io.ternmq.broker.record.MessageId;
 import io.ternmq.protocol.message.HostAddress;
@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * instance per thread.
  */
 final class RecordWriter {
-    private static final int TOPICS_REMEMBERED_MAX = 4_096;
+    private static final int TOPICS_CACHED_MAX = 4_096;
     private static final long[] NO_KEYS = {};
 
     private final MessageFields fields = new MessageFields();
@@ -46,20 +46,20 @@ final class RecordWriter {
      * @param sentTo the target topic
      * @return the parsed properties, valid until the next call
      */
-    SentProperties next(Draft draft, String sentTo, long nowMs) {
+    SentProperties next(ProduceRequest produceRequest, String sentTo, long nowMs) {
         topic = sentTo;
-        producerGroup = draft.producerGroup();
-        alongside = draft.alongside();
+        producerGroup = produceRequest.producerGroup();
+        alongside = produceRequest.alongside();
         fields.clear();
-        draft.next(fields);
+        produceRequest.next(fields);
         scan();
         if (properties.isLeased() || properties.uniqueKeyLength() == 0) {
-            Map<String, String> mended = propertiesMap();
-            mended.remove(PropertyNames.POP_CHECK);
-            mended.putIfAbsent(PropertyNames.UNIQUE_KEY, uniqueKeys.next(nowMs));
-            byte[] bytes = MessageProperties.format(mended);
+            Map<String, String> normalised = propertiesMap();
+            normalised.remove(PropertyNames.POP_CHECK);
+            normalised.putIfAbsent(PropertyNames.UNIQUE_KEY, uniqueKeys.next(nowMs));
+            byte[] bytes = MessageProperties.format(normalised);
             if (properties.isLeased() || bytes.length <= MessageRecordLayout.PROPERTIES_BYTES_MAX) {
-                note(bytes);
+                setProperties(bytes);
             }
         }
         return properties;
@@ -71,7 +71,7 @@ final class RecordWriter {
     }
 
     /** Redirects the message to another topic. */
-    void sentTo(String newTopic) {
+    void redirectTo(String newTopic) {
         topic = newTopic;
         scan();
     }
@@ -110,12 +110,12 @@ final class RecordWriter {
     Map<String, String> change(Consumer<Map<String, String>> change) {
         Map<String, String> changed = propertiesMap();
         change.accept(changed);
-        note(MessageProperties.format(changed));
+        setProperties(MessageProperties.format(changed));
         return changed;
     }
 
-    private void note(byte[] noted) {
-        fields.properties(noted);
+    private void setProperties(byte[] encoded) {
+        fields.properties(encoded);
         scan();
     }
 
@@ -127,33 +127,33 @@ final class RecordWriter {
     /**
      * Sets the record's location and returns its encoded length.
      *
-     * @param place the storage topic, which is an internal one for delayed and half messages
-     * @throws RefusedException if the message is too large for a record
+     * @param storageTopic the storage topic, which is an internal one for delayed and half messages
+     * @throws RejectedException if the message is too large for a record
      */
-    int measure(String place, int queueId, HostAddress bornHost, HostAddress storeHost) {
-        fields.topic(utf8(place))
+    int measure(String storageTopic, int queueId, HostAddress bornHost, HostAddress storeHost) {
+        fields.topic(utf8(storageTopic))
                 .queueId(queueId)
                 .bornHost(bornHost)
                 .storeHost(storeHost)
-                .region(!properties.isRegional());
+                .region(!properties.hasRegion());
         try {
             return encoder.encodedLength(fields);
         } catch (
                 MalformedMessageException
                         e) { // the encoder checks only the sizes of topic, properties and body
-            throw new RefusedException(Refusal.TOO_LARGE, String.valueOf(e.getMessage()));
+            throw new RejectedException(ErrorCode.TOO_LARGE, String.valueOf(e.getMessage()));
         }
     }
 
     /**
      * Encodes the record.
      *
-     * @param isFound whether to index its keys
+     * @param indexKeys whether to index its keys
      * @param length the result of {@link #measure}
      */
-    EncodedMessage write(UnsafeBuffer view, int at, int length, boolean isFound) {
+    EncodedMessage write(UnsafeBuffer view, int at, int length, boolean indexKeys) {
         int unused = encoder.encode(fields, view, at);
-        return new EncodedMessage(view, at, length, properties.tagHash(), isFound ? properties.keyHashes() : NO_KEYS);
+        return new EncodedMessage(view, at, length, properties.tagHash(), indexKeys ? properties.keyHashes() : NO_KEYS);
     }
 
     /** Returns the deduplication id; null if duplicates are allowed. */
@@ -173,7 +173,7 @@ final class RecordWriter {
     private byte[] utf8(String name) {
         byte[] known = topicNames.get(name);
         if (known == null) {
-            if (topicNames.size() >= TOPICS_REMEMBERED_MAX) {
+            if (topicNames.size() >= TOPICS_CACHED_MAX) {
                 topicNames.clear();
             }
             known = name.getBytes(StandardCharsets.UTF_8);

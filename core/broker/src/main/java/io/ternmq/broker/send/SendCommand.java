@@ -5,10 +5,10 @@ import io.ternmq.broker.catalog.Topic;
 import io.ternmq.broker.command.AppendCommand;
 import io.ternmq.broker.command.AppendRule;
 import io.ternmq.broker.command.EncodedMessage;
-import io.ternmq.broker.command.Refusal;
-import io.ternmq.broker.command.RefusedException;
-import io.ternmq.broker.command.StoredBefore;
-import io.ternmq.broker.record.FirstSend;
+import io.ternmq.broker.command.ErrorCode;
+import io.ternmq.broker.command.RejectedException;
+import io.ternmq.broker.command.DuplicateDetectingRule;
+import io.ternmq.broker.record.DeduplicationEntry;
 import io.ternmq.broker.request.Client;
 import io.ternmq.broker.request.Completion;
 import io.ternmq.broker.timer.TimerKey;
@@ -19,18 +19,18 @@ final class SendCommand extends AppendCommand implements Completion, StoredMessa
     private final Request request;
     private final StoredListener listener;
     private final @Nullable TimerKey timer;
-    private final @Nullable StoredBefore once;
+    private final @Nullable DuplicateDetectingRule once;
     private int uniqueKeyIndex;
     private int uniqueKeyLength;
-    private @Nullable RefusedException refused;
-    private @Nullable String unknown;
+    private @Nullable RejectedException rejection;
+    private @Nullable String unknownDetail;
 
     /**
      * One send.
      *
      * @param sentMs the start of the request in shard time
      */
-    record Request(Client client, SendAnswer answer, Topic topic, int queueId, MessageType kind, long sentMs) {
+    record Request(Client client, ProduceCallback callback, Topic topic, int queueId, MessageType kind, long sentMs) {
         /** Returns the shard-wide queue number. */
         int queueNo() {
             return topic.queueNo(queueId);
@@ -54,7 +54,7 @@ final class SendCommand extends AppendCommand implements Completion, StoredMessa
         this.request = request;
         this.listener = listener;
         this.timer = timer;
-        this.once = rule instanceof StoredBefore given ? given : null;
+        this.once = rule instanceof DuplicateDetectingRule given ? given : null;
     }
 
     /** Sets the location of a single message's unique key. */
@@ -69,49 +69,49 @@ final class SendCommand extends AppendCommand implements Completion, StoredMessa
     }
 
     @Override
-    protected void committed() {
+    protected void onCommitted() {
         request.client().replies().add(this);
     }
 
     @Override
-    protected void refused(Refusal refusal, String detail) {
-        refused = new RefusedException(refusal, detail);
+    protected void onRejected(ErrorCode errorCode, String detail) {
+        rejection = new RejectedException(errorCode, detail);
         request.client().replies().add(this);
     }
 
     @Override
-    protected void unknown(String detail) {
-        unknown = detail;
+    protected void onUnknown(String detail) {
+        unknownDetail = detail;
         request.client().replies().add(this);
     }
 
     @Override
     public void finish() {
-        if (unknown != null) {
-            request.answer().unknown(unknown);
-        } else if (refused == null) {
+        if (unknownDetail != null) {
+            request.callback().onUnknown(unknownDetail);
+        } else if (rejection == null) {
             listener.stored(request.topic().name(), request.kind(), count(), heldBytes(), request.sentMs());
-            request.answer().done(this);
+            request.callback().onSuccess(this);
         } else {
-            request.answer().refused(refused);
+            request.callback().onRejected(rejection);
         }
     }
 
     @Override
     public void failed() {
-        if (refused == null) {
-            request.answer().unknown("the messages were stored, but the response could not be built");
+        if (rejection == null) {
+            request.callback().onUnknown("the messages were stored, but the response could not be built");
         }
     }
 
     @Override
     public int queueId(int i) {
-        FirstSend first = firstOf(i);
+        DeduplicationEntry first = firstOf(i);
         return first == null ? request.queueId() : first.queueId();
     }
 
-    private @Nullable FirstSend firstOf(int i) {
-        return once == null ? null : once.firstOf(i);
+    private @Nullable DeduplicationEntry firstOf(int i) {
+        return once == null ? null : once.originalOf(i);
     }
 
     @Override
@@ -126,7 +126,7 @@ final class SendCommand extends AppendCommand implements Completion, StoredMessa
 
     @Override
     public @Nullable TimerKey timer() {
-        FirstSend first = firstOf(0);
+        DeduplicationEntry first = firstOf(0);
         if (timer == null || first == null) {
             return timer;
         }

@@ -47,7 +47,7 @@ final class SentProperties {
         redriven = false;
         scanner.wrap(buffer, index, length);
         while (scanner.next()) {
-            look(buffer);
+            parseProperty(buffer);
         }
     }
 
@@ -110,7 +110,7 @@ final class SentProperties {
     }
 
     /** Returns whether the region property is already set, as on a previously consumed message. */
-    boolean isRegional() {
+    boolean hasRegion() {
         return regional;
     }
 
@@ -137,7 +137,7 @@ final class SentProperties {
         return prioritized ? MessageType.PRIORITY : MessageType.NORMAL;
     }
 
-    private void look(DirectBuffer buffer) {
+    private void parseProperty(DirectBuffer buffer) {
         if (scanner.nameIs(PropertyNames.UNIQUE_KEY)) {
             uniqueKeyIndex = scanner.valueIndex();
             uniqueKeyLength = scanner.valueLength();

@@ -18,7 +18,7 @@ public interface StoredMessages {
     int queueId(int i);
 
     /** Returns whether the messages have consecutive offsets in one queue, which holds unless some were duplicates. */
-    default boolean areTogether() {
+    default boolean areContiguous() {
         for (int i = 1; i < count(); i++) {
             if (queueId(i) != queueId(0)
                     || message(i).queueOffset() != message(0).queueOffset() + i) {

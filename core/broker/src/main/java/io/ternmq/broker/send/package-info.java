@@ -5,8 +5,8 @@
  *   topic exists and is writable? → type allowed? → immediate, delayed, half or dead letter? → encode → within limits? → shard
  * </pre>
  *
- * <p>Start at {@link io.ternmq.broker.send.Sending}. An adapter describes its messages with a
- * {@link io.ternmq.broker.send.Draft} and receives the outcome through a {@link io.ternmq.broker.send.SendAnswer}.
+ * <p>Start at {@link io.ternmq.broker.send.ProduceService}. An adapter describes its messages with a
+ * {@link io.ternmq.broker.send.ProduceRequest} and receives the outcome through a {@link io.ternmq.broker.send.ProduceCallback}.
  */
 @NullMarked
 package io.ternmq.broker.send;

@@ -24,7 +24,7 @@ public final class ClientThrottles {
     };
 
     public ClientThrottles(Rate sendRate, long nowMs) {
-        this.sending = sendRate.isUnlimited() ? Throttle.OPEN : new Throttle(sendRate, nowMs);
+        this.sending = sendRate.isUnlimited() ? Throttle.UNLIMITED : new Throttle(sendRate, nowMs);
     }
 
     public Throttle sending() {
@@ -33,7 +33,7 @@ public final class ClientThrottles {
 
     Throttle receiving(String group, Rate rate, long nowMs) {
         if (rate.isUnlimited()) {
-            return Throttle.OPEN;
+            return Throttle.UNLIMITED;
         }
         synchronized (receiving) {
             return receiving.compute(

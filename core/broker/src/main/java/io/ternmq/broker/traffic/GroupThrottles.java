@@ -27,17 +27,17 @@ public final class GroupThrottles {
      * @param group the current configuration; changed attributes reset the limiter
      * @param client the limiters of the member's connection
      */
-    public Gate gate(GroupConfig group, ClientThrottles client) {
+    public ConsumeLimiter limiter(GroupConfig group, ClientThrottles client) {
         if (group.attributes().isEmpty()) {
-            return Gate.OPEN;
+            return ConsumeLimiter.UNLIMITED;
         }
         Limited found = limited.get(group.name());
         if (found == null || !found.attributes().equals(group.attributes())) {
             found = put(group);
         }
         return found.rates().isUnlimited()
-                ? Gate.OPEN
-                : new Gate(
+                ? ConsumeLimiter.UNLIMITED
+                : new ConsumeLimiter(
                         found.throttle(),
                         client.receiving(group.name(), found.rates().client(), clock.time()));
     }
@@ -49,13 +49,13 @@ public final class GroupThrottles {
     private Limited put(GroupConfig group) {
         GroupRates rates = ratesOf(group);
         Rate rate = rates.group();
-        Limited made = new Limited(
-                group.attributes(), rates, rate.isUnlimited() ? Throttle.OPEN : new Throttle(rate, clock.time()));
+        Limited created = new Limited(
+                group.attributes(), rates, rate.isUnlimited() ? Throttle.UNLIMITED : new Throttle(rate, clock.time()));
         if (limited.size() >= COUNT_MAX) {
             limited.clear();
         }
-        limited.put(group.name(), made);
-        return made;
+        limited.put(group.name(), created);
+        return created;
     }
 
     /** Settings are validated on write, but attributes stored before rate limits existed may be malformed. */

@@ -64,11 +64,11 @@ public final class Latencies {
     /**
      * Returns a quantile, interpolated within its bucket; 0 if there are no samples.
      *
-     * @param part 0 to 1
+     * @param quantile 0 to 1
      */
-    public double quantileMs(double part) {
+    public double quantileMs(double quantile) {
         long[] all = counts();
-        double wanted = part * LongStream.of(all).sum();
+        double wanted = quantile * LongStream.of(all).sum();
         double before = 0;
         for (int i = 0; i < all.length; i++) {
             if (all[i] > 0 && before + all[i] >= wanted) {

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * times so that they do not all return at once. Thread-safe.
  */
 public final class Throttle {
-    public static final Throttle OPEN = new Throttle(Rate.UNLIMITED, 0);
+    public static final Throttle UNLIMITED = new Throttle(Rate.UNLIMITED, 0);
 
     /** The maximum retry delay. A caller that is still throttled then waits again. */
     static final long TURN_MS_MAX = 1_000;
@@ -45,11 +45,11 @@ public final class Throttle {
     }
 
     /** Returns the caller's staggered retry delay; 0 if it may proceed. */
-    public long holdMs(long nowMs) {
-        return rate.isUnlimited() ? 0 : holdForTurn(nowMs);
+    public long delayMs(long nowMs) {
+        return rate.isUnlimited() ? 0 : staggeredDelayMs(nowMs);
     }
 
-    public void took(long messageCount, long byteCount, long nowMs) {
+    public void charge(long messageCount, long byteCount, long nowMs) {
         if (!rate.isUnlimited()) {
             count(messageCount, byteCount, nowMs);
         }
@@ -61,22 +61,22 @@ public final class Throttle {
         return Math.max(forMessages, forBytes);
     }
 
-    private synchronized long holdForTurn(long nowMs) {
+    private synchronized long staggeredDelayMs(long nowMs) {
         long waitMs = waitForBoth(nowMs);
         if (waitMs == 0) {
             return 0;
         }
         long turnMs = Math.min(Math.max(nowMs + waitMs, nextTurnMs), nowMs + TURN_MS_MAX);
-        nextTurnMs = turnMs + (messages == null ? 1 : messages.oneMs());
+        nextTurnMs = turnMs + (messages == null ? 1 : messages.tokenIntervalMs());
         return turnMs - nowMs;
     }
 
     private synchronized void count(long messageCount, long byteCount, long nowMs) {
         if (messages != null) {
-            messages.took(messageCount, nowMs);
+            messages.consume(messageCount, nowMs);
         }
         if (bytes != null) {
-            bytes.took(byteCount, nowMs);
+            bytes.consume(byteCount, nowMs);
         }
     }
 

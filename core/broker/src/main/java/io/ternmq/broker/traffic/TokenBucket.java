@@ -18,7 +18,7 @@ final class TokenBucket {
     }
 
     long available(long nowMs) {
-        fill(nowMs);
+        refill(nowMs);
         return level < 1 ? 0 : (long) level;
     }
 
@@ -28,17 +28,17 @@ final class TokenBucket {
     }
 
     /** Returns the refill time of one token, at least 1 ms. */
-    long oneMs() {
+    long tokenIntervalMs() {
         return Math.max(1, (long) (SECOND_MS / perSecond));
     }
 
-    void took(long amount, long nowMs) {
-        fill(nowMs);
+    void consume(long amount, long nowMs) {
+        refill(nowMs);
         level -= amount;
     }
 
     /** After the clock went back, nothing is refilled until it has caught up. */
-    private void fill(long nowMs) {
+    private void refill(long nowMs) {
         if (nowMs > filledMs) {
             double gathered = (double) (nowMs - filledMs) * perSecond / SECOND_MS;
             level = Math.min((double) perSecond, level + gathered);

@@ -17,25 +17,25 @@ import org.jspecify.annotations.Nullable;
 public final class Traffic {
     static final int METERS_MAX = 4_096;
     /** The minimum interval between eviction scans, which take milliseconds. */
-    private static final long FORGET_EVERY_MS = 60_000;
+    private static final long EVICT_EVERY_MS = 60_000;
 
     private final EpochClock clock;
-    private final ConcurrentHashMap<Way, Meter> meters = new ConcurrentHashMap<>();
-    private final AtomicLong nextForgetMs = new AtomicLong();
-    private final ConcurrentHashMap<Kinded, Kinds> special = new ConcurrentHashMap<>();
+    private final ConcurrentHashMap<MeterKey, Meter> meters = new ConcurrentHashMap<>();
+    private final AtomicLong nextEvictionMs = new AtomicLong();
+    private final ConcurrentHashMap<TypeKey, TypeCounters> byType = new ConcurrentHashMap<>();
     private final Latencies sendLatencies = new Latencies();
     private final Latencies deliveryLatencies = new Latencies();
     private final Meter allSent = new Meter();
-    private final Meter allGiven = new Meter();
+    private final Meter allDelivered = new Meter();
     private final PastTotals past = new PastTotals();
     private final LongAdder sentCount = new LongAdder();
-    private final LongAdder givenCount = new LongAdder();
+    private final LongAdder deliveredCount = new LongAdder();
 
     public Traffic(EpochClock clock) {
         this.clock = clock;
     }
 
-    private record Kinded(String topic, MessageType kind) {}
+    private record TypeKey(String topic, MessageType kind) {}
 
     public enum Direction {
         SENT,
@@ -44,9 +44,9 @@ public final class Traffic {
         HANDED_BACK
     }
 
-    private record Way(Direction direction, String topic, String group) {}
+    private record MeterKey(Direction direction, String topic, String group) {}
 
-    private static final class Kinds {
+    private static final class TypeCounters {
         private final LongAdder messages = new LongAdder();
         private final LongAdder bytes = new LongAdder();
     }
@@ -56,10 +56,10 @@ public final class Traffic {
         sent(topic, messages, bytes);
         sendLatencies.add(clock.time() - sentMs);
         if (kind != MessageType.NORMAL) {
-            Kinded key = new Kinded(topic, kind);
-            Kinds known = special.get(key);
-            if (known == null && special.size() < METERS_MAX) {
-                known = special.computeIfAbsent(key, missing -> new Kinds());
+            TypeKey key = new TypeKey(topic, kind);
+            TypeCounters known = byType.get(key);
+            if (known == null && byType.size() < METERS_MAX) {
+                known = byType.computeIfAbsent(key, missing -> new TypeCounters());
             }
             if (known != null) {
                 known.messages.add(messages);
@@ -69,7 +69,7 @@ public final class Traffic {
     }
 
     /** Records the delivery latency of a response, given the store time of its oldest message. */
-    public void delivered(long storedMs) {
+    public void recordDeliveryLatency(long storedMs) {
         deliveryLatencies.add(clock.time() - storedMs);
     }
 
@@ -91,47 +91,47 @@ public final class Traffic {
 
     /** Reports the totals of all message types except normal. */
     public void forEachKind(KindSink sink) {
-        special.forEach((key, kinds) -> sink.accept(key.topic, key.kind, kinds.messages.sum(), kinds.bytes.sum()));
+        byType.forEach((key, counters) -> sink.accept(key.topic, key.kind, counters.messages.sum(), counters.bytes.sum()));
     }
 
     public void sent(String topic, int messages, long bytes) {
         long nowMs = clock.time();
         sentCount.add(messages);
         allSent.add(messages, bytes, nowMs);
-        add(new Way(Direction.SENT, topic, ""), messages, bytes, nowMs);
+        add(new MeterKey(Direction.SENT, topic, ""), messages, bytes, nowMs);
     }
 
-    public void given(String topic, String group, int messages, long bytes) {
+    public void recordDelivered(String topic, String group, int messages, long bytes) {
         if (topic.startsWith(SettingKey.MQTT)) {
             return; // references queued for MQTT clients; the messages are counted in their own topics
         }
         long nowMs = clock.time();
-        givenCount.add(messages);
-        allGiven.add(messages, bytes, nowMs);
-        add(new Way(Direction.GIVEN, topic, group), messages, bytes, nowMs);
+        deliveredCount.add(messages);
+        allDelivered.add(messages, bytes, nowMs);
+        add(new MeterKey(Direction.GIVEN, topic, group), messages, bytes, nowMs);
     }
 
-    public void handedBack(String topic, String group, long bytes) {
-        add(new Way(Direction.HANDED_BACK, topic, group), 1, bytes, clock.time());
+    public void recordSentBack(String topic, String group, long bytes) {
+        add(new MeterKey(Direction.HANDED_BACK, topic, group), 1, bytes, clock.time());
     }
 
     /** Returns the statistics of one stream. {@code group} is empty for {@link Direction#SENT}. */
-    public Meter.Figures figures(Direction direction, String topic, String group) {
-        Meter meter = meters.get(new Way(direction, topic, group));
-        return meter == null ? Meter.Figures.NONE : meter.figures(clock.time());
+    public Meter.Windows stats(Direction direction, String topic, String group) {
+        Meter meter = meters.get(new MeterKey(direction, topic, group));
+        return meter == null ? Meter.Windows.NONE : meter.stats(clock.time());
     }
 
-    public Meter.Figures allSent() {
-        return allSent.figures(clock.time());
+    public Meter.Windows allSent() {
+        return allSent.stats(clock.time());
     }
 
-    public Meter.Figures allGiven() {
-        return allGiven.figures(clock.time());
+    public Meter.Windows allDelivered() {
+        return allDelivered.stats(clock.time());
     }
 
     /** Samples the totals for short-term rates. Call every ten seconds. */
-    public void noteTotals() {
-        past.note(totals());
+    public void sampleTotals() {
+        past.record(totals());
     }
 
     /** Returns the rates per second over the given window, at most ten minutes. */
@@ -143,16 +143,16 @@ public final class Traffic {
         return past;
     }
 
-    private PastTotals.Moment totals() {
-        return new PastTotals.Moment(clock.time(), sentCount.sum(), givenCount.sum(), allGiven.callCount());
+    private PastTotals.Sample totals() {
+        return new PastTotals.Sample(clock.time(), sentCount.sum(), deliveredCount.sum(), allDelivered.callCount());
     }
 
     public long sentCount() {
         return sentCount.sum();
     }
 
-    public long givenCount() {
-        return givenCount.sum();
+    public long deliveredCount() {
+        return deliveredCount.sum();
     }
 
     /** Receives the totals of one stream since its meter was created. */
@@ -163,40 +163,40 @@ public final class Traffic {
 
     /** Reports the totals of each meter. Streams beyond {@link #METERS_MAX} appear only in the overall sums. */
     public void forEachTotal(TotalSink sink) {
-        meters.forEach((way, meter) ->
-                sink.accept(way.direction, way.topic, way.group, meter.messageCount(), meter.byteCount()));
+        meters.forEach((meterKey, meter) ->
+                sink.accept(meterKey.direction, meterKey.topic, meterKey.group, meter.messageCount(), meter.byteCount()));
     }
 
     public long sentBytes() {
         return allSent.byteCount();
     }
 
-    public long givenBytes() {
-        return allGiven.byteCount();
+    public long deliveredBytes() {
+        return allDelivered.byteCount();
     }
 
     int meterCount() {
         return meters.size();
     }
 
-    private void add(Way way, int messages, long bytes, long nowMs) {
-        Meter meter = meters.get(way);
+    private void add(MeterKey meterKey, int messages, long bytes, long nowMs) {
+        Meter meter = meters.get(meterKey);
         if (meter == null) {
-            meter = newMeter(way, nowMs);
+            meter = newMeter(meterKey, nowMs);
         }
         if (meter != null) {
             meter.add(messages, bytes, nowMs);
         }
     }
 
-    private @Nullable Meter newMeter(Way way, long nowMs) {
-        long dueMs = nextForgetMs.get();
+    private @Nullable Meter newMeter(MeterKey meterKey, long nowMs) {
+        long dueMs = nextEvictionMs.get();
         if (meters.size() >= METERS_MAX
                 && nowMs >= dueMs
-                && nextForgetMs.compareAndSet(dueMs, nowMs + FORGET_EVERY_MS)) {
-            meters.values().removeIf(meter -> meter.figures(nowMs).day().calls() == 0);
-            special.keySet().removeIf(key -> !meters.containsKey(new Way(Direction.SENT, key.topic, "")));
+                && nextEvictionMs.compareAndSet(dueMs, nowMs + EVICT_EVERY_MS)) {
+            meters.values().removeIf(meter -> meter.stats(nowMs).day().calls() == 0);
+            byType.keySet().removeIf(key -> !meters.containsKey(new MeterKey(Direction.SENT, key.topic, "")));
         }
-        return meters.size() >= METERS_MAX ? null : meters.computeIfAbsent(way, missing -> new Meter());
+        return meters.size() >= METERS_MAX ? null : meters.computeIfAbsent(meterKey, missing -> new Meter());
     }
 }

@@ -22,16 +22,16 @@ class PageCacheTest {
             cache = new PageCache(end::get, readers, this::memory);
             end.set(START + 3 * GIB);
 
-            assertThat(cache.has(end.get() - 1)).isTrue();
-            assertThat(cache.has(end.get() - GIB))
+            assertThat(cache.isCached(end.get() - 1)).isTrue();
+            assertThat(cache.isCached(end.get() - GIB))
                     .as("before the machine's memory is known")
                     .isFalse();
             memory.complete(16 * GIB);
             asked.await();
         } // which lets the question come to its end
 
-        assertThat(cache.has(end.get() - 2 * GIB)).isTrue();
-        assertThat(cache.has(end.get() - 2 * GIB - 1)).isFalse();
+        assertThat(cache.isCached(end.get() - 2 * GIB)).isTrue();
+        assertThat(cache.isCached(end.get() - 2 * GIB - 1)).isFalse();
     }
 
     @Test
@@ -39,8 +39,8 @@ class PageCacheTest {
         try (var readers = new ReaderPool()) {
             PageCache cache = new PageCache(end::get, readers, this::memory);
 
-            assertThat(cache.has(START)).isTrue();
-            assertThat(cache.has(START - 1)).isFalse();
+            assertThat(cache.isCached(START)).isTrue();
+            assertThat(cache.isCached(START - 1)).isFalse();
         }
     }
 

@@ -66,10 +66,10 @@ class MembershipTest {
         membership.renewSubscriptions(
                 "billing",
                 List.of(
-                        Subscription.parse("orders", "TAG", "blue", 6),
-                        Subscription.parse("refunds", "TAG", "red", 6)));
-        membership.renewSubscriptions("billing", List.of(Subscription.parse("orders", "TAG", "green", 5)));
-        membership.renewSubscriptions("nobody", List.of(Subscription.parse("orders", "TAG", "green", 7)));
+                        TopicSubscription.parse("orders", "TAG", "blue", 6),
+                        TopicSubscription.parse("refunds", "TAG", "red", 6)));
+        membership.renewSubscriptions("billing", List.of(TopicSubscription.parse("orders", "TAG", "green", 5)));
+        membership.renewSubscriptions("nobody", List.of(TopicSubscription.parse("orders", "TAG", "green", 7)));
 
         assertThat(membership.subscription("billing", "orders").expression()).isEqualTo("blue");
         assertThat(membership.subscription("billing", "refunds")).isNull();
@@ -109,12 +109,12 @@ class MembershipTest {
         Fake silent = new Fake("a");
         Fake alive = new Fake("b");
         join(silent, "billing", "orders");
-        clock.advance(Membership.SILENCE_MS_MAX);
+        clock.advance(Membership.HEARTBEAT_TIMEOUT_MS);
         join(alive, "billing", "orders");
-        assertThat(membership.removeSilent()).isZero();
+        assertThat(membership.removeExpired()).isZero();
         clock.advance(1);
 
-        assertThat(membership.removeSilent()).isEqualTo(1);
+        assertThat(membership.removeExpired()).isEqualTo(1);
         assertThat(silent.closed).isTrue();
         assertThat(alive.closed).isFalse();
         assertThat(membership.consumers("billing").members()).hasSize(1);
@@ -202,27 +202,27 @@ class MembershipTest {
     }
 
     private boolean mayJoin(Fake client, List<String> consumerGroups, List<String> producerGroups) {
-        Map<String, List<Subscription>> consumers =
+        Map<String, List<TopicSubscription>> consumers =
                 consumerGroups.stream().collect(Collectors.toMap(group -> group, group -> List.of()));
-        return membership.obstacle(client, client.clientId, consumers, producerGroups) == null;
+        return membership.checkJoinLimits(client, client.clientId, consumers, producerGroups) == null;
     }
 
     @Test
     void subscriptionsTakeSoMuchMemoryAtMostOfEachConnectionAndOfAll() {
-        Subscription large = Subscription.parse("orders", Subscription.TYPE_TAG, "t".repeat(4_000), 1);
+        TopicSubscription large = TopicSubscription.parse("orders", TopicSubscription.TYPE_TAG, "t".repeat(4_000), 1);
         Membership small = new Membership(clock, QueueLocks.EXPIRY_MS, new MemberMemory(20_000, 50_000));
 
         for (int i = 0; i < 4; i++) {
             Fake client = new Fake("c" + i);
-            assertThat(small.obstacle(client, client.clientId, Map.of("g" + i, List.of(large)), List.of()))
+            assertThat(small.checkJoinLimits(client, client.clientId, Map.of("g" + i, List.of(large)), List.of()))
                     .isNull();
-            assertThat(small.obstacle(client, client.clientId, Map.of("g", List.of(large, large, large)), List.of()))
+            assertThat(small.checkJoinLimits(client, client.clientId, Map.of("g", List.of(large, large, large)), List.of()))
                     .contains("for one connection (expected: at most 20000)");
             small.joinConsumers(
                     client.member(), new ConsumerJoin("g" + i, ConsumerKind.DEFAULT, List.of(large), false, 0, true));
         }
         Fake late = new Fake("late");
-        assertThat(small.obstacle(late, "late", Map.of("g", List.of(large, large)), List.of()))
+        assertThat(small.checkJoinLimits(late, "late", Map.of("g", List.of(large, large)), List.of()))
                 .contains("of all clients (expected: at most 50000");
     }
 
@@ -264,19 +264,19 @@ class MembershipTest {
     }
 
     private JoinResult join(Fake client, String group, String... topics) {
-        List<Subscription> subscriptions = new ArrayList<>();
+        List<TopicSubscription> subscriptions = new ArrayList<>();
         for (String topic : topics) {
-            subscriptions.add(Subscription.parse(topic, Subscription.TYPE_TAG, "*", 1));
+            subscriptions.add(TopicSubscription.parse(topic, TopicSubscription.TYPE_TAG, "*", 1));
         }
         return membership.joinConsumers(
                 client.member(), new ConsumerJoin(group, ConsumerKind.DEFAULT, subscriptions, false, 0, true));
     }
 
     private void join(Fake client, long version, String expression) {
-        Subscription subscription = Subscription.parse("orders", Subscription.TYPE_TAG, expression, version);
+        TopicSubscription topicSubscription = TopicSubscription.parse("orders", TopicSubscription.TYPE_TAG, expression, version);
         membership.joinConsumers(
                 client.member(),
-                new ConsumerJoin("billing", ConsumerKind.DEFAULT, List.of(subscription), false, 0, true));
+                new ConsumerJoin("billing", ConsumerKind.DEFAULT, List.of(topicSubscription), false, 0, true));
     }
 
     private static ConsumerJoin abridged(int fingerprint) {

@@ -93,8 +93,8 @@ class QueueLocksTest {
 
     @Test
     void whoHasAQueueDoesNotTakeItAnew() {
-        assertThat(locks.lock("billing", "a", List.of(FIRST)).taken()).containsExactly(FIRST);
-        assertThat(locks.lock("billing", "a", List.of(FIRST, SECOND)).taken()).containsExactly(SECOND);
+        assertThat(locks.lock("billing", "a", List.of(FIRST)).acquired()).containsExactly(FIRST);
+        assertThat(locks.lock("billing", "a", List.of(FIRST, SECOND)).acquired()).containsExactly(SECOND);
     }
 
     @Test
@@ -103,8 +103,8 @@ class QueueLocksTest {
                 .mapToObj(queueId -> new LockedQueue("orders", queueId))
                 .toList();
         Locked locked = locks.lock("billing", "a", many);
-        assertThat(locked.taken()).hasSize(QueueLocks.CHANGES_MAX);
-        while (!locked.taken().isEmpty()) {
+        assertThat(locked.acquired()).hasSize(QueueLocks.CHANGES_MAX);
+        while (!locked.acquired().isEmpty()) {
             assertThat(locked.full()).isFalse();
             locked = locks.lock("billing", "a", many);
         }

@@ -32,7 +32,7 @@ class LoopRepliesTest {
         });
         replies.add(() -> events.add("answered"));
 
-        batch.handOver();
+        batch.flush();
 
         assertThat(events).containsExactly("failed", "answered", "settled");
     }
@@ -52,7 +52,7 @@ class LoopRepliesTest {
         });
         replies.add(() -> events.add("answered"));
 
-        batch.handOver();
+        batch.flush();
 
         assertThat(events).containsExactly("answered", "settled");
     }

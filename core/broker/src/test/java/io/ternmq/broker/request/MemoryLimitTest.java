@@ -24,7 +24,7 @@ class MemoryLimitTest {
 
         assertThat(share.tryHold(101)).isFalse();
         assertThat(share.tryHold(90)).isTrue();
-        assertThat(share.hasRoom()).isFalse();
+        assertThat(share.hasCapacity()).isFalse();
         assertThat(limit.newShare().tryHold(11)).isFalse();
         assertThat(limit.heldBytes()).isEqualTo(90);
     }
@@ -48,10 +48,10 @@ class MemoryLimitTest {
         MemoryLimit all = new MemoryLimit(24 << 20, 6 << 20);
         for (int i = 0; i < 200; i++) {
             MemoryLimit.Share slow = all.newShare();
-            slow.hold(Math.min(512 << 10, slow.room()));
+            slow.hold(Math.min(512 << 10, slow.availableBytes()));
         }
 
-        assertThat(all.newShare().room()).isGreaterThan(1 << 10);
+        assertThat(all.newShare().availableBytes()).isGreaterThan(1 << 10);
         assertThat(all.heldBytes()).isLessThan(24 << 20);
     }
 
@@ -59,9 +59,9 @@ class MemoryLimitTest {
     void whoTakesNothingGoesSoonerWhereOthersNeedTheRoom() {
         MemoryLimit.Share share = limit.newShare();
 
-        assertThat(share.patienceMs(30_000)).isEqualTo(30_000);
+        assertThat(share.stallTimeoutMs(30_000)).isEqualTo(30_000);
         limit.newShare().hold(80);
-        assertThat(share.patienceMs(30_000)).isEqualTo(3_000);
-        assertThat(share.patienceMs(1_000)).isEqualTo(1_000);
+        assertThat(share.stallTimeoutMs(30_000)).isEqualTo(3_000);
+        assertThat(share.stallTimeoutMs(1_000)).isEqualTo(1_000);
     }
 }

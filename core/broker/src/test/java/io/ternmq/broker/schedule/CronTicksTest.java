@@ -3,7 +3,7 @@ package io.ternmq.broker.schedule;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ternmq.broker.command.RefusedException;
+import io.ternmq.broker.command.RejectedException;
 import io.ternmq.broker.schedule.Timing.Cron;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -57,7 +57,7 @@ class CronTicksTest {
     @Test
     void whatIsNoExpressionIsRefusedWithItsForm() {
         assertThatThrownBy(() -> Ticks.of(new Cron("0 0 8 * * *", CronForm.UNIX, BERLIN)))
-                .isInstanceOf(RefusedException.class)
+                .isInstanceOf(RejectedException.class)
                 .hasMessageStartingWith("cron: 0 0 8 * * * (expected: minute, hour, day, month, weekday");
     }
 
@@ -91,6 +91,6 @@ class CronTicksTest {
 
     private static List<Instant> next(String expression, String from, int count) {
         Ticks ticks = Ticks.of(new Cron(expression, CronForm.UNIX, BERLIN));
-        return Running.next(ticks, Instant.parse(from).toEpochMilli(), count);
+        return ActiveSchedule.next(ticks, Instant.parse(from).toEpochMilli(), count);
     }
 }

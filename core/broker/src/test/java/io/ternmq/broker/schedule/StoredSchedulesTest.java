@@ -10,7 +10,7 @@ import io.ternmq.broker.access.Broker;
 import io.ternmq.broker.manage.ShardAccess;
 import io.ternmq.broker.member.Membership;
 import io.ternmq.broker.request.CommittedReplies;
-import io.ternmq.broker.send.SendTerms;
+import io.ternmq.broker.send.ProduceOptions;
 import io.ternmq.log.LogSettings;
 import io.ternmq.log.storage.DiskDirectory;
 import io.ternmq.protocol.message.HostAddress;
@@ -34,37 +34,37 @@ class StoredSchedulesTest {
         CommittedReplies replies = new CommittedReplies();
         ShardListener listener = new ShardListener() {
             @Override
-            public void batchAnswered() {
-                replies.handOver();
+            public void batchCompleted() {
+                replies.flush();
             }
         };
         ShardSettings settings = ShardSettings.of(LogSettings.defaults(), Flush.ASYNC);
-        SendTerms terms = new SendTerms(HostAddress.of(new byte[4], 1), "cluster", true);
+        ProduceOptions terms = new ProduceOptions(HostAddress.of(new byte[4], 1), "cluster", true);
         try (Shard shard =
                 Shard.open(settings, DiskDirectory.open(directory), CLOCK, SystemNanoClock.INSTANCE, listener)) {
             shard.start();
             try (Broker broker = new Broker(shard, new Membership(SystemNanoClock.INSTANCE), replies, CLOCK);
-                    Schedules schedules = new Schedules(broker, terms)) {
+                    ScheduleService scheduleService = new ScheduleService(broker, terms)) {
                 ScheduleStore store = new ScheduleStore(new ShardAccess(broker));
-                String progress = Progress.from(CLOCK.time()).format();
+                String progress = ScheduleProgress.from(CLOCK.time()).format();
                 store.put(schedule("malformed", "0 0 8 3L * ?"), progress);
                 store.put(schedule("workday", "0 0 8 30W * ?"), progress);
 
-                List<ScheduleView> all = schedules.list().join();
+                List<ScheduleView> all = scheduleService.list().join();
 
                 assertThat(all.get(0).next()).isEmpty();
                 assertThat(all.get(0).waiting()).contains("day '3L' is not");
                 assertThat(all.get(1).next())
                         .startsWith(Instant.parse("2027-01-29T08:00:00Z"), Instant.parse("2027-03-30T08:00:00Z"));
                 ScheduleView replaced =
-                        schedules.put(schedule("malformed", "0 0 8 L-3 * ?")).join();
+                        scheduleService.put(schedule("malformed", "0 0 8 L-3 * ?")).join();
                 assertThat(replaced.waiting()).isNull();
                 assertThat(replaced.next()).startsWith(Instant.parse("2027-01-28T08:00:00Z"));
             }
         }
     }
 
-    private static Schedule schedule(String name, String cron) {
+    private static ScheduleDefinition schedule(String name, String cron) {
         return ScheduleText.schedule(
                 name, Map.of("cron", cron, "form", "quartz", "timeZone", "UTC", "topic", "t", "body", "eA=="));
     }

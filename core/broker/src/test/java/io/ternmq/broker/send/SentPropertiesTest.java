@@ -47,14 +47,14 @@ class SentPropertiesTest {
         assertThat(properties.isDelayed()).isTrue();
         assertThat(properties.isTimed()).isTrue();
         assertThat(properties.isTransactional()).isTrue();
-        assertThat(properties.isRegional()).isTrue();
+        assertThat(properties.hasRegion()).isTrue();
 
         scan(Map.of("own", "1"));
 
         assertThat(properties.isDelayed()).isFalse();
         assertThat(properties.isTimed()).isFalse();
         assertThat(properties.isTransactional()).isFalse();
-        assertThat(properties.isRegional()).isFalse();
+        assertThat(properties.hasRegion()).isFalse();
         assertThat(properties.tagHash()).isZero();
         assertThat(properties.keyHashes()).isEmpty();
         assertThat(properties.uniqueKeyLength()).isZero();

@@ -26,7 +26,7 @@ class MeterTest {
             other.join(Duration.ofSeconds(10).toMillis());
             assertThat(other.isAlive()).isFalse();
         }
-        assertThat(meter.figures(START_MS + 1).minute().messages()).isEqualTo(2);
+        assertThat(meter.stats(START_MS + 1).minute().messages()).isEqualTo(2);
     }
 
     @Test
@@ -42,7 +42,7 @@ class MeterTest {
         } finally {
             threads.shutdown();
         }
-        Flow day = meter.figures(START_MS + EACH).day();
+        Throughput day = meter.stats(START_MS + EACH).day();
         assertThat(day.messages()).isEqualTo(3L * THREADS * EACH);
         assertThat(day.bytes()).isEqualTo(7L * THREADS * EACH);
         assertThat(day.calls()).isEqualTo((long) THREADS * EACH);
@@ -52,7 +52,7 @@ class MeterTest {
         for (int i = 0; i < EACH; i++) {
             meter.add(3, 7, START_MS + i);
             if (i % 100 == 0) {
-                meter.figures(START_MS + i);
+                meter.stats(START_MS + i);
             }
         }
     }

@@ -30,8 +30,8 @@ class ThrottleTest {
         Throttle throttle = new Throttle(new Rate(10, 0), START_MS);
         assertThat(throttle.messages(START_MS)).isEqualTo(10);
         assertThat(throttle.bytes(START_MS)).isEqualTo(Long.MAX_VALUE);
-        throttle.took(10, 1_000, START_MS);
-        assertThat(throttle.holdMs(START_MS)).isEqualTo(100);
+        throttle.charge(10, 1_000, START_MS);
+        assertThat(throttle.delayMs(START_MS)).isEqualTo(100);
         assertThat(throttle.messages(START_MS + 99)).isZero();
         assertThat(throttle.messages(START_MS + 100)).isEqualTo(1);
         assertThat(throttle.messages(START_MS + 60_000)).isEqualTo(10);
@@ -40,7 +40,7 @@ class ThrottleTest {
     @Test
     void whatWasTooMuchIsMadeUpForFirst() {
         Throttle throttle = new Throttle(new Rate(0, 1_000), START_MS);
-        throttle.took(1, 4_001, START_MS);
+        throttle.charge(1, 4_001, START_MS);
         assertThat(throttle.waitMs(START_MS)).isEqualTo(3_002);
         assertThat(throttle.waitMs(START_MS + 3_002)).isZero();
     }
@@ -48,18 +48,18 @@ class ThrottleTest {
     @Test
     void thoseWhoWaitAreGivenTurnsOneBehindTheOther() {
         Throttle throttle = new Throttle(new Rate(10, 0), START_MS);
-        throttle.took(10, 0, START_MS);
-        assertThat(throttle.holdMs(START_MS)).isEqualTo(100);
-        assertThat(throttle.holdMs(START_MS)).isEqualTo(200);
+        throttle.charge(10, 0, START_MS);
+        assertThat(throttle.delayMs(START_MS)).isEqualTo(100);
+        assertThat(throttle.delayMs(START_MS)).isEqualTo(200);
         for (int i = 0; i < 100; i++) {
-            assertThat(throttle.holdMs(START_MS)).isBetween(200L, Throttle.TURN_MS_MAX);
+            assertThat(throttle.delayMs(START_MS)).isBetween(200L, Throttle.TURN_MS_MAX);
         }
     }
 
     @Test
     void aClockThatGoesBackFillsNothingTwice() {
         Throttle throttle = new Throttle(new Rate(10, 0), START_MS);
-        throttle.took(10, 0, START_MS);
+        throttle.charge(10, 0, START_MS);
         assertThat(throttle.messages(START_MS - 60_000)).isZero();
         assertThat(throttle.messages(START_MS + 100)).isEqualTo(1);
     }
@@ -70,9 +70,9 @@ class ThrottleTest {
         Throttle throttle = new Throttle(new Rate(rate, 0), START_MS);
         long taken = 0;
         for (long ms = 0; ms <= 20_000; ms += stepMs) {
-            while (throttle.holdMs(START_MS + ms) == 0) {
+            while (throttle.delayMs(START_MS + ms) == 0) {
                 long batch = Math.min(32, throttle.messages(START_MS + ms));
-                throttle.took(batch, 0, START_MS + ms);
+                throttle.charge(batch, 0, START_MS + ms);
                 taken += batch;
             }
             assertThat(taken).isLessThanOrEqualTo(rate + rate * ms / 1_000 + 1);
@@ -84,33 +84,33 @@ class ThrottleTest {
     void aGroupsLimitIsSharedAndAClientsIsItsOwn() {
         GroupConfig group = group(Map.of(GroupRates.MESSAGES, "10", GroupRates.CLIENT_MESSAGES, "4"));
         ClientThrottles other = new ClientThrottles(Rate.UNLIMITED, START_MS);
-        Gate first = groups.gate(group, client);
-        Gate second = groups.gate(group, other);
+        ConsumeLimiter first = groups.limiter(group, client);
+        ConsumeLimiter second = groups.limiter(group, other);
         assertThat(first.messagesMax(32, START_MS)).isEqualTo(4);
-        first.took(4, 400, START_MS);
-        assertThat(groups.gate(group, client).holdMs(START_MS)).isPositive();
+        first.charge(4, 400, START_MS);
+        assertThat(groups.limiter(group, client).delayMs(START_MS)).isPositive();
         assertThat(second.messagesMax(32, START_MS)).isEqualTo(4);
-        second.took(4, 400, START_MS);
-        Gate third = groups.gate(group, new ClientThrottles(Rate.UNLIMITED, START_MS));
+        second.charge(4, 400, START_MS);
+        ConsumeLimiter third = groups.limiter(group, new ClientThrottles(Rate.UNLIMITED, START_MS));
         assertThat(third.messagesMax(32, START_MS)).isEqualTo(2);
     }
 
     @Test
     void otherSettingsMakeAnotherThrottle() {
-        Gate limited = groups.gate(group(Map.of(GroupRates.MESSAGES, "1")), client);
-        limited.took(100, 0, START_MS);
-        assertThat(limited.holdMs(START_MS)).isPositive();
-        assertThat(groups.gate(group(Map.of(GroupRates.MESSAGES, "5")), client).holdMs(START_MS))
+        ConsumeLimiter limited = groups.limiter(group(Map.of(GroupRates.MESSAGES, "1")), client);
+        limited.charge(100, 0, START_MS);
+        assertThat(limited.delayMs(START_MS)).isPositive();
+        assertThat(groups.limiter(group(Map.of(GroupRates.MESSAGES, "5")), client).delayMs(START_MS))
                 .isZero();
-        assertThat(groups.gate(group(Map.of("team", "billing")), client).isOpen())
+        assertThat(groups.limiter(group(Map.of("team", "billing")), client).isUnlimited())
                 .isTrue();
-        assertThat(groups.gate(group(Map.of()), client).isOpen()).isTrue();
+        assertThat(groups.limiter(group(Map.of()), client).isUnlimited()).isTrue();
     }
 
     @Test
     void theThrottlesAreBounded() {
         for (int i = 0; i < GroupThrottles.COUNT_MAX + 10; i++) {
-            groups.gate(group("g" + i, Map.of(GroupRates.MESSAGES, "1")), client);
+            groups.limiter(group("g" + i, Map.of(GroupRates.MESSAGES, "1")), client);
         }
         assertThat(groups.count()).isLessThanOrEqualTo(GroupThrottles.COUNT_MAX);
     }

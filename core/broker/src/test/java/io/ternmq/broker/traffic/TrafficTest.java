@@ -25,22 +25,22 @@ class TrafficTest {
     void countsByTopicAndByGroup() {
         traffic.sent("orders", 3, 300);
         traffic.sent("orders", 1, 100);
-        traffic.given("orders", "billing", 2, 200);
-        traffic.handedBack("orders", "billing", 100);
+        traffic.recordDelivered("orders", "billing", 2, 200);
+        traffic.recordSentBack("orders", "billing", 100);
 
-        Flow sent = traffic.figures(Direction.SENT, "orders", "").minute();
+        Throughput sent = traffic.stats(Direction.SENT, "orders", "").minute();
         assertThat(sent.messages()).isEqualTo(4);
         assertThat(sent.bytes()).isEqualTo(400);
         assertThat(sent.calls()).isEqualTo(2);
-        assertThat(traffic.figures(Direction.GIVEN, "orders", "billing").day().messages())
+        assertThat(traffic.stats(Direction.GIVEN, "orders", "billing").day().messages())
                 .isEqualTo(2);
-        assertThat(traffic.figures(Direction.GIVEN, "orders", "others")).isEqualTo(Meter.Figures.NONE);
-        assertThat(traffic.figures(Direction.HANDED_BACK, "orders", "billing")
+        assertThat(traffic.stats(Direction.GIVEN, "orders", "others")).isEqualTo(Meter.Windows.NONE);
+        assertThat(traffic.stats(Direction.HANDED_BACK, "orders", "billing")
                         .hour()
                         .messages())
                 .isEqualTo(1);
         assertThat(traffic.sentCount()).isEqualTo(4);
-        assertThat(traffic.givenCount()).isEqualTo(2);
+        assertThat(traffic.deliveredCount()).isEqualTo(2);
     }
 
     @Test

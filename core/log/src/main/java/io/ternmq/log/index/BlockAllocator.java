@@ -9,7 +9,7 @@ import java.util.Deque;
 import org.agrona.collections.IntArrayList;
 
 /**
- * Allocates and frees index blocks. Shard thread only, except for {@link #isShort}.
+ * Allocates and frees index blocks. Shard thread only, except for {@link #isLow}.
  *
  * <p>A freed block is not reused until both retained checkpoints record it as free; otherwise a restart from one of
  * them would find another queue's entries in a block that its rows still reference. Rows are checkpointed
@@ -26,10 +26,10 @@ final class BlockAllocator {
     private final Blocks blocks;
     private final IntArrayList[] freeNumbers = new IntArrayList[BlockSize.COUNT];
     private final Deque<FreedBlocks> waiting = new ArrayDeque<>();
-    private volatile int shortSizes;
+    private volatile int lowSizes;
     private long begunCheckpoint = NONE_YET;
-    private long newerKeptCheckpoint = NONE_YET;
-    private long olderKeptCheckpoint = NONE_YET;
+    private long newerRetainedCheckpoint = NONE_YET;
+    private long olderRetainedCheckpoint = NONE_YET;
 
     /** Blocks freed while the given checkpoint was the most recently begun. */
     private record FreedBlocks(long begunCheckpoint, IntArrayList handles) {}
@@ -48,7 +48,7 @@ final class BlockAllocator {
             grow(size);
         }
         int handle = Blocks.handle(size, free.popInt());
-        noteIfShort(size);
+        updateLowFlag(size);
         blocks.putOwner(handle, owner);
         return handle;
     }
@@ -68,7 +68,7 @@ final class BlockAllocator {
     }
 
     /** Creates files until each block size has enough free blocks for one command. */
-    void makeRoom() throws IOException {
+    void reserveBlocks() throws IOException {
         for (BlockSize size : BlockSize.values()) {
             if (freeNumbers[size.code()].size() < COMMAND_BLOCKS) {
                 grow(size);
@@ -77,18 +77,18 @@ final class BlockAllocator {
     }
 
     /** Signals the maintenance thread to preallocate the next file; a late signal only delays the writer. */
-    private void noteIfShort(BlockSize size) {
+    private void updateLowFlag(BlockSize size) {
         int bit = 1 << size.code();
-        boolean isShort = freeNumbers[size.code()].size() < size.blocksPerFile() / 4;
-        int known = shortSizes;
-        if (isShort != ((known & bit) != 0)) {
-            shortSizes = isShort ? known | bit : known & ~bit;
+        boolean isLow = freeNumbers[size.code()].size() < size.blocksPerFile() / 4;
+        int known = lowSizes;
+        if (isLow != ((known & bit) != 0)) {
+            lowSizes = isLow ? known | bit : known & ~bit;
         }
     }
 
     /** Returns whether another file of that size will be needed soon. Thread-safe. */
-    boolean isShort(BlockSize size) {
-        return (shortSizes & 1 << size.code()) != 0;
+    boolean isLow(BlockSize size) {
+        return (lowSizes & 1 << size.code()) != 0;
     }
 
     /** Queues an unreferenced block for reuse. */
@@ -112,17 +112,17 @@ final class BlockAllocator {
 
     /** Called when a checkpoint completes. It and its predecessor are retained; older ones are deleted. */
     void checkpointCompleted(long number) {
-        if (number < newerKeptCheckpoint || number > begunCheckpoint) {
+        if (number < newerRetainedCheckpoint || number > begunCheckpoint) {
             throw new IllegalArgumentException(
-                    "checkpoint: " + number + " (expected: " + newerKeptCheckpoint + ".." + begunCheckpoint + ")");
+                    "checkpoint: " + number + " (expected: " + newerRetainedCheckpoint + ".." + begunCheckpoint + ")");
         }
-        if (number == newerKeptCheckpoint) {
+        if (number == newerRetainedCheckpoint) {
             return; // replaces the checkpoint with the same number; the older one is unchanged
         }
-        olderKeptCheckpoint = newerKeptCheckpoint;
-        newerKeptCheckpoint = number;
+        olderRetainedCheckpoint = newerRetainedCheckpoint;
+        newerRetainedCheckpoint = number;
         FreedBlocks first = waiting.peekFirst();
-        while (first != null && first.begunCheckpoint < olderKeptCheckpoint) {
+        while (first != null && first.begunCheckpoint < olderRetainedCheckpoint) {
             first.handles.forEachOrderedInt(this::makeFree);
             waiting.removeFirst();
             first = waiting.peekFirst();
@@ -132,7 +132,7 @@ final class BlockAllocator {
     private void makeFree(int handle) {
         BlockSize size = Blocks.sizeOf(handle);
         freeNumbers[size.code()].pushInt(Blocks.numberOf(handle));
-        noteIfShort(size);
+        updateLowFlag(size);
     }
 
     /** Returns the number of immediately reusable blocks of that size. */
@@ -161,10 +161,10 @@ final class BlockAllocator {
         }
     }
 
-    /** Reads what {@link #write} wrote. {@link #settle} must follow. */
-    void restore(SliceInput in) throws IndexDamagedException {
+    /** Reads what {@link #write} wrote. {@link #rebuildFreeLists} must follow. */
+    void restore(SliceInput in) throws CorruptIndexException {
         begunCheckpoint = in.readLong();
-        newerKeptCheckpoint = begunCheckpoint;
+        newerRetainedCheckpoint = begunCheckpoint;
         for (int left = in.readInt(); left > 0; left--) {
             FreedBlocks freed = new FreedBlocks(in.readLong(), new IntArrayList());
             for (int handlesLeft = in.readInt(); handlesLeft > 0; handlesLeft--) {
@@ -179,9 +179,9 @@ final class BlockAllocator {
         begunCheckpoint = in.readLong();
     }
 
-    private int requireKnown(int handle) throws IndexDamagedException {
+    private int requireKnown(int handle) throws CorruptIndexException {
         if (!blocks.contains(handle)) {
-            throw new IndexDamagedException("index files: no block " + handle + ", which the checkpoint references");
+            throw new CorruptIndexException("index files: no block " + handle + ", which the checkpoint references");
         }
         return handle;
     }
@@ -192,7 +192,7 @@ final class BlockAllocator {
      *
      * @param used for each size, the numbers of the blocks referenced by rows
      */
-    void settle(BitSet[] used) {
+    void rebuildFreeLists(BitSet[] used) {
         BitSet[] taken = new BitSet[used.length];
         for (BlockSize size : BlockSize.values()) {
             taken[size.code()] = (BitSet) used[size.code()].clone();

@@ -53,7 +53,7 @@ final class BlockFile implements AutoCloseable {
     /**
      * Opens an existing file.
      *
-     * @throws IndexDamagedException if its size, number or generation is wrong
+     * @throws CorruptIndexException if its size, number or generation is wrong
      */
     static BlockFile open(LogDirectory directory, BlockSize size, int fileNumber, long generation) throws IOException {
         String name = size.fileName(fileNumber);
@@ -61,7 +61,7 @@ final class BlockFile implements AutoCloseable {
             ByteBuffer found = ByteBuffer.allocate(BlockLayout.FILE_HEADER_BYTES);
             file.read(found, 0);
             if (file.size() != size.fileBytes() || !found.flip().equals(header(size, fileNumber, generation))) {
-                throw new IndexDamagedException(
+                throw new CorruptIndexException(
                         name + ": not a block file of " + size.fileBytes() + " bytes and generation " + generation);
             }
         }
@@ -104,10 +104,10 @@ final class BlockFile implements AutoCloseable {
     }
 
     /** Maintenance thread only. */
-    void forceIfDirty() throws IOException {
+    void fsyncIfDirty() throws IOException {
         if (dirty.getAndSet(false)) {
             try {
-                region.force();
+                region.fsync();
             } catch (IOException e) {
                 dirty.set(true);
                 throw e;

@@ -168,7 +168,7 @@ final class Blocks implements AutoCloseable {
     }
 
     /** Returns whether the entries in the slot range have correct check values. */
-    boolean areGood(int handle, int fromSlot, int toSlot) {
+    boolean areValid(int handle, int fromSlot, int toSlot) {
         SizedBlocks blocks = sizes[handle & SIZE_MASK];
         int number = numberOf(handle);
         UnsafeBuffer buffer = blocks.bufferOf(number);
@@ -202,7 +202,7 @@ final class Blocks implements AutoCloseable {
     int copy(int handle, int slot, int countMax, IndexEntries.Range range, IndexEntries dst) {
         SizedBlocks blocks = sizes[handle & SIZE_MASK];
         int number = numberOf(handle);
-        return dst.take(blocks.bufferOf(number), entryIndex(blocks.indexOf(number), slot), countMax, range);
+        return dst.copyFrom(blocks.bufferOf(number), entryIndex(blocks.indexOf(number), slot), countMax, range);
     }
 
     /** Turns the entries in the slot range into holes with position 0. Writer thread only. */
@@ -217,11 +217,11 @@ final class Blocks implements AutoCloseable {
     }
 
     /** Fsyncs the files and the directory. Maintenance thread only. */
-    void force() throws IOException {
+    void fsync() throws IOException {
         for (SizedBlocks blocks : sizes) {
-            blocks.force();
+            blocks.fsync();
         }
-        directory.force();
+        directory.fsync();
     }
 
     @Override

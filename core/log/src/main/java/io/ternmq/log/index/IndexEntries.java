@@ -49,22 +49,22 @@ public final class IndexEntries {
 
     /** Returns the record's log position; unspecified for a hole. */
     public long position(int i) {
-        return positions[requireHeld(i)];
+        return positions[checkIndex(i)];
     }
 
     /** Returns the record's size in bytes, or 0 for a hole. */
     public int size(int i) {
-        return sizes[requireHeld(i)];
+        return sizes[checkIndex(i)];
     }
 
     /** Returns the CRC-32C of the whole record. */
     public int crc(int i) {
-        return crcs[requireHeld(i)];
+        return crcs[checkIndex(i)];
     }
 
     /** Returns the hash of the message's tag, or 0 if it has none. */
     public int tagHash(int i) {
-        return tagHashes[requireHeld(i)];
+        return tagHashes[checkIndex(i)];
     }
 
     public boolean isHole(int i) {
@@ -94,7 +94,7 @@ public final class IndexEntries {
      * @param wantedCount maximum number to copy; must fit
      * @return the number copied
      */
-    int take(UnsafeBuffer block, int index, int wantedCount, Range range) {
+    int copyFrom(UnsafeBuffer block, int index, int wantedCount, Range range) {
         int at = index;
         int begin = count;
         for (int i = begin; i < begin + wantedCount; i++) {
@@ -113,7 +113,7 @@ public final class IndexEntries {
         return wantedCount;
     }
 
-    private int requireHeld(int i) {
+    private int checkIndex(int i) {
         if (i >= count) {
             throw new IndexOutOfBoundsException("entry " + i + " of " + count);
         }

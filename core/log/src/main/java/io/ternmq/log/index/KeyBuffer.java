@@ -16,10 +16,10 @@ final class KeyBuffer implements AutoCloseable {
 
     private final UnsafeBuffer entries;
     private final int capacity;
-    private volatile int use;
+    private volatile int generation;
     private volatile int count;
     private volatile boolean sealed;
-    private int useCount;
+    private int generationCount;
     private long positionBefore;
 
     /**
@@ -38,15 +38,15 @@ final class KeyBuffer implements AutoCloseable {
      * @param lastPosition position of the last record in the preceding buffer
      */
     void begin(long lastPosition) {
-        useCount++;
-        use = useCount;
+        generationCount++;
+        generation = generationCount;
         VarHandle.releaseFence();
         count = 0;
         sealed = false;
         positionBefore = lastPosition;
     }
 
-    boolean hasRoomFor(int added) {
+    boolean hasCapacityFor(int added) {
         return count + added <= capacity;
     }
 
@@ -90,14 +90,14 @@ final class KeyBuffer implements AutoCloseable {
         return positionBefore;
     }
 
-    int use() {
-        return use;
+    int generation() {
+        return generation;
     }
 
     /** Returns whether the buffer has not been reused since the given generation, which validates earlier reads. */
-    boolean isStill(int expectedUse) {
+    boolean validate(int expectedGeneration) {
         VarHandle.acquireFence();
-        return use == expectedUse;
+        return generation == expectedGeneration;
     }
 
     void find(KeyQuery query) {

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * called on the shard thread.
  *
  * <p><b>Recovery.</b> Call {@link #open}, {@link #restoreSlice} with the checkpoint's slice, then {@link #append} for
- * the log from the lowest stamp. Without a checkpoint, or after an {@link IndexDamagedException}, call {@link #clear}
+ * the log from the lowest stamp. Without a checkpoint, or after an {@link CorruptIndexException}, call {@link #clear}
  * and append the whole retained log.
  */
 public final class KeyIndex implements AutoCloseable {
@@ -82,7 +82,7 @@ public final class KeyIndex implements AutoCloseable {
 
     /** Deletes all runs. Only during recovery, before anything is appended. */
     public void clear() {
-        List<KeyRun> runs = change(known -> KeyView.EMPTY).runs();
+        List<KeyRun> runs = change(current -> KeyView.EMPTY).runs();
         runs.forEach(KeyRun::retire);
         lastPosition = NO_POSITION;
         knownPosition = NO_POSITION;
@@ -93,26 +93,26 @@ public final class KeyIndex implements AutoCloseable {
      * differed before the crash.
      *
      * @param replayPosition where replay starts; not after the position of the checkpoint's {@link #seal}
-     * @throws IndexDamagedException if runs are missing; {@link #clear} and a full replay are then required
+     * @throws CorruptIndexException if runs are missing; {@link #clear} and a full replay are then required
      */
-    public void restoreSlice(SliceInput in, long replayPosition) throws IndexDamagedException {
+    public void restoreSlice(SliceInput in, long replayPosition) throws CorruptIndexException {
         long sealedPosition = in.readLong();
         List<KeyRun> later = view.runs().stream()
                 .filter(run -> run.span().firstPosition() >= replayPosition)
                 .toList();
-        change(known -> known.without(later));
+        change(current -> current.without(later));
         later.forEach(KeyRun::retire);
         long before = bounds.startPosition() - 1;
         for (KeyRun run : view.runs()) {
             if (run.span().positionBefore() > before) {
-                throw new IndexDamagedException("keys: no run ends at "
+                throw new CorruptIndexException("keys: no run ends at "
                         + run.span().positionBefore() + " (expected: a run that ends there) before "
                         + run.span().fileName());
             }
             before = Math.max(before, run.span().lastPosition());
         }
         if (before < sealedPosition) {
-            throw new IndexDamagedException(
+            throw new CorruptIndexException(
                     "keys: runs end at " + before + " (expected: " + sealedPosition + ", as the checkpoint says)");
         }
         lastPosition = Math.max(sealedPosition, lastRunPosition());
@@ -141,7 +141,7 @@ public final class KeyIndex implements AutoCloseable {
                     + RECORD_KEY_COUNT_MAX + ", after " + lastPosition + ")");
         }
         KeyBuffer buffer = active;
-        if (buffer == null || !buffer.hasRoomFor(count)) {
+        if (buffer == null || !buffer.hasCapacityFor(count)) {
             seal();
             buffer = beginBuffer();
         }
@@ -172,7 +172,7 @@ public final class KeyIndex implements AutoCloseable {
         KeyBuffer free = unused.poll();
         KeyBuffer begun = free == null ? new KeyBuffer(bufferEntryCount) : free;
         begun.begin(lastPosition);
-        change(known -> known.withBuffer(begun));
+        change(current -> current.withBuffer(begun));
         active = begun;
         return begun;
     }
@@ -202,7 +202,7 @@ public final class KeyIndex implements AutoCloseable {
             KeyBuffer oldest = oldestSealed(view);
             if (oldest != null) {
                 KeyRun run = sorter.write(oldest);
-                change(known -> known.withSorted(run));
+                change(current -> current.withSorted(run));
                 unused.add(oldest);
             }
         }
@@ -214,7 +214,7 @@ public final class KeyIndex implements AutoCloseable {
      * @param endPosition only runs before it are merged; the position at which the last completed checkpoint was
      *     sealed, so that no merged run crosses it
      * @return whether runs were merged
-     * @throws IndexDamagedException if a run is corrupt; lookups still use it, but it is never merged again
+     * @throws CorruptIndexException if a run is corrupt; lookups still use it, but it is never merged again
      */
     public boolean mergeRuns(long endPosition) throws IOException {
         synchronized (merging) {
@@ -223,7 +223,7 @@ public final class KeyIndex implements AutoCloseable {
                 return false;
             }
             KeyRun merged = merger.merge(parts, bounds.startPosition());
-            change(known -> known.withMerged(parts, merged));
+            change(current -> current.withMerged(parts, merged));
             parts.forEach(KeyRun::retire);
             return true;
         }
@@ -236,7 +236,7 @@ public final class KeyIndex implements AutoCloseable {
                     .filter(run -> run.span().lastPosition() < bounds.startPosition())
                     .toList();
             if (!old.isEmpty()) {
-                change(known -> known.without(old));
+                change(current -> current.without(old));
                 old.forEach(KeyRun::retire);
             }
         }
@@ -269,24 +269,24 @@ public final class KeyIndex implements AutoCloseable {
     }
 
     /** Returns false if the view changed during the search. */
-    private static boolean tryFind(KeyView known, KeyQuery query) throws IOException {
+    private static boolean tryFind(KeyView current, KeyQuery query) throws IOException {
         query.restart();
-        if (!known.tryUseRuns()) {
+        if (!current.tryAcquireRuns()) {
             return false;
         }
         try {
-            for (int i = known.buffers().size() - 1; i >= 0 && !query.isFull(); i--) {
-                known.buffers().get(i).buffer().find(query);
+            for (int i = current.buffers().size() - 1; i >= 0 && !query.isFull(); i--) {
+                current.buffers().get(i).buffer().find(query);
             }
-            if (!known.buffersAreStillThere()) {
+            if (!current.validateBuffers()) {
                 return false;
             }
-            for (int i = known.runs().size() - 1; i >= 0 && !query.isFull(); i--) {
-                known.runs().get(i).find(query);
+            for (int i = current.runs().size() - 1; i >= 0 && !query.isFull(); i--) {
+                current.runs().get(i).find(query);
             }
             return true;
         } finally {
-            known.releaseRuns();
+            current.releaseRuns();
         }
     }
 
@@ -301,24 +301,24 @@ public final class KeyIndex implements AutoCloseable {
     }
 
     /** Returns false if the view changed during the search. */
-    private boolean tryFindNewest(KeyView known, KeyBatch batch) throws IOException {
+    private boolean tryFindNewest(KeyView current, KeyBatch batch) throws IOException {
         batch.restart();
-        if (!known.tryUseRuns()) {
+        if (!current.tryAcquireRuns()) {
             return false;
         }
         try {
-            for (KeyView.BufferUse used : known.buffers()) {
+            for (KeyView.BufferGeneration used : current.buffers()) {
                 used.buffer().findNewest(batch, bounds);
             }
-            if (!known.buffersAreStillThere()) {
+            if (!current.validateBuffers()) {
                 return false;
             }
-            for (int i = known.runs().size() - 1; i >= 0; i--) {
-                known.runs().get(i).findNewest(batch, bounds);
+            for (int i = current.runs().size() - 1; i >= 0; i--) {
+                current.runs().get(i).findNewest(batch, bounds);
             }
             return true;
         } finally {
-            known.releaseRuns();
+            current.releaseRuns();
         }
     }
 
@@ -330,7 +330,7 @@ public final class KeyIndex implements AutoCloseable {
     /** Closes the index; no other thread may be using it. Buffered keys are discarded, since replay restores them. */
     @Override
     public void close() {
-        KeyView last = change(known -> KeyView.EMPTY);
+        KeyView last = change(current -> KeyView.EMPTY);
         last.runs().forEach(KeyRun::release);
         last.buffers().forEach(used -> used.buffer().close());
         unused.forEach(KeyBuffer::close);

@@ -43,7 +43,7 @@ final class KeyMerger {
     /**
      * Writes the merged run, dropping entries before {@code startPosition}.
      *
-     * @throws IndexDamagedException if a run is corrupt
+     * @throws CorruptIndexException if a run is corrupt
      */
     KeyRun merge(List<KeyRun> runs, long startPosition) throws IOException {
         Source[] sources = new Source[runs.size()];
@@ -114,8 +114,8 @@ final class KeyMerger {
             }
             prefix = KeyRunLayout.PREFIX_END;
             if (cursor.crcOfPages() != span.entriesCrc()) {
-                run.markDamaged();
-                throw new IndexDamagedException(span.fileName() + ": CRC-32C "
+                run.markCorrupt();
+                throw new CorruptIndexException(span.fileName() + ": CRC-32C "
                         + Integer.toHexString(cursor.crcOfPages()) + " (expected: "
                         + Integer.toHexString(span.entriesCrc()) + ")");
             }

@@ -8,14 +8,14 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** An open, reference-counted run file. Any thread may read it between {@link #tryUse} and {@link #release}. */
+/** An open, reference-counted run file. Any thread may read it between {@link #tryAcquire} and {@link #release}. */
 final class KeyRun {
     private final LogDirectory directory;
     private final StorageFile file;
     private final KeyRunSpan span;
-    private final AtomicInteger users = new AtomicInteger(1);
+    private final AtomicInteger refCount = new AtomicInteger(1);
     private volatile boolean deleteAtEnd;
-    private volatile boolean damaged;
+    private volatile boolean corrupt;
 
     private KeyRun(LogDirectory directory, StorageFile file, KeyRunSpan span) {
         this.directory = directory;
@@ -26,7 +26,7 @@ final class KeyRun {
     /**
      * Opens a run without reading its entries.
      *
-     * @throws IndexDamagedException if its header, size or name is invalid
+     * @throws CorruptIndexException if its header, size or name is invalid
      */
     static KeyRun open(LogDirectory directory, String name) throws IOException {
         StorageFile file = directory.open(name, OpenMode.READ);
@@ -36,7 +36,7 @@ final class KeyRun {
             KeyRunSpan span = KeyRunSpan.fromHeader(header.flip());
             long expectedBytes = KeyRunLayout.HEADER_BYTES + span.count() * KeyRunLayout.ENTRY_BYTES;
             if (file.size() != expectedBytes || !span.fileName().equals(name)) {
-                throw new IndexDamagedException(name + ": " + file.size() + " bytes of " + span.fileName()
+                throw new CorruptIndexException(name + ": " + file.size() + " bytes of " + span.fileName()
                         + " (expected: " + expectedBytes + ")");
             }
             return new KeyRun(directory, file, span);
@@ -51,12 +51,12 @@ final class KeyRun {
     }
 
     /** Excludes a corrupt run from merging. Lookups still use it, because callers verify the results. */
-    void markDamaged() {
-        damaged = true;
+    void markCorrupt() {
+        corrupt = true;
     }
 
     boolean isMergeable(int level, long endPosition) {
-        return !damaged && span.level() == level && span.lastPosition() < endPosition;
+        return !corrupt && span.level() == level && span.lastPosition() < endPosition;
     }
 
     /** Returns a cursor that is valid while the caller holds a reference. */
@@ -65,19 +65,19 @@ final class KeyRun {
     }
 
     /** Acquires a reference. Returns false if the run is closed, in which case a newer view exists. */
-    boolean tryUse() {
-        int known = users.get();
-        while (known > 0) {
-            if (users.compareAndSet(known, known + 1)) {
+    boolean tryAcquire() {
+        int count = refCount.get();
+        while (count > 0) {
+            if (refCount.compareAndSet(count, count + 1)) {
                 return true;
             }
-            known = users.get();
+            count = refCount.get();
         }
         return false;
     }
 
     void release() {
-        if (users.decrementAndGet() == 0) {
+        if (refCount.decrementAndGet() == 0) {
             try {
                 file.close();
                 if (deleteAtEnd) {
@@ -101,7 +101,7 @@ final class KeyRun {
         }
         KeyRunCursor cursor = cursor(KeyRunCursor.LOOKUP_PAGE_ENTRY_COUNT);
         long prefix = KeyRunLayout.prefix(query.keyHash());
-        for (long i = cursor.firstBehind(prefix, query.toTimeMs()) - 1; i >= 0 && !query.isFull(); i--) {
+        for (long i = cursor.firstAfter(prefix, query.toTimeMs()) - 1; i >= 0 && !query.isFull(); i--) {
             cursor.moveTo(i);
             if (KeyRunLayout.prefix(cursor.hash()) != prefix || cursor.timeMs() < query.fromTimeMs()) {
                 return;
@@ -123,7 +123,7 @@ final class KeyRun {
     private static void findNewest(long hash, KeyBatch batch, KeyRunCursor cursor, LogBounds bounds)
             throws IOException {
         long prefix = KeyRunLayout.prefix(hash);
-        for (long i = cursor.firstBehind(prefix, Long.MAX_VALUE) - 1; i >= 0; i--) {
+        for (long i = cursor.firstAfter(prefix, Long.MAX_VALUE) - 1; i >= 0; i--) {
             cursor.moveTo(i);
             boolean isOlder =
                     KeyRunLayout.prefix(cursor.hash()) != prefix || cursor.position() < bounds.startPosition();

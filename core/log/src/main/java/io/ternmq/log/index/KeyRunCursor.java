@@ -77,17 +77,17 @@ final class KeyRunCursor {
      * Returns the index of the first entry that sorts after the given prefix and time, or the entry count if there is
      * none.
      */
-    long firstBehind(long prefix, long timeMs) throws IOException {
+    long firstAfter(long prefix, long timeMs) throws IOException {
         // Hashes are uniformly distributed, so interpolating from the prefix saves page reads.
         long guess = (long) ((double) prefix / (double) KeyRunLayout.PREFIX_END * (double) count);
         long margin = (long) Math.sqrt((double) count) + 1;
         long low = guess - margin;
         long high = guess + margin;
-        low = low > 0 && !isBehind(low, prefix, timeMs) ? low + 1 : 0;
-        high = high < count && high >= low && isBehind(high, prefix, timeMs) ? high : count;
+        low = low > 0 && !isAfter(low, prefix, timeMs) ? low + 1 : 0;
+        high = high < count && high >= low && isAfter(high, prefix, timeMs) ? high : count;
         while (low < high) {
             long middle = (low + high) >>> 1;
-            if (isBehind(middle, prefix, timeMs)) {
+            if (isAfter(middle, prefix, timeMs)) {
                 high = middle;
             } else {
                 low = middle + 1;
@@ -96,7 +96,7 @@ final class KeyRunCursor {
         return low;
     }
 
-    private boolean isBehind(long i, long prefix, long timeMs) throws IOException {
+    private boolean isAfter(long i, long prefix, long timeMs) throws IOException {
         moveTo(Math.min(i, count - 1));
         long found = KeyRunLayout.prefix(hash());
         return found > prefix || (found == prefix && timeMs() > timeMs);

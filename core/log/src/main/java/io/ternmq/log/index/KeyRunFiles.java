@@ -25,7 +25,7 @@ final class KeyRunFiles {
     private static void openOrDelete(LogDirectory directory, String name, List<KeyRun> found) throws IOException {
         try {
             found.add(KeyRun.open(directory, name));
-        } catch (IndexDamagedException e) {
+        } catch (CorruptIndexException e) {
             directory.delete(name);
         }
     }

@@ -58,14 +58,14 @@ record KeyRunSpan(
     /**
      * Parses a header.
      *
-     * @throws IndexDamagedException if it is incomplete, corrupt or of another format
+     * @throws CorruptIndexException if it is incomplete, corrupt or of another format
      */
-    static KeyRunSpan fromHeader(ByteBuffer header) throws IndexDamagedException {
+    static KeyRunSpan fromHeader(ByteBuffer header) throws CorruptIndexException {
         if (header.limit() < KeyRunLayout.HEADER_BYTES
                 || header.getInt(KeyRunLayout.MAGIC_AT) != KeyRunLayout.MAGIC
                 || header.getShort(KeyRunLayout.FORMAT_AT) != KeyRunLayout.FORMAT
                 || header.getInt(KeyRunLayout.HEADER_CRC_AT) != KeyRunLayout.headerCrc(header)) {
-            throw new IndexDamagedException("keys: not the header of a run of format " + KeyRunLayout.FORMAT);
+            throw new CorruptIndexException("keys: not the header of a run of format " + KeyRunLayout.FORMAT);
         }
         return new KeyRunSpan(
                 header.getShort(KeyRunLayout.LEVEL_AT),

@@ -58,9 +58,9 @@ final class KeyRunWriter implements AutoCloseable {
         KeyRunSpan span = new KeyRunSpan(
                 level, count, firstPosition, lastPosition, positionBefore, minTimeMs, maxTimeMs, (int) crc.getValue());
         file.write(span.toHeader(), 0);
-        file.force();
+        file.fsync();
         directory.rename(unfinishedName, span.fileName());
-        directory.force();
+        directory.fsync();
         return KeyRun.open(directory, span.fileName());
     }
 

@@ -4,15 +4,15 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** An immutable snapshot of what a lookup searches, oldest first: runs, then unsorted buffers. */
-record KeyView(List<KeyRun> runs, List<BufferUse> buffers) {
+record KeyView(List<KeyRun> runs, List<BufferGeneration> buffers) {
     static final KeyView EMPTY = new KeyView(List.of(), List.of());
 
     /** One generation of a reusable buffer. */
-    record BufferUse(KeyBuffer buffer, int use) {}
+    record BufferGeneration(KeyBuffer buffer, int generation) {}
 
     KeyView withBuffer(KeyBuffer added) {
-        List<BufferUse> grown = new ArrayList<>(buffers);
-        grown.add(new BufferUse(added, added.use()));
+        List<BufferGeneration> grown = new ArrayList<>(buffers);
+        grown.add(new BufferGeneration(added, added.generation()));
         return new KeyView(runs, List.copyOf(grown));
     }
 
@@ -36,9 +36,9 @@ record KeyView(List<KeyRun> runs, List<BufferUse> buffers) {
     }
 
     /** Acquires all runs, or none if one is closed; a newer view exists in that case. */
-    boolean tryUseRuns() {
+    boolean tryAcquireRuns() {
         for (int i = 0; i < runs.size(); i++) {
-            if (!runs.get(i).tryUse()) {
+            if (!runs.get(i).tryAcquire()) {
                 runs.subList(0, i).forEach(KeyRun::release);
                 return false;
             }
@@ -50,7 +50,7 @@ record KeyView(List<KeyRun> runs, List<BufferUse> buffers) {
         runs.forEach(KeyRun::release);
     }
 
-    boolean buffersAreStillThere() {
-        return buffers.stream().allMatch(used -> used.buffer().isStill(used.use()));
+    boolean validateBuffers() {
+        return buffers.stream().allMatch(used -> used.buffer().validate(used.generation()));
     }
 }

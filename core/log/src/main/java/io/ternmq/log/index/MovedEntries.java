@@ -18,7 +18,7 @@ import java.util.Queue;
 final class MovedEntries {
     private final Blocks blocks;
     private final BlockAllocator allocator;
-    private final Queue<Move> waiting = new ArrayDeque<>();
+    private final Queue<Move> pending = new ArrayDeque<>();
 
     /** A message's new location. */
     record Move(int queueNo, long offset, long position, int size, int crc, int tagHash) {}
@@ -29,26 +29,26 @@ final class MovedEntries {
     }
 
     /** Queues a move whose record is not yet durable. */
-    void await(Move move) {
-        waiting.add(move);
+    void enqueue(Move move) {
+        pending.add(move);
     }
 
-    int waitingCount() {
-        return waiting.size();
+    int pendingCount() {
+        return pending.size();
     }
 
     /** Discards the pending moves of a deleted queue. */
     void drop(int queueNo) {
-        waiting.removeIf(move -> move.queueNo() == queueNo);
+        pending.removeIf(move -> move.queueNo() == queueNo);
     }
 
     /** Applies the pending moves before the position, which must be fsynced and committed. */
-    void settle(QueueRows rows, long safePosition) {
-        Move next = waiting.peek();
+    void applyPending(QueueRows rows, long safePosition) {
+        Move next = pending.peek();
         while (next != null && next.position() < safePosition) {
             put(rows.chunkToWrite(next.queueNo()), next);
-            waiting.remove();
-            next = waiting.peek();
+            pending.remove();
+            next = pending.peek();
         }
     }
 
@@ -65,7 +65,7 @@ final class MovedEntries {
                 move.size(),
                 move.crc(),
                 move.tagHash());
-        chunk.risingFrom(row, Math.max(chunk.risingFrom(row), move.offset() + 1));
+        chunk.ascendingFrom(row, Math.max(chunk.ascendingFrom(row), move.offset() + 1));
         chunk.endChange(row);
     }
 
@@ -108,7 +108,7 @@ final class MovedEntries {
         } else {
             chunk.lowerMinHint(row, offset);
         }
-        chunk.risingFrom(row, Math.max(chunk.risingFrom(row), minHint));
+        chunk.ascendingFrom(row, Math.max(chunk.ascendingFrom(row), minHint));
     }
 
     /**
@@ -130,7 +130,7 @@ final class MovedEntries {
             offset = blockEnd;
         }
         chunk.publishEnd(row, newEnd);
-        chunk.risingFrom(row, Math.max(chunk.risingFrom(row), newEnd));
+        chunk.ascendingFrom(row, Math.max(chunk.ascendingFrom(row), newEnd));
     }
 
     private void putHoles(int block, long ordinal, long from, long to) {

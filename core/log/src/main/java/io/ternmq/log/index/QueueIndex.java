@@ -12,11 +12,11 @@ import java.io.UncheckedIOException;
  *
  * <p>The shard thread writes and sees its own entries immediately ({@link #nextOffset}). Any thread may call
  * {@link #minOffset}, {@link #maxOffset} and {@link #copy}, which see the entries between the log start and the
- * committed position. {@link #forceFiles} and {@link #prepareRoom} run on the maintenance thread.
+ * committed position. {@link #fsyncFiles} and {@link #preallocate} run on the maintenance thread.
  *
  * <p><b>Recovery.</b> Call {@link #open}, {@link #restoreSlice} for each slice, {@link #appendReplayed} and
  * {@link #drop} for the log from the lowest stamp, then {@link #recovered}. Without a checkpoint, or after an
- * {@link IndexDamagedException}, call {@link #createEmpty} and {@link #restoreEnds} for each slice, replay the whole
+ * {@link CorruptIndexException}, call {@link #createEmpty} and {@link #restoreEnds} for each slice, replay the whole
  * retained log, then call {@link #recovered}.
  */
 public final class QueueIndex implements AutoCloseable {
@@ -33,7 +33,7 @@ public final class QueueIndex implements AutoCloseable {
     private final QueueSweep sweep;
     private final RowSlices slices;
     private final MovedEntries moved;
-    private final EndsBefore endsBefore = new EndsBefore();
+    private final CheckpointedEndOffsets checkpointedEndOffsets = new CheckpointedEndOffsets();
     private int sliceCount;
     private long newestPosition;
 
@@ -76,7 +76,7 @@ public final class QueueIndex implements AutoCloseable {
      * @throws UncheckedIOException if a new file could not be created; the index is unchanged
      */
     public void append(int queueNo, long position, int size, int crc, int tagHash) {
-        requireFollowing(queueNo, position, size);
+        requireInOrder(queueNo, position, size);
         RowChunk chunk = rows.chunkToWrite(queueNo);
         append(chunk, queueNo, position, size, crc, tagHash);
         newestPosition = position;
@@ -117,7 +117,7 @@ public final class QueueIndex implements AutoCloseable {
         }
     }
 
-    private void requireFollowing(int queueNo, long position, int size) {
+    private void requireInOrder(int queueNo, long position, int size) {
         if (position < newestPosition || size < 0) {
             throw new IndexMismatchException("queue " + queueNo + ": record of " + size + " bytes at " + position
                     + " (expected: at or after " + newestPosition + ")");
@@ -133,21 +133,21 @@ public final class QueueIndex implements AutoCloseable {
      */
     public void appendReplayed(int queueNo, long offset, long position, int size, int crc, int tagHash) {
         RowChunk chunk = rows.chunkToWrite(queueNo);
-        if (position < chunk.stamp() || isKnown(chunk, queueNo, offset, position)) {
+        if (position < chunk.stamp() || isIndexed(chunk, queueNo, offset, position)) {
             return;
         }
-        requireFollowing(queueNo, position, size);
+        requireInOrder(queueNo, position, size);
         fillUpTo(chunk, queueNo, offset, position);
         append(chunk, queueNo, position, size, crc, tagHash);
         newestPosition = position;
     }
 
-    private boolean isKnown(RowChunk chunk, int queueNo, long offset, long position) {
+    private boolean isIndexed(RowChunk chunk, int queueNo, long offset, long position) {
         int row = queueNo & RowChunk.ROW_MASK;
         if (offset >= chunk.end(row)) {
             return false;
         }
-        long comparable = Math.max(chunk.minHint(row), chunk.risingFrom(row)); // earlier entries may have been moved
+        long comparable = Math.max(chunk.minHint(row), chunk.ascendingFrom(row)); // earlier entries may have been moved
         if (offset >= comparable && views.positionAt(chunk, row, offset) != position) {
             throw new IndexMismatchException("queue " + queueNo + ": offset " + offset + " at " + position
                     + " (expected: at " + views.positionAt(chunk, row, offset) + ")");
@@ -159,7 +159,7 @@ public final class QueueIndex implements AutoCloseable {
     private void fillUpTo(RowChunk chunk, int queueNo, long offset, long position) {
         int row = queueNo & RowChunk.ROW_MASK;
         long holeCount = offset - chunk.end(row);
-        if (holeCount > 0 && chunk.risingFrom(row) > 0) {
+        if (holeCount > 0 && chunk.ascendingFrom(row) > 0) {
             moved.fill(chunk, queueNo, offset);
             return;
         }
@@ -179,7 +179,7 @@ public final class QueueIndex implements AutoCloseable {
     }
 
     /**
-     * Records that a message was copied to a new position with the same offset. {@link #settleMoves} updates the entry
+     * Records that a message was copied to a new position with the same offset. {@link #applyMoves} updates the entry
      * later. Shard thread only.
      *
      * @param offset the offset of an indexed message
@@ -189,12 +189,12 @@ public final class QueueIndex implements AutoCloseable {
      * @param tagHash hash of the message's tag; 0 if it has none
      */
     public void move(int queueNo, long offset, long position, int size, int crc, int tagHash) {
-        requireFollowing(queueNo, position, size);
+        requireInOrder(queueNo, position, size);
         if (offset >= nextOffset(queueNo)) {
             throw new IndexMismatchException("queue " + queueNo + ": offset " + offset + " moved (expected: less than "
                     + nextOffset(queueNo) + ")");
         }
-        moved.await(new MovedEntries.Move(queueNo, offset, position, size, crc, tagHash));
+        moved.enqueue(new MovedEntries.Move(queueNo, offset, position, size, crc, tagHash));
         newestPosition = position;
     }
 
@@ -204,21 +204,21 @@ public final class QueueIndex implements AutoCloseable {
      * @param safePosition records before it are fsynced and committed
      * @return the number of moves still pending; checkpoint slices may be written only when it is 0
      */
-    public int settleMoves(long safePosition) {
-        moved.settle(rows, safePosition);
-        return moved.waitingCount();
+    public int applyMoves(long safePosition) {
+        moved.applyPending(rows, safePosition);
+        return moved.pendingCount();
     }
 
-    /** Returns the number of moves waiting for {@link #settleMoves}. Shard thread only. */
-    public int movesWaiting() {
-        return moved.waitingCount();
+    /** Returns the number of moves waiting for {@link #applyMoves}. Shard thread only. */
+    public int pendingMoveCount() {
+        return moved.pendingCount();
     }
 
     /** Applies a replayed move, unless the restored slice already includes it. */
     public void moveReplayed(int queueNo, long offset, long position, int size, int crc, int tagHash) {
         RowChunk chunk = rows.chunkToWrite(queueNo);
         if (position >= chunk.stamp()) {
-            requireFollowing(queueNo, position, size);
+            requireInOrder(queueNo, position, size);
             moved.put(chunk, new MovedEntries.Move(queueNo, offset, position, size, crc, tagHash));
             newestPosition = position;
         }
@@ -236,7 +236,7 @@ public final class QueueIndex implements AutoCloseable {
      */
     public void drop(int queueNo, long position) {
         RowChunk chunk = rows.chunkOf(queueNo);
-        endsBefore.drop(queueNo, position);
+        checkpointedEndOffsets.drop(queueNo, position);
         moved.drop(queueNo);
         if (chunk != null && position >= chunk.stamp()) {
             sweep.drop(chunk, queueNo & RowChunk.ROW_MASK);
@@ -299,9 +299,9 @@ public final class QueueIndex implements AutoCloseable {
      * others. Shard thread only.
      */
     public void writeSlice(int slice, SliceOutput out) {
-        if (moved.waitingCount() > 0) {
+        if (moved.pendingCount() > 0) {
             throw new IllegalStateException(
-                    "pending moves: " + moved.waitingCount() + " (expected: none while a slice is written)");
+                    "pending moves: " + moved.pendingCount() + " (expected: none while a slice is written)");
         }
         boolean isLast = slice == sliceCount - 1;
         out.writeByte(isLast ? ALLOCATOR_SLICE : ROWS_SLICE);
@@ -326,7 +326,7 @@ public final class QueueIndex implements AutoCloseable {
      * Restores a checkpoint slice during recovery. Slices must be passed in the order written.
      *
      * @param stamp the slice includes all records before this position
-     * @throws IndexDamagedException if the index files do not match; the index must then be rebuilt
+     * @throws CorruptIndexException if the index files do not match; the index must then be rebuilt
      */
     public void restoreSlice(SliceInput in, long stamp) throws IOException {
         boolean isLast = in.readByte() == ALLOCATOR_SLICE;
@@ -335,12 +335,12 @@ public final class QueueIndex implements AutoCloseable {
             blocks.beginGeneration(generation);
         }
         if (generation != blocks.generation()) {
-            throw new IndexDamagedException(
+            throw new CorruptIndexException(
                     "index files: generation " + blocks.generation() + " (expected: " + generation + ")");
         }
         if (isLast) {
             allocator.restore(in);
-            allocator.settle(slices.usedBlocks());
+            allocator.rebuildFreeLists(slices.usedBlocks());
         } else {
             int firstQueueNo = in.readInt() << RowChunk.ROW_COUNT_SHIFT;
             RowChunk chunk = rows.chunkToWrite(firstQueueNo);
@@ -361,14 +361,14 @@ public final class QueueIndex implements AutoCloseable {
         if (isLast) {
             allocator.restoreNumber(in);
         } else {
-            endsBefore.read(in, stamp);
+            checkpointedEndOffsets.read(in, stamp);
         }
     }
 
     /** Called on the shard thread when replay has finished. */
     public void recovered() throws IOException {
-        endsBefore.forEach(this::raiseEnd);
-        endsBefore.clear();
+        checkpointedEndOffsets.forEach(this::raiseEnd);
+        checkpointedEndOffsets.clear();
         blocks.deleteUnfinished();
     }
 
@@ -386,9 +386,9 @@ public final class QueueIndex implements AutoCloseable {
      *
      * @return false if a file is needed and the disk is full
      */
-    public boolean makeRoom() {
+    public boolean reserveBlocks() {
         try {
-            allocator.makeRoom();
+            allocator.reserveBlocks();
             return true;
         } catch (IOException e) {
             return false;
@@ -396,9 +396,9 @@ public final class QueueIndex implements AutoCloseable {
     }
 
     /** Preallocates the next block files. Maintenance thread only. */
-    public void prepareRoom() throws IOException {
+    public void preallocate() throws IOException {
         for (BlockSize size : BlockSize.values()) {
-            if (allocator.isShort(size)) {
+            if (allocator.isLow(size)) {
                 blocks.of(size).prepareSpare();
             }
         }
@@ -408,8 +408,8 @@ public final class QueueIndex implements AutoCloseable {
      * Fsyncs everything appended so far. Called on the maintenance thread after a checkpoint's last slice is written
      * and before its file is renamed.
      */
-    public void forceFiles() throws IOException {
-        blocks.force();
+    public void fsyncFiles() throws IOException {
+        blocks.fsync();
     }
 
     /** Closes the index; no thread may be reading it. */

@@ -6,7 +6,7 @@ package io.ternmq.log.index;
  */
 final class QueueSweep {
     /** The cost of scanning one block, in rows. */
-    private static final int ROWS_A_BLOCK = 64;
+    private static final int ROWS_PER_BLOCK = 64;
 
     private final QueueRows rows;
     private final QueueViews views;
@@ -42,8 +42,8 @@ final class QueueSweep {
             int row = (int) nextQueueNo & RowChunk.ROW_MASK;
             if (chunk == null) {
                 nextQueueNo += RowChunk.ROW_COUNT;
-            } else if (chunk.risingFrom(row) > 0 && sweepBlock(chunk, row)) {
-                sweptCount += ROWS_A_BLOCK;
+            } else if (chunk.ascendingFrom(row) > 0 && sweepBlock(chunk, row)) {
+                sweptCount += ROWS_PER_BLOCK;
             } else {
                 sweepRow(chunk, row);
                 nextOrdinal = 0;
@@ -71,10 +71,10 @@ final class QueueSweep {
             ordinal++;
         }
         nextOrdinal = ordinal + 1;
-        if (ordinal >= end || BlockOrdinals.firstOffset(ordinal + 1) > chunk.risingFrom(row)) {
+        if (ordinal >= end || BlockOrdinals.firstOffset(ordinal + 1) > chunk.ascendingFrom(row)) {
             return false;
         }
-        if (views.isGone(chunk, row, ordinal)) {
+        if (views.isDeleted(chunk, row, ordinal)) {
             int block = chunk.block(row, ordinal);
             chunk.replaceBlock(row, ordinal, Blocks.NONE);
             allocator.free(block);
@@ -87,7 +87,7 @@ final class QueueSweep {
         if (blockCount == 0) {
             return;
         }
-        boolean moved = chunk.risingFrom(row) > 0;
+        boolean moved = chunk.ascendingFrom(row) > 0;
         long min = moved ? views.firstRetainedOfMoved(chunk, row, scratch) : views.firstRetained(chunk, row);
         if (min == chunk.end(row)) {
             int[] freed = blocksOf(chunk, row, blockCount);
@@ -96,8 +96,8 @@ final class QueueSweep {
         } else if (min > chunk.minHint(row)) {
             removeBefore(chunk, row, min);
         }
-        if (moved && min >= chunk.risingFrom(row)) {
-            chunk.risingFrom(row, 0); // readers get the same result whether they see this store early or late
+        if (moved && min >= chunk.ascendingFrom(row)) {
+            chunk.ascendingFrom(row, 0); // readers get the same result whether they see this store early or late
         }
     }
 

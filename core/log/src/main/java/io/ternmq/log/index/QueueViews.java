@@ -5,7 +5,7 @@ package io.ternmq.log.index;
  * describes the lock-free protocol.
  *
  * <p>Positions never decrease within a queue, including holes, so both ends are found by binary search. In a queue
- * with moved messages this holds only from {@link RowChunk#risingFrom}. Earlier entries are all committed; deleted
+ * with moved messages this holds only from {@link RowChunk#ascendingFrom}. Earlier entries are all committed; deleted
  * ones are skipped one by one, or block by block after a sweep, and until that sweep the min offset is only a lower
  * bound.
  */
@@ -35,7 +35,7 @@ final class QueueViews {
         while (true) {
             int version = chunk.stableVersion(row);
             long min = Math.min(minOffset(chunk, row, chunk.end(row)), maxOffset(chunk, row, chunk.end(row)));
-            if (chunk.isStill(row, version)) {
+            if (chunk.validate(row, version)) {
                 return min;
             }
         }
@@ -50,7 +50,7 @@ final class QueueViews {
         while (true) {
             int version = chunk.stableVersion(row);
             long max = maxOffset(chunk, row, chunk.end(row));
-            if (chunk.isStill(row, version)) {
+            if (chunk.validate(row, version)) {
                 return max;
             }
         }
@@ -67,7 +67,7 @@ final class QueueViews {
         while (true) {
             int version = chunk.stableVersion(row);
             copy(chunk, row, fromOffset, limit, dst);
-            if (chunk.isStill(row, version)) {
+            if (chunk.validate(row, version)) {
                 return dst.count();
             }
         }
@@ -106,10 +106,10 @@ final class QueueViews {
         if (offset >= end || positionAt(chunk, row, offset) >= bounds.startPosition()) {
             return offset;
         }
-        if (offset >= chunk.risingFrom(row)) {
-            dst.begin(firstAtOrBehind(chunk, row, offset, end, bounds.startPosition()));
+        if (offset >= chunk.ascendingFrom(row)) {
+            dst.begin(firstAtOrAfter(chunk, row, offset, end, bounds.startPosition()));
         } else {
-            skipGone(chunk, row, offset, dst);
+            skipDeleted(chunk, row, offset, dst);
         }
         return dst.firstOffset();
     }
@@ -118,9 +118,9 @@ final class QueueViews {
      * In the range with moved messages, starts {@code dst} after the deleted entries, skipping at most
      * {@link #SKIPPED_MAX}.
      */
-    private void skipGone(RowChunk chunk, int row, long fromOffset, IndexEntries dst) {
+    private void skipDeleted(RowChunk chunk, int row, long fromOffset, IndexEntries dst) {
         long end = chunk.end(row);
-        long movedEnd = Math.min(chunk.risingFrom(row), end);
+        long movedEnd = Math.min(chunk.ascendingFrom(row), end);
         long start = bounds.startPosition();
         long offset = fromOffset;
         int skippedCount = 0;
@@ -137,13 +137,13 @@ final class QueueViews {
                 skippedCount++;
             }
         }
-        dst.begin(offset < movedEnd ? offset : firstAtOrBehind(chunk, row, movedEnd, end, start));
+        dst.begin(offset < movedEnd ? offset : firstAtOrAfter(chunk, row, movedEnd, end, start));
         dst.skipped(skippedCount);
     }
 
     private long minOffset(RowChunk chunk, int row, long end) {
         long min = chunk.minHint(row);
-        return min < chunk.risingFrom(row) ? min : firstAtOrBehind(chunk, row, min, end, bounds.startPosition());
+        return min < chunk.ascendingFrom(row) ? min : firstAtOrAfter(chunk, row, min, end, bounds.startPosition());
     }
 
     /** Returns the offset after the queue's last entry that may precede the position. */
@@ -156,9 +156,9 @@ final class QueueViews {
         while (true) {
             int version = chunk.stableVersion(row);
             long end = chunk.end(row);
-            long risingFrom = Math.min(end, Math.max(chunk.minHint(row), chunk.risingFrom(row)));
-            long found = firstAtOrBehind(chunk, row, risingFrom, end, position);
-            if (chunk.isStill(row, version)) {
+            long risingFrom = Math.min(end, Math.max(chunk.minHint(row), chunk.ascendingFrom(row)));
+            long found = firstAtOrAfter(chunk, row, risingFrom, end, position);
+            if (chunk.validate(row, version)) {
                 return found;
             }
         }
@@ -167,12 +167,12 @@ final class QueueViews {
     /** Uncommitted entries are a short suffix, so this gallops backwards from the end. */
     private long maxOffset(RowChunk chunk, int row, long end) {
         long committedPosition = bounds.committedPosition();
-        long low = Math.min(end, Math.max(chunk.minHint(row), chunk.risingFrom(row)));
+        long low = Math.min(end, Math.max(chunk.minHint(row), chunk.ascendingFrom(row)));
         long high = end;
         for (long step = 1; high > low; step <<= 1) {
             long probe = Math.max(low, high - step);
             if (positionAt(chunk, row, probe) < committedPosition) {
-                return firstAtOrBehind(chunk, row, probe + 1, high, committedPosition);
+                return firstAtOrAfter(chunk, row, probe + 1, high, committedPosition);
             }
             high = probe;
         }
@@ -180,7 +180,7 @@ final class QueueViews {
     }
 
     /** Returns the first offset in [low, high) whose entry is at or after {@code position}, or {@code high}. */
-    private long firstAtOrBehind(RowChunk chunk, int row, long low, long high, long position) {
+    private long firstAtOrAfter(RowChunk chunk, int row, long low, long high, long position) {
         long first = low;
         long last = high;
         if (first < last && positionAt(chunk, row, first) >= position) {
@@ -218,14 +218,14 @@ final class QueueViews {
      * @param scratch overwritten
      */
     long firstRetainedOfMoved(RowChunk chunk, int row, IndexEntries scratch) {
-        skipGone(chunk, row, chunk.minHint(row), scratch);
+        skipDeleted(chunk, row, chunk.minHint(row), scratch);
         return scratch.firstOffset();
     }
 
     /**
-     * Returns whether a block that ends before {@link RowChunk#risingFrom} has no retained entry. Writer thread only.
+     * Returns whether a block that ends before {@link RowChunk#ascendingFrom} has no retained entry. Writer thread only.
      */
-    boolean isGone(RowChunk chunk, int row, long ordinal) {
+    boolean isDeleted(RowChunk chunk, int row, long ordinal) {
         long offset = Math.max(chunk.minHint(row), BlockOrdinals.firstOffset(ordinal));
         long end = BlockOrdinals.firstOffset(ordinal + 1);
         while (offset < end && positionAt(chunk, row, offset) < bounds.startPosition()) {

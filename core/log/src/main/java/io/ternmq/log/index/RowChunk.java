@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Why readers need no lock.</b> Each row is a seqlock. Its version is odd while the writer changes anything but
  * the end, or overwrites the entry of a moved message ({@link #beginChange}, {@link #endChange}). A reader gets an
  * even version ({@link #stableVersion}), reads the row and entries, and retries if the version has changed
- * ({@link #isStill}).
+ * ({@link #validate}).
  *
  * <p>This also proves that the blocks read still belonged to the queue, because the writer changes the owner's row
  * before a block can be reused. The writer's program order is: version (odd), release fence, row, version (even,
@@ -61,7 +61,7 @@ final class RowChunk implements AutoCloseable {
     private final UnsafeBuffer rows = new UnsafeBuffer(ByteBuffer.allocateDirect(ROW_COUNT * ROW_BYTES));
     private volatile @Nullable AtomicReferenceArray<@Nullable AtomicIntegerArray> lists;
     /** Allocated only once a message in this chunk has been moved. */
-    private volatile @Nullable AtomicLongArray risingFrom;
+    private volatile @Nullable AtomicLongArray ascendingFrom;
 
     private long stamp;
 
@@ -94,9 +94,9 @@ final class RowChunk implements AutoCloseable {
      * Returns the offset from which positions ascend, or 0 if no message was moved. Earlier entries are all committed,
      * but their positions may be unordered and their blocks missing.
      */
-    long risingFrom(int row) {
-        AtomicLongArray known = risingFrom;
-        return known == null ? 0 : known.getAcquire(row);
+    long ascendingFrom(int row) {
+        AtomicLongArray current = ascendingFrom;
+        return current == null ? 0 : current.getAcquire(row);
     }
 
     /**
@@ -104,16 +104,16 @@ final class RowChunk implements AutoCloseable {
      * are no readers. It may be set to 0 at any time once no earlier entry is retained, since readers get the same
      * result either way.
      */
-    void risingFrom(int row, long offset) {
-        AtomicLongArray known = risingFrom;
-        if (known == null) {
+    void ascendingFrom(int row, long offset) {
+        AtomicLongArray current = ascendingFrom;
+        if (current == null) {
             if (offset == 0) {
                 return;
             }
-            known = new AtomicLongArray(ROW_COUNT);
-            risingFrom = known;
+            current = new AtomicLongArray(ROW_COUNT);
+            ascendingFrom = current;
         }
-        known.setRelease(row, offset);
+        current.setRelease(row, offset);
     }
 
     long firstOrdinal(int row) {
@@ -138,8 +138,8 @@ final class RowChunk implements AutoCloseable {
     }
 
     private int listed(int row, int i) {
-        AtomicReferenceArray<@Nullable AtomicIntegerArray> known = lists;
-        AtomicIntegerArray list = known == null ? null : known.getAcquire(row);
+        AtomicReferenceArray<@Nullable AtomicIntegerArray> current = lists;
+        AtomicIntegerArray list = current == null ? null : current.getAcquire(row);
         return list == null || i >= list.length() ? Blocks.NONE : list.getAcquire(i);
     }
 
@@ -158,7 +158,7 @@ final class RowChunk implements AutoCloseable {
     }
 
     /** Returns whether everything read since {@link #stableVersion} is consistent and belongs to this queue. */
-    boolean isStill(int row, int version) {
+    boolean validate(int row, int version) {
         VarHandle.acquireFence();
         return rows.getInt(row * ROW_BYTES + VERSION) == version;
     }
@@ -180,8 +180,8 @@ final class RowChunk implements AutoCloseable {
         rows.putLong(row * ROW_BYTES + END, end);
         rows.putLong(row * ROW_BYTES + MIN_HINT, end);
         rows.putLong(row * ROW_BYTES + SHAPE, 0);
-        forgetList(row);
-        risingFrom(row, 0);
+        clearList(row);
+        ascendingFrom(row, 0);
         endChange(row);
     }
 
@@ -252,7 +252,7 @@ final class RowChunk implements AutoCloseable {
         long end = end(row);
         long oldFirst = firstOrdinal(row);
         int oldCount = blockCount(row);
-        long rising = risingFrom(row);
+        long rising = ascendingFrom(row);
         int[] old = new int[oldCount];
         for (int i = 0; i < oldCount; i++) {
             old[i] = block(row, oldFirst + i);
@@ -266,7 +266,7 @@ final class RowChunk implements AutoCloseable {
             addBlock(row, each);
         }
         publishEnd(row, end);
-        risingFrom(row, rising);
+        ascendingFrom(row, rising);
     }
 
     /** Writer thread only, and only without readers. */
@@ -301,15 +301,15 @@ final class RowChunk implements AutoCloseable {
             for (int i = 0; i < leftCount; i++) {
                 rows.putIntRelease(inlineBlock(row, i), left.getPlain(i));
             }
-            forgetList(row);
+            clearList(row);
         }
         endChange(row);
     }
 
-    private void forgetList(int row) {
-        AtomicReferenceArray<@Nullable AtomicIntegerArray> known = lists;
-        if (known != null) {
-            known.setRelease(row, null);
+    private void clearList(int row) {
+        AtomicReferenceArray<@Nullable AtomicIntegerArray> current = lists;
+        if (current != null) {
+            current.setRelease(row, null);
         }
     }
 

@@ -56,13 +56,13 @@ final class RowSlices {
     private static void writeMoved(RowChunk chunk, SliceOutput out) {
         int movedCount = 0;
         for (int row = 0; row < RowChunk.ROW_COUNT; row++) {
-            movedCount += chunk.risingFrom(row) > 0 ? 1 : 0;
+            movedCount += chunk.ascendingFrom(row) > 0 ? 1 : 0;
         }
         writeNumber(out, movedCount);
         for (int row = 0; movedCount > 0 && row < RowChunk.ROW_COUNT; row++) {
-            if (chunk.risingFrom(row) > 0) {
+            if (chunk.ascendingFrom(row) > 0) {
                 writeNumber(out, row);
-                writeNumber(out, chunk.risingFrom(row));
+                writeNumber(out, chunk.ascendingFrom(row));
             }
         }
     }
@@ -82,9 +82,9 @@ final class RowSlices {
     /**
      * Restores the rows of an empty chunk.
      *
-     * @throws IndexDamagedException if a row references a block that is missing, corrupt or owned by another queue
+     * @throws CorruptIndexException if a row references a block that is missing, corrupt or owned by another queue
      */
-    void restore(RowChunk chunk, int firstQueueNo, SliceInput in) throws IndexDamagedException {
+    void restore(RowChunk chunk, int firstQueueNo, SliceInput in) throws CorruptIndexException {
         for (int left = in.readInt(); left > 0; left--) {
             int row = (int) requireAtMost(RowChunk.ROW_MASK, readNumber(in));
             long end = requireAtMost(BlockOrdinals.OFFSET_MAX, readNumber(in));
@@ -94,8 +94,8 @@ final class RowSlices {
             requireCovered(minHint, end, firstOrdinal, blockCount);
             chunk.reset(row, end);
             for (int i = 0; i < blockCount; i++) {
-                int handle = takeBlock(firstQueueNo + row, firstOrdinal + i, readNumber(in));
-                requireGood(handle, firstOrdinal + i, minHint, end);
+                int handle = claimBlock(firstQueueNo + row, firstOrdinal + i, readNumber(in));
+                requireValid(handle, firstOrdinal + i, minHint, end);
                 if (i == 0) {
                     chunk.beginAt(row, minHint, firstOrdinal, handle);
                 } else {
@@ -109,10 +109,10 @@ final class RowSlices {
         }
     }
 
-    private static void restoreMoved(RowChunk chunk, SliceInput in) throws IndexDamagedException {
+    private static void restoreMoved(RowChunk chunk, SliceInput in) throws CorruptIndexException {
         for (long left = readNumber(in); left > 0; left--) {
             int row = (int) requireAtMost(RowChunk.ROW_MASK, readNumber(in));
-            chunk.risingFrom(row, requireAtMost(chunk.end(row), readNumber(in)));
+            chunk.ascendingFrom(row, requireAtMost(chunk.end(row), readNumber(in)));
         }
     }
 
@@ -121,7 +121,7 @@ final class RowSlices {
      *
      * @param ends receives the end offset of each row in the slice
      */
-    static void readEnds(SliceInput in, long[] ends) throws IndexDamagedException {
+    static void readEnds(SliceInput in, long[] ends) throws CorruptIndexException {
         for (int left = in.readInt(); left > 0; left--) {
             int row = (int) requireAtMost(RowChunk.ROW_MASK, readNumber(in));
             ends[row] = requireAtMost(BlockOrdinals.OFFSET_MAX, readNumber(in));
@@ -133,7 +133,7 @@ final class RowSlices {
         }
     }
 
-    private int takeBlock(int queueNo, long ordinal, long number) throws IndexDamagedException {
+    private int claimBlock(int queueNo, long ordinal, long number) throws CorruptIndexException {
         if (number == MISSING_BLOCK) {
             return Blocks.NONE;
         }
@@ -142,37 +142,37 @@ final class RowSlices {
                 || Blocks.sizeOf(handle) != BlockOrdinals.sizeOf(ordinal)
                 || blocks.owner(handle) != BlockLayout.owner(queueNo, ordinal)
                 || BlockAllocator.mark(usedBlocks, handle)) {
-            throw new IndexDamagedException(
+            throw new CorruptIndexException(
                     "index files: block " + handle + " is not block " + ordinal + " of queue " + queueNo);
         }
         return handle;
     }
 
-    private void requireGood(int handle, long ordinal, long from, long end) throws IndexDamagedException {
+    private void requireValid(int handle, long ordinal, long from, long end) throws CorruptIndexException {
         long first = BlockOrdinals.firstOffset(ordinal);
         int fromSlot = (int) Math.max(0, from - first);
         int endSlot = (int) Math.min(BlockOrdinals.sizeOf(ordinal).entryCount(), end - first);
-        if (handle != Blocks.NONE && !blocks.areGood(handle, fromSlot, endSlot)) {
-            throw new IndexDamagedException("index files: an entry of block " + handle + " is corrupt");
+        if (handle != Blocks.NONE && !blocks.areValid(handle, fromSlot, endSlot)) {
+            throw new CorruptIndexException("index files: an entry of block " + handle + " is corrupt");
         }
     }
 
     private static void requireCovered(long minHint, long end, long firstOrdinal, int blockCount)
-            throws IndexDamagedException {
+            throws CorruptIndexException {
         boolean covered = blockCount == 0
                 ? minHint == end
                 : minHint < end
                         && BlockOrdinals.ordinalOf(minHint) >= firstOrdinal
                         && BlockOrdinals.ordinalOf(end - 1) == firstOrdinal + blockCount - 1;
         if (!covered) {
-            throw new IndexDamagedException("checkpoint: a row with offsets " + minHint + ".." + end + " in "
+            throw new CorruptIndexException("checkpoint: a row with offsets " + minHint + ".." + end + " in "
                     + blockCount + " blocks from " + firstOrdinal + " on");
         }
     }
 
-    private static long requireAtMost(long max, long value) throws IndexDamagedException {
+    private static long requireAtMost(long max, long value) throws CorruptIndexException {
         if (value < 0 || value > max) {
-            throw new IndexDamagedException("checkpoint: " + value + " in a row (expected: 0.." + max + ")");
+            throw new CorruptIndexException("checkpoint: " + value + " in a row (expected: 0.." + max + ")");
         }
         return value;
     }

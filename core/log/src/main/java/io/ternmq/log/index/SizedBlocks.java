@@ -77,7 +77,7 @@ final class SizedBlocks implements AutoCloseable {
     private BlockFile openOrCreate(int fileNumber) throws IOException {
         try {
             return BlockFile.open(directory, size, fileNumber, generation);
-        } catch (IndexDamagedException | NoSuchFileException e) {
+        } catch (CorruptIndexException | NoSuchFileException e) {
             return BlockFile.create(directory, size, fileNumber, generation);
         }
     }
@@ -114,9 +114,9 @@ final class SizedBlocks implements AutoCloseable {
     }
 
     /** Maintenance thread only. */
-    void force() throws IOException {
+    void fsync() throws IOException {
         for (BlockFile file : files) {
-            file.forceIfDirty();
+            file.fsyncIfDirty();
         }
     }
 

@@ -38,8 +38,8 @@ final class DirectoryLock implements Closeable {
     }
 
     /** Acquires the lock. The directory must exist. */
-    static DirectoryLock take(Path folder, String name) throws IOException {
-        Path file = folder.toRealPath().resolve(name);
+    static DirectoryLock acquire(Path directory, String name) throws IOException {
+        Path file = directory.toRealPath().resolve(name);
         if (!HELD.add(file)) {
             throw lockedBy(file, Long.toString(ProcessHandle.current().pid()));
         }

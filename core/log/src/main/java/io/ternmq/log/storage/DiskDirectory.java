@@ -46,7 +46,7 @@ public final class DiskDirectory implements LogDirectory {
         Path child = path.resolve(name);
         if (!Files.isDirectory(child)) {
             OwnerOnly.createDirectories(child);
-            force();
+            fsync();
         }
         return new DiskDirectory(child);
     }
@@ -72,9 +72,9 @@ public final class DiskDirectory implements LogDirectory {
     }
 
     @Override
-    public void force() throws IOException {
-        try (FileChannel folder = FileChannel.open(path, StandardOpenOption.READ)) {
-            folder.force(true);
+    public void fsync() throws IOException {
+        try (FileChannel directory = FileChannel.open(path, StandardOpenOption.READ)) {
+            directory.force(true);
         }
     }
 
@@ -93,7 +93,7 @@ public final class DiskDirectory implements LogDirectory {
 
     @Override
     public Closeable lock(String name) throws IOException {
-        return DirectoryLock.take(path, name);
+        return DirectoryLock.acquire(path, name);
     }
 
     @Override

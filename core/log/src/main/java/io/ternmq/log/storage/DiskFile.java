@@ -35,7 +35,7 @@ final class DiskFile implements StorageFile {
     }
 
     @Override
-    public void force() throws IOException {
+    public void fsync() throws IOException {
         channel.force(false); // fdatasync also flushes the file size
     }
 
@@ -75,7 +75,7 @@ final class DiskFile implements StorageFile {
         }
 
         @Override
-        public void force() {
+        public void fsync() {
             memory.force();
         }
 

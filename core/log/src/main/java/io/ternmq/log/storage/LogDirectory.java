@@ -29,7 +29,7 @@ public interface LogDirectory {
     void rename(String from, String to) throws IOException;
 
     /** Fsyncs the directory, making file creations, renames and deletions durable. */
-    void force() throws IOException;
+    void fsync() throws IOException;
 
     /**
      * Returns the free space on the disk, in bytes.
@@ -44,12 +44,12 @@ public interface LogDirectory {
     }
 
     /** Returns the name of the storage, for error messages when it is full. */
-    default String space() {
+    default String storageName() {
         return "disk";
     }
 
     /** Returns whether data survives a restart; false for an in-memory directory. */
-    default boolean isLasting() {
+    default boolean isPersistent() {
         return true;
     }
 

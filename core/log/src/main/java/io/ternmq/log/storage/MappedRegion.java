@@ -9,7 +9,7 @@ public interface MappedRegion extends AutoCloseable {
     UnsafeBuffer buffer();
 
     /** Blocks until all earlier writes to the region are on disk. */
-    void force() throws IOException;
+    void fsync() throws IOException;
 
     @Override
     void close();

@@ -18,24 +18,24 @@ public final class SliceInput {
     }
 
     public byte readByte() {
-        return buffer.getByte(take(Byte.BYTES));
+        return buffer.getByte(advance(Byte.BYTES));
     }
 
     public int readInt() {
-        return buffer.getInt(take(Integer.BYTES), ByteOrder.BIG_ENDIAN);
+        return buffer.getInt(advance(Integer.BYTES), ByteOrder.BIG_ENDIAN);
     }
 
     public long readLong() {
-        return buffer.getLong(take(Long.BYTES), ByteOrder.BIG_ENDIAN);
+        return buffer.getLong(advance(Long.BYTES), ByteOrder.BIG_ENDIAN);
     }
 
     public void readBytes(MutableDirectBuffer dst, int dstIndex, int count) {
-        dst.putBytes(dstIndex, buffer, take(count), count);
+        dst.putBytes(dstIndex, buffer, advance(count), count);
     }
 
     public String readText() {
         byte[] bytes = new byte[requireLength(readInt())];
-        buffer.getBytes(take(bytes.length), bytes);
+        buffer.getBytes(advance(bytes.length), bytes);
         return new String(bytes, StandardCharsets.UTF_8);
     }
 
@@ -51,7 +51,7 @@ public final class SliceInput {
         return count;
     }
 
-    private int take(int count) {
+    private int advance(int count) {
         int taken = index;
         index += requireLength(count);
         return taken;

@@ -21,7 +21,7 @@ public interface StorageFile extends AutoCloseable {
     /**
      * Blocks until the written data and the file size are on disk. After an exception, the state on disk is unknown.
      */
-    void force() throws IOException;
+    void fsync() throws IOException;
 
     long size() throws IOException;
 

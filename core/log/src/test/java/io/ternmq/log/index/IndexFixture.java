@@ -37,7 +37,7 @@ final class IndexFixture implements AutoCloseable {
             index.writeSlice(i, out);
             slices.add(out);
         }
-        index.forceFiles();
+        index.fsyncFiles();
         index.checkpointCompleted(number);
         return slices;
     }

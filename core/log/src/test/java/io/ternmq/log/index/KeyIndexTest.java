@@ -185,12 +185,12 @@ class KeyIndexTest {
             file.seek(KeyRunLayout.COUNT_AT);
             file.write(77);
         }
-        assertThatThrownBy(() -> reopen(slice, 1_000)).isInstanceOf(IndexDamagedException.class);
+        assertThatThrownBy(() -> reopen(slice, 1_000)).isInstanceOf(CorruptIndexException.class);
         index.clear();
         appendOthers(1, 100);
         append(100, KEY);
         assertThat(find(10)).containsExactly(100L);
-        assertThatThrownBy(() -> reopen(slice, 1_000)).isInstanceOf(IndexDamagedException.class);
+        assertThatThrownBy(() -> reopen(slice, 1_000)).isInstanceOf(CorruptIndexException.class);
     }
 
     @Test
@@ -205,7 +205,7 @@ class KeyIndexTest {
             file.seek(KeyRunLayout.HEADER_BYTES + 100);
             file.write(flipped);
         }
-        assertThatThrownBy(() -> index.mergeRuns(Long.MAX_VALUE)).isInstanceOf(IndexDamagedException.class);
+        assertThatThrownBy(() -> index.mergeRuns(Long.MAX_VALUE)).isInstanceOf(CorruptIndexException.class);
         assertThat(index.mergeRuns(Long.MAX_VALUE)).isTrue();
     }
 

@@ -67,7 +67,7 @@ final class MemoryDirectory implements LogDirectory {
     }
 
     @Override
-    public void force() {}
+    public void fsync() {}
 
     @Override
     public long usableBytes() {
@@ -101,7 +101,7 @@ final class MemoryDirectory implements LogDirectory {
         }
 
         @Override
-        public void force() {}
+        public void fsync() {}
 
         @Override
         public long size() {
@@ -124,7 +124,7 @@ final class MemoryDirectory implements LogDirectory {
 
     private record MemoryRegion(UnsafeBuffer buffer) implements MappedRegion {
         @Override
-        public void force() {}
+        public void fsync() {}
 
         @Override
         public void close() {}

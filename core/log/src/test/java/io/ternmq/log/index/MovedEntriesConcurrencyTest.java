@@ -64,7 +64,7 @@ class MovedEntriesConcurrencyTest {
             position++;
         }
         log.committedPosition = position;
-        assertThat(index.settleMoves(position)).isZero();
+        assertThat(index.applyMoves(position)).isZero();
         log.startPosition = start;
         while (index.sweep(64) > 0) {
             Thread.onSpinWait();

@@ -47,7 +47,7 @@ class MovedEntriesTest {
 
     /** Everything so far is gone but for what was moved. */
     private void trim(long start) {
-        assertThat(index.settleMoves(position + 1)).isZero();
+        assertThat(index.applyMoves(position + 1)).isZero();
         log.bounds.startPosition = start;
     }
 
@@ -92,12 +92,12 @@ class MovedEntriesTest {
     void aMoveIsSeenOnceItsRecordIsSafe() {
         append(QUEUE, 3);
         move(1);
-        assertThat(index.settleMoves(position)).isEqualTo(1);
+        assertThat(index.applyMoves(position)).isEqualTo(1);
         assertThat(index.copy(QUEUE, 1, 1, entries)).isEqualTo(1);
         assertThat(entries.position(0)).isEqualTo(20);
         assertThatThrownBy(() -> IndexFixture.checkpoint(index, position)).isInstanceOf(IllegalStateException.class);
 
-        assertThat(index.settleMoves(position + 1)).isZero();
+        assertThat(index.applyMoves(position + 1)).isZero();
         assertThat(index.copy(QUEUE, 1, 1, entries)).isEqualTo(1);
         assertThat(entries.position(0)).isEqualTo(position);
     }
@@ -107,7 +107,7 @@ class MovedEntriesTest {
         append(QUEUE, 3);
         move(1);
         index.drop(QUEUE, position);
-        assertThat(index.settleMoves(position + 1)).isZero();
+        assertThat(index.applyMoves(position + 1)).isZero();
         assertThat(index.maxOffset(QUEUE)).isZero();
     }
 

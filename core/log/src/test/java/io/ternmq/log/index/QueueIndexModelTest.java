@@ -129,7 +129,7 @@ class QueueIndexModelTest {
         }
 
         private void settle() {
-            int left = index.settleMoves(log.committedPosition);
+            int left = index.applyMoves(log.committedPosition);
             while (!unsettled.isEmpty() && unsettled.peek().position < log.committedPosition) {
                 settled(unsettled.remove());
             }
@@ -175,7 +175,7 @@ class QueueIndexModelTest {
             index.writeSlice(unfinished.slices.size(), out);
             unfinished.slices.add(new Slice(out, position));
             if (unfinished.slices.size() == index.sliceCount()) {
-                index.forceFiles();
+                index.fsyncFiles();
                 index.checkpointCompleted(unfinished.number);
                 older = newer;
                 newer = unfinished;
@@ -210,7 +210,7 @@ class QueueIndexModelTest {
                 for (Slice slice : newer.slices) {
                     index.restoreSlice(IndexFixture.input(slice.out), slice.stamp);
                 }
-            } catch (IndexDamagedException e) {
+            } catch (CorruptIndexException e) {
                 assertThat(newer.filling).as(e.getMessage()).isNotEqualTo(filling);
                 index.close();
                 return false;

@@ -220,17 +220,17 @@ class QueueIndexTest {
         List<SliceOutput> slices = IndexFixture.checkpoint(index, 40_000);
         index.close();
         Files.delete(log.path.resolve("blocks-256-0000"));
-        assertThatThrownBy(() -> reopen(slices, 40_000)).isInstanceOf(IndexDamagedException.class);
+        assertThatThrownBy(() -> reopen(slices, 40_000)).isInstanceOf(CorruptIndexException.class);
         index.close();
         try (RandomAccessFile file =
                 new RandomAccessFile(log.path.resolve("blocks-16-0000").toFile(), "rw")) {
             file.setLength(4_096);
         }
-        assertThatThrownBy(() -> reopen(slices, 40_000)).isInstanceOf(IndexDamagedException.class);
+        assertThatThrownBy(() -> reopen(slices, 40_000)).isInstanceOf(CorruptIndexException.class);
         rebuild(slices, 40_000);
         append(QUEUE + 1, 20);
         assertThatThrownBy(() -> reopen(slices, 40_000))
-                .isInstanceOf(IndexDamagedException.class)
+                .isInstanceOf(CorruptIndexException.class)
                 .hasMessageContaining("generation");
     }
 
@@ -261,13 +261,13 @@ class QueueIndexTest {
     @Test
     void makesTheNextFileAheadOnlyWhenItWillBeNeeded() throws IOException {
         append(QUEUE, 273);
-        index.prepareRoom();
+        index.preallocate();
         assertThat(log.directory.list()).containsExactly("blocks-16-0000", "blocks-256-0000", "blocks-4096-0000");
         for (int queueNo = 100; queueNo < 14_000; queueNo++) {
             index.append(queueNo, 1_000_000, 1, 1, 1);
         }
-        index.prepareRoom();
-        index.prepareRoom();
+        index.preallocate();
+        index.preallocate();
         assertThat(log.directory.list()).contains("blocks-16-0001").doesNotContain("blocks-16-0002");
     }
 

@@ -68,7 +68,7 @@ final class FaultyDirectory implements LogDirectory {
     }
 
     @Override
-    public void force() throws IOException {
+    public void fsync() throws IOException {
         disk.requireAlive(life);
         disk.forceNames();
     }

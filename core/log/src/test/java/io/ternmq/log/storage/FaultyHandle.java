@@ -43,7 +43,7 @@ final class FaultyHandle implements StorageFile {
     }
 
     @Override
-    public void force() throws IOException {
+    public void fsync() throws IOException {
         disk.requireAlive(life);
         if (disk.nextForceFails()) {
             file.forceBadly(disk.random());
@@ -75,8 +75,8 @@ final class FaultyHandle implements StorageFile {
             }
 
             @Override
-            public void force() throws IOException {
-                FaultyHandle.this.force();
+            public void fsync() throws IOException {
+                FaultyHandle.this.fsync();
             }
 
             @Override

@@ -4,7 +4,7 @@ import io.ternmq.protocol.filter.Operand.Condition;
 import io.ternmq.protocol.filter.Operand.Decimal;
 import io.ternmq.protocol.filter.Operand.Property;
 import io.ternmq.protocol.filter.Operand.Text;
-import io.ternmq.protocol.filter.Operand.Whole;
+import io.ternmq.protocol.filter.Operand.IntegerLiteral;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
@@ -60,8 +60,8 @@ final class Comparison {
     }
 
     private static @Nullable Condition ofProperty(Property property, Operator operator, Operand value) {
-        if (value instanceof Whole number) {
-            return new WithWhole(property.slot(), operator, number.value());
+        if (value instanceof IntegerLiteral number) {
+            return new WithInteger(property.slot(), operator, number.value());
         }
         if (value instanceof Decimal number) {
             return new WithDecimal(property.slot(), operator, number.value());
@@ -81,7 +81,7 @@ final class Comparison {
     }
 
     private static @Nullable Condition ofNumbers(Operand left, Operator operator, Operand right) {
-        if (left instanceof Whole first && right instanceof Whole second) {
+        if (left instanceof IntegerLiteral first && right instanceof IntegerLiteral second) {
             return new Logic.Constant(operator.holds(Long.compare(first.value(), second.value())));
         }
         double first = number(left);
@@ -92,27 +92,27 @@ final class Comparison {
 
     /** Returns NaN if the operand is not a number. */
     private static double number(Operand operand) {
-        if (operand instanceof Whole whole) {
-            return whole.value();
+        if (operand instanceof IntegerLiteral integerLiteral) {
+            return integerLiteral.value();
         }
         return operand instanceof Decimal decimal ? decimal.value() : Double.NaN;
     }
 
-    private record WithWhole(int slot, Operator operator, long number) implements Condition {
+    private record WithInteger(int slot, Operator operator, long number) implements Condition {
         @Override
-        public Truth of(PropertyValues values) {
+        public Truth evaluate(PropertyValues values) {
             if (values.isMissing(slot)) {
                 return Truth.UNKNOWN;
             }
-            return values.readWhole(slot)
-                    ? Truth.of(operator.holds(Long.compare(values.whole(), number)))
+            return values.parseInteger(slot)
+                    ? Truth.of(operator.holds(Long.compare(values.integerValue(), number)))
                     : Truth.BROKEN;
         }
     }
 
     private record WithDecimal(int slot, Operator operator, double number) implements Condition {
         @Override
-        public Truth of(PropertyValues values) {
+        public Truth evaluate(PropertyValues values) {
             if (values.isMissing(slot)) {
                 return Truth.UNKNOWN;
             }
@@ -123,7 +123,7 @@ final class Comparison {
 
     private record WithProperty(int slot, Operator operator, int otherSlot) implements Condition {
         @Override
-        public Truth of(PropertyValues values) {
+        public Truth evaluate(PropertyValues values) {
             if (values.isMissing(slot) || values.isMissing(otherSlot)) {
                 return Truth.UNKNOWN;
             }
@@ -136,7 +136,7 @@ final class Comparison {
 
     private record SameText(int slot, int otherSlot) implements Condition {
         @Override
-        public Truth of(PropertyValues values) {
+        public Truth evaluate(PropertyValues values) {
             boolean missing = values.isMissing(slot) || values.isMissing(otherSlot);
             return missing ? Truth.UNKNOWN : Truth.of(values.areEqual(slot, otherSlot));
         }
@@ -145,7 +145,7 @@ final class Comparison {
     @SuppressWarnings("ArrayRecordComponent") // never compared or modified
     private record EqualsText(int slot, byte[] text) implements Condition {
         @Override
-        public Truth of(PropertyValues values) {
+        public Truth evaluate(PropertyValues values) {
             return values.isMissing(slot) ? Truth.UNKNOWN : Truth.of(values.isText(slot, text));
         }
     }
@@ -153,7 +153,7 @@ final class Comparison {
     /** A property is TRUE if it equals 'true' ignoring case, and FALSE otherwise. */
     private record IsFlag(int slot, boolean flag) implements Condition {
         @Override
-        public Truth of(PropertyValues values) {
+        public Truth evaluate(PropertyValues values) {
             return values.isMissing(slot) ? Truth.UNKNOWN : Truth.of(values.isTrueWord(slot) == flag);
         }
     }

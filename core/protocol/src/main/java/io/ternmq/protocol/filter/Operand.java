@@ -22,7 +22,7 @@ sealed interface Operand {
     }
 
     /** An integer literal. */
-    record Whole(long value) implements Operand {
+    record IntegerLiteral(long value) implements Operand {
         @Override
         public String description() {
             return "the number " + value;
@@ -37,7 +37,7 @@ sealed interface Operand {
         }
     }
 
-    record Nothing() implements Operand {
+    record NullLiteral() implements Operand {
         @Override
         public String description() {
             return "NULL";
@@ -47,7 +47,7 @@ sealed interface Operand {
     /** A predicate on a message. Immutable, so any thread may evaluate it with its own values. */
     non-sealed interface Condition extends Operand {
         /** Evaluates the condition on a message's property values. */
-        Truth of(PropertyValues values);
+        Truth evaluate(PropertyValues values);
 
         @Override
         default String description() {

@@ -47,7 +47,7 @@ final class Parser {
     private Operand expression() {
         Token first = peek();
         Operand left = conjunction();
-        while (take("OR")) {
+        while (accept("OR")) {
             Token second = peek();
             left = new Logic.Or(condition(left, first), condition(conjunction(), second));
         }
@@ -57,7 +57,7 @@ final class Parser {
     private Operand conjunction() {
         Token first = peek();
         Operand left = equality();
-        while (take("AND")) {
+        while (accept("AND")) {
             Token second = peek();
             left = new Logic.And(condition(left, first), condition(equality(), second));
         }
@@ -68,13 +68,13 @@ final class Parser {
         Operand left = comparison();
         while (true) {
             Token operator = peek();
-            if (takeSymbol("=")) {
+            if (acceptSymbol("=")) {
                 left = compare(left, operator, Operator.EQUAL, comparison());
-            } else if (takeSymbol("<>")) {
+            } else if (acceptSymbol("<>")) {
                 left = new Logic.Not(compare(left, operator, Operator.EQUAL, comparison()));
-            } else if (take("IS")) {
-                boolean negated = take("NOT");
-                if (!take("NULL")) {
+            } else if (accept("IS")) {
+                boolean negated = accept("NOT");
+                if (!accept("NULL")) {
                     throw unexpected(peek(), "NULL or NOT NULL after IS");
                 }
                 left = negated ? new Logic.Not(isNull(left)) : isNull(left);
@@ -137,7 +137,7 @@ final class Parser {
 
     private Condition between(Operand value, Token word, boolean wanted) {
         Operand low = operand();
-        if (!take("AND")) {
+        if (!accept("AND")) {
             throw unexpected(peek(), "AND between the two ends of BETWEEN");
         }
         Operand high = operand();
@@ -161,7 +161,7 @@ final class Parser {
         expectSymbol("(");
         do {
             texts.add(text("a text in quotes: IN compares texts"));
-        } while (takeSymbol(","));
+        } while (acceptSymbol(","));
         expectSymbol(")");
         Condition condition = new TextTest.OneOf(property.slot(), texts);
         return wanted ? condition : new Logic.Not(condition);
@@ -186,14 +186,14 @@ final class Parser {
         }
         Token first = tokens.get(next);
         Operand operand;
-        if (take("NOT")) {
-            Token behind = peek();
-            operand = new Logic.Not(condition(operand(), behind));
-        } else if (takeSymbol("-")) {
+        if (accept("NOT")) {
+            Token operandStart = peek();
+            operand = new Logic.Not(condition(operand(), operandStart));
+        } else if (acceptSymbol("-")) {
             operand = negative(first, operand());
-        } else if (takeSymbol("+")) {
+        } else if (acceptSymbol("+")) {
             operand = operand();
-        } else if (takeSymbol("(")) {
+        } else if (acceptSymbol("(")) {
             operand = expression();
             expectSymbol(")");
         } else {
@@ -219,7 +219,7 @@ final class Parser {
         return switch (upperCase) {
             case "TRUE" -> new Logic.Constant(true);
             case "FALSE" -> new Logic.Constant(false);
-            case "NULL" -> new Operand.Nothing();
+            case "NULL" -> new Operand.NullLiteral();
             default -> {
                 if (RESERVED.contains(upperCase)) {
                     throw unexpected(token, "a property, a text in quotes, a number, TRUE, FALSE, NULL, NOT or '('");
@@ -240,7 +240,7 @@ final class Parser {
 
     private static Operand whole(Token token) {
         try {
-            return new Operand.Whole(Long.parseLong(token.text()));
+            return new Operand.IntegerLiteral(Long.parseLong(token.text()));
         } catch (NumberFormatException e) {
             throw new BadFilterException(
                     token.description() + " is too large", "whole numbers of at most " + Long.MAX_VALUE);
@@ -256,8 +256,8 @@ final class Parser {
     }
 
     private static Operand negative(Token sign, Operand operand) {
-        if (operand instanceof Operand.Whole number) {
-            return new Operand.Whole(-number.value());
+        if (operand instanceof Operand.IntegerLiteral number) {
+            return new Operand.IntegerLiteral(-number.value());
         }
         if (operand instanceof Operand.Decimal number) {
             return new Operand.Decimal(-number.value());
@@ -272,7 +272,7 @@ final class Parser {
         if (operand instanceof Condition condition) {
             return new Logic.Unknown(condition);
         }
-        return new Logic.Constant(operand instanceof Operand.Nothing);
+        return new Logic.Constant(operand instanceof Operand.NullLiteral);
     }
 
     private static Condition compare(Operand left, Token operator, Operator kind, Operand right) {
@@ -316,20 +316,20 @@ final class Parser {
         return tokens.get(next);
     }
 
-    private boolean take(String word) {
-        boolean taken = peek().isWord(word);
-        next += taken ? 1 : 0;
-        return taken;
+    private boolean accept(String word) {
+        boolean accepted = peek().isWord(word);
+        next += accepted ? 1 : 0;
+        return accepted;
     }
 
-    private boolean takeSymbol(String symbol) {
-        boolean taken = peek().isSymbol(symbol);
-        next += taken ? 1 : 0;
-        return taken;
+    private boolean acceptSymbol(String symbol) {
+        boolean accepted = peek().isSymbol(symbol);
+        next += accepted ? 1 : 0;
+        return accepted;
     }
 
     private void expectSymbol(String symbol) {
-        if (!takeSymbol(symbol)) {
+        if (!acceptSymbol(symbol)) {
             throw unexpected(peek(), "'" + symbol + "'");
         }
     }

@@ -15,7 +15,7 @@ abstract class PropertyValues {
     private final String[] names;
     private final int[] begins;
     private final int[] lengths;
-    private long whole;
+    private long integerValue;
 
     /**
      * Creates the holder.
@@ -104,11 +104,11 @@ abstract class PropertyValues {
     }
 
     /**
-     * Parses an optionally signed integer into {@link #whole}.
+     * Parses an optionally signed integer into {@link #integerValue}.
      *
      * @return false if the value is malformed or overflows
      */
-    boolean readWhole(int slot) {
+    boolean parseInteger(int slot) {
         int index = begins[slot];
         int end = index + lengths[slot];
         byte sign = byteAt(index);
@@ -116,19 +116,19 @@ abstract class PropertyValues {
             index++;
         }
         long negative = 0; // accumulate negatively, so that Long.MIN_VALUE fits
-        boolean sound = index < end;
-        while (sound && index < end) {
+        boolean valid = index < end;
+        while (valid && index < end) {
             int digit = byteAt(index++) - '0';
-            sound = digit >= 0 && digit <= 9 && negative >= (Long.MIN_VALUE + digit) / 10;
+            valid = digit >= 0 && digit <= 9 && negative >= (Long.MIN_VALUE + digit) / 10;
             negative = negative * 10 - digit;
         }
-        whole = sign == '-' ? negative : -negative;
-        return sound && (sign == '-' || negative != Long.MIN_VALUE);
+        integerValue = sign == '-' ? negative : -negative;
+        return valid && (sign == '-' || negative != Long.MIN_VALUE);
     }
 
-    /** Returns the last value parsed by {@link #readWhole}. */
-    long whole() {
-        return whole;
+    /** Returns the last value parsed by {@link #parseInteger}. */
+    long integerValue() {
+        return integerValue;
     }
 
     /** Parses the property as a number, or returns NaN. */
@@ -138,8 +138,8 @@ abstract class PropertyValues {
         }
         for (int i = 0; i < lengths[slot]; i++) {
             int c = byteAt(begins[slot] + i);
-            boolean sound = (c >= '0' && c <= '9') || c == '.' || c == '-' || c == '+' || c == 'e' || c == 'E';
-            if (!sound) {
+            boolean valid = (c >= '0' && c <= '9') || c == '.' || c == '-' || c == '+' || c == 'e' || c == 'E';
+            if (!valid) {
                 return Double.NaN;
             }
         }

@@ -24,6 +24,6 @@ public final class RecordMatcher implements RecordFilter {
     /** Returns whether the encoded properties in the given range match the expression. */
     boolean matchesProperties(DirectBuffer buffer, int index, int length) {
         values.load(buffer, index, length);
-        return condition.of(values) == Truth.TRUE;
+        return condition.evaluate(values) == Truth.TRUE;
     }
 }

@@ -39,6 +39,6 @@ public final class SqlFilter {
     public boolean matches(Map<String, String> properties) {
         MapValues values = new MapValues(names);
         values.load(properties);
-        return condition.of(values) == Truth.TRUE;
+        return condition.evaluate(values) == Truth.TRUE;
     }
 }

@@ -8,11 +8,11 @@ import java.nio.charset.StandardCharsets;
  */
 final class TextSearch {
     private final byte[] text;
-    private final int[] fallbacks;
+    private final int[] failureTable;
 
     TextSearch(String text) {
         this.text = text.getBytes(StandardCharsets.UTF_8);
-        this.fallbacks = fallbacks(this.text);
+        this.failureTable = fallbacks(this.text);
     }
 
     boolean isEmpty() {
@@ -33,7 +33,7 @@ final class TextSearch {
         for (int i = index; i < index + length; i++) {
             byte next = values.byteAt(i);
             while (matched > 0 && text[matched] != next) {
-                matched = fallbacks[matched - 1];
+                matched = failureTable[matched - 1];
             }
             if (text[matched] == next) {
                 matched++;
@@ -59,17 +59,17 @@ final class TextSearch {
      * prefix.
      */
     private static int[] fallbacks(byte[] text) {
-        int[] fallbacks = new int[text.length];
+        int[] failureTable = new int[text.length];
         int matched = 0;
         for (int i = 1; i < text.length; i++) {
             while (matched > 0 && text[matched] != text[i]) {
-                matched = fallbacks[matched - 1];
+                matched = failureTable[matched - 1];
             }
             if (text[matched] == text[i]) {
                 matched++;
             }
-            fallbacks[i] = matched;
+            failureTable[i] = matched;
         }
-        return fallbacks;
+        return failureTable;
     }
 }

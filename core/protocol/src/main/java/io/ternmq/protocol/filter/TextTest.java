@@ -20,7 +20,7 @@ final class TextTest {
         }
 
         @Override
-        public Truth of(PropertyValues values) {
+        public Truth evaluate(PropertyValues values) {
             return values.isMissing(slot) ? Truth.UNKNOWN : Truth.of(texts.contains(values.text(slot)));
         }
     }
@@ -31,7 +31,7 @@ final class TextTest {
      */
     record Has(int slot, Place place, TextSearch search, boolean wanted) implements Condition {
         @Override
-        public Truth of(PropertyValues values) {
+        public Truth evaluate(PropertyValues values) {
             return Truth.of(!search.isEmpty() && !values.isMissing(slot) && values.has(slot, place, search) == wanted);
         }
     }

@@ -47,13 +47,13 @@ public final class BatchBody {
         if (next == end) {
             return false;
         }
-        int room = end - next;
-        if (room < INNER_BYTES_MIN) {
-            throw new MalformedMessageException("batch rest", room + " bytes", "at least " + INNER_BYTES_MIN);
+        int remaining = end - next;
+        if (remaining < INNER_BYTES_MIN) {
+            throw new MalformedMessageException("batch rest", remaining + " bytes", "at least " + INNER_BYTES_MIN);
         }
         int totalSize = buffer.getInt(next, BIG_ENDIAN);
-        if (totalSize < INNER_BYTES_MIN || totalSize > room) {
-            throw new MalformedMessageException("batch totalSize", totalSize, INNER_BYTES_MIN + ".." + room);
+        if (totalSize < INNER_BYTES_MIN || totalSize > remaining) {
+            throw new MalformedMessageException("batch totalSize", totalSize, INNER_BYTES_MIN + ".." + remaining);
         }
         current = next;
         if (bodyLength() < 0 || bodyLength() > totalSize - INNER_BYTES_MIN) {

@@ -67,10 +67,10 @@ public final class BodyDecompression {
             return body;
         }
         try (InputStream in = open(sysFlag & SysFlag.COMPRESSION_MASK, body, library)) {
-            byte[] whole = in.readNBytes(bytesMax);
-            boolean isTooLarge = whole.length == bytesMax && in.read() >= 0;
-            return isTooLarge ? body : whole;
-        } catch (IOException | RuntimeException | LinkageError damagedOrWithoutLibrary) {
+            byte[] decompressed = in.readNBytes(bytesMax);
+            boolean isTooLarge = decompressed.length == bytesMax && in.read() >= 0;
+            return isTooLarge ? body : decompressed;
+        } catch (IOException | RuntimeException | LinkageError corruptOrCodecMissing) {
             return body;
         }
     }

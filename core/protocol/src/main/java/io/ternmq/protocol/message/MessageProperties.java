@@ -63,8 +63,8 @@ public final class MessageProperties {
         check(name, value, true);
     }
 
-    private static void check(String what, String text, boolean sound) {
-        if (!sound || text.isEmpty() || text.indexOf(ENTRY_SEPARATOR) >= 0) {
+    private static void check(String what, String text, boolean valid) {
+        if (!valid || text.isEmpty() || text.indexOf(ENTRY_SEPARATOR) >= 0) {
             throw new MalformedMessageException(what, "'" + text + "'", "not empty, without separators");
         }
     }

@@ -34,13 +34,13 @@ public final class MessageRecord {
      */
     public @Nullable String validate() {
         if (length < MessageRecordLayout.RECORD_BYTES_MIN) {
-            return wrong("record", length, "at least " + MessageRecordLayout.RECORD_BYTES_MIN + " bytes");
+            return problem("record", length, "at least " + MessageRecordLayout.RECORD_BYTES_MIN + " bytes");
         }
         if (totalSize() != length) {
-            return wrong("totalSize", totalSize(), Integer.toString(length));
+            return problem("totalSize", totalSize(), Integer.toString(length));
         }
         if (magic() != MessageRecordLayout.MAGIC_V1 && magic() != MessageRecordLayout.MAGIC_V2) {
-            return wrong("magic", "0x" + Integer.toHexString(magic()), "a message record's");
+            return problem("magic", "0x" + Integer.toHexString(magic()), "a message record's");
         }
         return validateLengths();
     }
@@ -48,25 +48,25 @@ public final class MessageRecord {
     private @Nullable String validateLengths() {
         int topicLengthBytes = MessageRecordLayout.topicLengthBytes(magic());
         int afterBodyLength = MessageRecordLayout.bodyLength(sysFlag()) + Integer.BYTES;
-        int roomForBody = length - afterBodyLength - topicLengthBytes - Short.BYTES;
-        if (roomForBody < 0) {
-            return wrong("record", length, "enough bytes for both hosts");
+        int bodyBytesMax = length - afterBodyLength - topicLengthBytes - Short.BYTES;
+        if (bodyBytesMax < 0) {
+            return problem("record", length, "enough bytes for both hosts");
         }
-        if (bodyLength() < 0 || bodyLength() > roomForBody) {
-            return wrong("bodyLength", bodyLength(), "0.." + roomForBody);
+        if (bodyLength() < 0 || bodyLength() > bodyBytesMax) {
+            return problem("bodyLength", bodyLength(), "0.." + bodyBytesMax);
         }
-        int roomForTopic = roomForBody - bodyLength();
-        if (topicLength() < 1 || topicLength() > Math.min(roomForTopic, MessageRecordLayout.TOPIC_BYTES_MAX)) {
-            return wrong("topicLength", topicLength(), "1.." + roomForTopic);
+        int topicBytesMax = bodyBytesMax - bodyLength();
+        if (topicLength() < 1 || topicLength() > Math.min(topicBytesMax, MessageRecordLayout.TOPIC_BYTES_MAX)) {
+            return problem("topicLength", topicLength(), "1.." + topicBytesMax);
         }
-        int propertiesExpected = roomForTopic - topicLength();
+        int propertiesExpected = topicBytesMax - topicLength();
         if (propertiesLength() != propertiesExpected) {
-            return wrong("propertiesLength", propertiesLength(), Integer.toString(propertiesExpected));
+            return problem("propertiesLength", propertiesLength(), Integer.toString(propertiesExpected));
         }
         return null;
     }
 
-    private static String wrong(String name, Object value, String expectation) {
+    private static String problem(String name, Object value, String expectation) {
         return name + ": " + value + " (expected: " + expectation + ")";
     }
 

@@ -8,7 +8,7 @@ import org.agrona.MutableDirectBuffer;
 
 /**
  * Encodes message records with 0 as a placeholder for the queue offset, physical position and store timestamp, which
- * the log fills in later ({@link MessageRecordHoles}). The expensive work (checksum and copying) thus runs on the
+ * the log fills in later ({@link MessageRecordPlaceholders}). The expensive work (checksum and copying) thus runs on the
  * thread that received the message. Not thread-safe; use one instance per thread.
  */
 public final class MessageRecordEncoder {
@@ -57,7 +57,7 @@ public final class MessageRecordEncoder {
                 index + MessageRecordLayout.preparedTransactionOffset(sysFlag),
                 fields.preparedTransactionOffset(),
                 BIG_ENDIAN);
-        MessageRecordHoles.fill(dst, index, 0, 0, 0);
+        MessageRecordPlaceholders.fill(dst, index, 0, 0, 0);
         int bodyLengthAt = index + MessageRecordLayout.bodyLength(sysFlag);
         encodeVariableParts(fields, dst, bodyLengthAt);
         // Checksum the copy: it is in the CPU cache, and our own buffer can be read in place.

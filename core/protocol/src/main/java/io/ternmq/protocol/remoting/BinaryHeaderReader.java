@@ -47,11 +47,11 @@ final class BinaryHeaderReader {
     }
 
     private static void readField(ByteBuffer in, HeaderFields fields) {
-        checkRoom("ext field name length", in, Short.BYTES);
+        checkRemaining("ext field name length", in, Short.BYTES);
         int nameBytes = checked("ext field name length", in.getShort(), in.remaining());
         int nameBegin = in.position();
         in.position(nameBegin + nameBytes);
-        checkRoom("ext field value length", in, Integer.BYTES);
+        checkRemaining("ext field value length", in, Integer.BYTES);
         int valueBytes = checked("ext field value length", in.getInt(), in.remaining());
         int valueBegin = in.position();
         in.position(valueBegin + valueBytes);
@@ -60,7 +60,7 @@ final class BinaryHeaderReader {
         }
     }
 
-    private static void checkRoom(String name, ByteBuffer in, int bytes) {
+    private static void checkRemaining(String name, ByteBuffer in, int bytes) {
         if (in.remaining() < bytes) {
             throw new MalformedFrameException(name, in.remaining() + " bytes left", bytes + " bytes");
         }

@@ -6,16 +6,16 @@ import org.agrona.DirectBuffer;
 
 /** A growable buffer for encoding a header; it shrinks again after a large one. */
 final class HeaderBuffer {
-    private static final int BYTES_USUAL = 1024;
-    private static final int BYTES_KEPT_MAX = 64 * 1024;
+    private static final int INITIAL_BYTES = 1024;
+    private static final int RETAINED_BYTES_MAX = 64 * 1024;
 
-    private byte[] bytes = new byte[BYTES_USUAL];
+    private byte[] bytes = new byte[INITIAL_BYTES];
     private int end;
 
     void clear() {
         end = 0;
-        if (bytes.length > BYTES_KEPT_MAX) {
-            bytes = new byte[BYTES_USUAL];
+        if (bytes.length > RETAINED_BYTES_MAX) {
+            bytes = new byte[INITIAL_BYTES];
         }
     }
 
@@ -32,30 +32,30 @@ final class HeaderBuffer {
     }
 
     void put(byte[] source) {
-        ensureRoom(source.length);
+        ensureCapacity(source.length);
         System.arraycopy(source, 0, bytes, end, source.length);
         end += source.length;
     }
 
     void put(DirectBuffer source, int index, int length) {
-        ensureRoom(length);
+        ensureCapacity(length);
         source.getBytes(index, bytes, end, length);
         end += length;
     }
 
     void putByte(int value) {
-        ensureRoom(Byte.BYTES);
+        ensureCapacity(Byte.BYTES);
         bytes[end++] = (byte) value;
     }
 
     void putShort(int value) {
-        ensureRoom(Short.BYTES);
+        ensureCapacity(Short.BYTES);
         bytes[end++] = (byte) (value >> 8);
         bytes[end++] = (byte) value;
     }
 
     void putInt(int value) {
-        ensureRoom(Integer.BYTES);
+        ensureCapacity(Integer.BYTES);
         end += Integer.BYTES;
         setInt(end - Integer.BYTES, value);
     }
@@ -69,7 +69,7 @@ final class HeaderBuffer {
 
     /** Writes decimal digits and returns the number of bytes written. */
     int putNumber(long value) {
-        ensureRoom(AsciiNumber.LENGTH_MAX);
+        ensureCapacity(AsciiNumber.LENGTH_MAX);
         int begin = end;
         end = AsciiNumber.format(value, bytes, begin);
         return end - begin;
@@ -78,7 +78,7 @@ final class HeaderBuffer {
     /** Writes UTF-8 and returns the number of bytes written. */
     int putText(String text) {
         int length = text.length();
-        ensureRoom(length);
+        ensureCapacity(length);
         for (int i = 0; i < length; i++) {
             char c = text.charAt(i);
             if (c >= 0x80) {
@@ -92,7 +92,7 @@ final class HeaderBuffer {
         return length;
     }
 
-    private void ensureRoom(int length) {
+    private void ensureCapacity(int length) {
         if (bytes.length - end < length) {
             bytes = Arrays.copyOf(bytes, Math.max(2 * bytes.length, end + length));
         }

@@ -8,13 +8,13 @@ import java.util.Arrays;
  * twice, the later value wins, as in the clients' map.
  */
 final class HeaderFields {
-    private static final int INTS_A_FIELD = 4;
-    private static final int FIELD_COUNT_USUAL = 16;
+    private static final int INTS_PER_FIELD = 4;
+    private static final int INITIAL_FIELD_COUNT = 16;
 
     private final byte[] text;
     private final int countMax;
     /** For each field: start and end of its name, then start and end of its value. */
-    private int[] bounds = new int[FIELD_COUNT_USUAL * INTS_A_FIELD];
+    private int[] bounds = new int[INITIAL_FIELD_COUNT * INTS_PER_FIELD];
 
     private int count;
 
@@ -27,7 +27,7 @@ final class HeaderFields {
         if (count == countMax) {
             throw new MalformedFrameException("ext field count", "more than " + countMax, "at most " + countMax);
         }
-        int at = count * INTS_A_FIELD;
+        int at = count * INTS_PER_FIELD;
         if (at == bounds.length) {
             bounds = Arrays.copyOf(bounds, 2 * bounds.length);
         }
@@ -47,19 +47,19 @@ final class HeaderFields {
     }
 
     int nameBegin(int field) {
-        return bounds[field * INTS_A_FIELD];
+        return bounds[field * INTS_PER_FIELD];
     }
 
     int nameEnd(int field) {
-        return bounds[field * INTS_A_FIELD + 1];
+        return bounds[field * INTS_PER_FIELD + 1];
     }
 
     int valueBegin(int field) {
-        return bounds[field * INTS_A_FIELD + 2];
+        return bounds[field * INTS_PER_FIELD + 2];
     }
 
     int valueEnd(int field) {
-        return bounds[field * INTS_A_FIELD + 3];
+        return bounds[field * INTS_PER_FIELD + 3];
     }
 
     /** Returns the field's index, or -1 if it is absent. */

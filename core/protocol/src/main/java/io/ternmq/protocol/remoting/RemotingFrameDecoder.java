@@ -67,7 +67,7 @@ public final class RemotingFrameDecoder extends ByteToMessageDecoder {
             return;
         }
         try {
-            if (isWhole(in)) {
+            if (isComplete(in)) {
                 out.add(readFrame(in));
             }
         } catch (MalformedFrameException e) {
@@ -78,7 +78,7 @@ public final class RemotingFrameDecoder extends ByteToMessageDecoder {
     }
 
     /** Validates the lengths received so far and returns whether a frame can be decoded. */
-    private boolean isWhole(ByteBuf in) {
+    private boolean isComplete(ByteBuf in) {
         int readable = in.readableBytes();
         if (readable < LENGTH_BYTES) {
             return false;

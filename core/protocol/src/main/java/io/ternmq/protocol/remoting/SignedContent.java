@@ -20,7 +20,7 @@ public final class SignedContent {
     public static final String SIGNATURE = "Signature";
 
     /** The fields that a signature adds to a request. */
-    public static final Set<String> OWN_FIELDS = Set.of(ACCESS_KEY, SECURITY_TOKEN, SIGNATURE);
+    public static final Set<String> SIGNATURE_FIELDS = Set.of(ACCESS_KEY, SECURITY_TOKEN, SIGNATURE);
 
     /** Clients up to 4.9.3 add this field to a query after signing it. */
     private static final String ADDED_LATER = "_UNIQUE_KEY_QUERY";

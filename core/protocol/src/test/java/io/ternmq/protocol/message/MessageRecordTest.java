@@ -109,7 +109,7 @@ class MessageRecordTest {
         byte[] onHeap = RecordFixture.encode(RecordFixture.fields("orders", BODY, PROPERTIES), 0)
                 .byteArray();
         byte[] copy = new byte[length];
-        MessageRecordHoles.fill(direct, 20, 7, 4711, 1_700_000_000_456L);
+        MessageRecordPlaceholders.fill(direct, 20, 7, 4711, 1_700_000_000_456L);
         direct.getBytes(20, copy);
         assertThat(copy).isEqualTo(onHeap);
     }

@@ -40,7 +40,7 @@ final class RecordFixture {
         if (margin + length != buffer.capacity()) {
             throw new AssertionError("encoded " + length + " bytes, announced " + (buffer.capacity() - margin));
         }
-        MessageRecordHoles.fill(buffer, margin, 7, 4711, 1_700_000_000_456L);
+        MessageRecordPlaceholders.fill(buffer, margin, 7, 4711, 1_700_000_000_456L);
         return buffer;
     }
 

@@ -14,9 +14,9 @@ public final class Attributes {
     /** The value RocketMQ's tools write when no per-topic retention time is set. */
     private static final String RESERVE_TIME_DEFAULT = "-1";
 
-    private static final List<String> OF_TOPICS =
+    private static final List<String> TOPIC_ATTRIBUTES =
             List.of(CleanupPolicy.ATTRIBUTE, MessageType.ATTRIBUTE, Deduplication.WINDOW);
-    private static final List<String> OF_GROUPS = List.of(
+    private static final List<String> GROUP_ATTRIBUTES = List.of(
             GroupRates.MESSAGES,
             GroupRates.BYTES,
             GroupRates.CLIENT_MESSAGES,
@@ -31,17 +31,17 @@ public final class Attributes {
      * Validates a topic's attributes. Unchanged attributes are skipped, because an older version may have accepted
      * them.
      *
-     * @param known the topic's current attributes
+     * @param current the topic's current attributes
      * @return an error message, or null if they are valid
      */
-    public static @Nullable String problem(TopicConfig topic, Map<String, String> known) {
+    public static @Nullable String problem(TopicConfig topic, Map<String, String> current) {
         String cleanup = CleanupPolicy.problem(topic);
-        return cleanup != null ? cleanup : firstProblem(topic.attributes(), known, Attributes::topicProblem);
+        return cleanup != null ? cleanup : firstProblem(topic.attributes(), current, Attributes::topicProblem);
     }
 
     /** Validates a group's attributes in the same way as a topic's. */
-    public static @Nullable String problem(GroupConfig group, Map<String, String> known) {
-        return firstProblem(group.attributes(), known, Attributes::groupProblem);
+    public static @Nullable String problem(GroupConfig group, Map<String, String> current) {
+        return firstProblem(group.attributes(), current, Attributes::groupProblem);
     }
 
     /** Returns an error message for one attribute, or null if it is valid. */
@@ -51,9 +51,9 @@ public final class Attributes {
     }
 
     private static @Nullable String firstProblem(
-            Map<String, String> attributes, Map<String, String> known, Check check) {
+            Map<String, String> attributes, Map<String, String> current, Check check) {
         for (Map.Entry<String, String> attribute : attributes.entrySet()) {
-            String problem = attribute.getValue().equals(known.get(attribute.getKey()))
+            String problem = attribute.getValue().equals(current.get(attribute.getKey()))
                     ? null
                     : check.problem(attribute.getKey(), attribute.getValue());
             if (problem != null) {
@@ -75,7 +75,7 @@ public final class Attributes {
                         ? null
                         : name + ": " + value + " (expected: " + RESERVE_TIME_DEFAULT
                                 + ", because all topics share one retention time)";
-            default -> unknown(name, OF_TOPICS);
+            default -> unknown(name, TOPIC_ATTRIBUTES);
         };
     }
 
@@ -84,7 +84,7 @@ public final class Attributes {
         if (name.equals(Priority.FACTOR)) {
             return Priority.problem(value);
         }
-        return OF_GROUPS.contains(name) ? null : unknown(name, OF_GROUPS);
+        return GROUP_ATTRIBUTES.contains(name) ? null : unknown(name, GROUP_ATTRIBUTES);
     }
 
     private static @Nullable String typeProblem(String value) {

@@ -28,7 +28,7 @@ public final class Catalog {
      * Registers a listener for the name of each created, changed or deleted topic. It runs on the shard thread and
      * must not block.
      */
-    public void whenTopicChanges(Consumer<String> listener) {
+    public void addTopicListener(Consumer<String> listener) {
         topicListeners.add(listener);
     }
 

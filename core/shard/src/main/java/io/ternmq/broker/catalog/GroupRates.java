@@ -44,12 +44,12 @@ public record GroupRates(Rate group, Rate client) {
                 return value;
             }
         } catch (NumberFormatException e) {
-            throw refused(name, text, e);
+            throw invalid(name, text, e);
         }
-        throw refused(name, text, null);
+        throw invalid(name, text, null);
     }
 
-    private static IllegalArgumentException refused(String name, String text, @Nullable Exception cause) {
+    private static IllegalArgumentException invalid(String name, String text, @Nullable Exception cause) {
         return new IllegalArgumentException(name + ": '" + text + "' (expected: an integer, 1 or more)", cause);
     }
 }

@@ -19,7 +19,7 @@ public final class Names {
     public static final String HALF_TOPIC = "RMQ_SYS_TRANS_HALF_TOPIC";
 
     /** Holds half messages that were discarded after the last transaction check. */
-    public static final String GIVEN_UP_TOPIC = "TRANS_CHECK_MAX_TIME_TOPIC";
+    public static final String DISCARDED_HALF_TOPIC = "TRANS_CHECK_MAX_TIME_TOPIC";
 
     /** Holds delayed messages that could not be delivered. */
     public static final String UNDELIVERED_TOPIC = "TERN_UNDELIVERED";
@@ -33,7 +33,7 @@ public final class Names {
     /** The group used by tools that only browse messages. */
     public static final String TOOLS_GROUP = "TOOLS_CONSUMER";
 
-    private static final String OWN_PREFIX = "TERN_";
+    private static final String INTERNAL_PREFIX = "TERN_";
 
     private static final int GROUP_CHARS_MAX = 255;
     private static final Set<String> SYSTEM_GROUPS = Set.of(
@@ -47,9 +47,9 @@ public final class Names {
             "CID_RMQ_SYS_TRANS");
 
     private static final Set<String> WRITTEN_BY_BROKER =
-            Set.of(SCHEDULE_TOPIC, TIMER_TOPIC, HALF_TOPIC, GIVEN_UP_TOPIC, UNDELIVERED_TOPIC);
+            Set.of(SCHEDULE_TOPIC, TIMER_TOPIC, HALF_TOPIC, DISCARDED_HALF_TOPIC, UNDELIVERED_TOPIC);
     private static final Set<String> SYSTEM_TOPICS = Set.of(
-            TEMPLATE_TOPIC, SCHEDULE_TOPIC, TIMER_TOPIC, TRACE_TOPIC, HALF_TOPIC, GIVEN_UP_TOPIC, UNDELIVERED_TOPIC);
+            TEMPLATE_TOPIC, SCHEDULE_TOPIC, TIMER_TOPIC, TRACE_TOPIC, HALF_TOPIC, DISCARDED_HALF_TOPIC, UNDELIVERED_TOPIC);
 
     private Names() {}
 
@@ -79,8 +79,8 @@ public final class Names {
     }
 
     /** Returns whether the server created the topic for internal use, including topics that operators may change. */
-    public static boolean isOwnTopic(String topic) {
-        return isSystemTopic(topic) || topic.startsWith(OWN_PREFIX);
+    public static boolean isInternalTopic(String topic) {
+        return isSystemTopic(topic) || topic.startsWith(INTERNAL_PREFIX);
     }
 
     /** Returns whether RocketMQ's tools assume that the group exists. */
@@ -105,14 +105,14 @@ public final class Names {
         check("group", group, GROUP_CHARS_MAX - RETRY_PREFIX.length());
     }
 
-    private static void check(String what, String name, int charsMax) {
+    private static void check(String kind, String name, int charsMax) {
         if (name.isEmpty() || name.length() > charsMax) {
             throw new IllegalArgumentException(
-                    what + ": a name of " + name.length() + " characters (expected: 1.." + charsMax + ")");
+                    kind + ": a name of " + name.length() + " characters (expected: 1.." + charsMax + ")");
         }
         for (int i = 0; i < name.length(); i++) {
             if (!isAllowed(name.charAt(i))) {
-                throw new IllegalArgumentException(what + ": '" + name + "' (expected: letters, digits and %|-_ only)");
+                throw new IllegalArgumentException(kind + ": '" + name + "' (expected: letters, digits and %|-_ only)");
             }
         }
     }

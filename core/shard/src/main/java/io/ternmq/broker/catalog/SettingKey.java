@@ -28,7 +28,7 @@ public record SettingKey(String namespace, String key) {
     /**
      * Returns whether the namespace is internal to the broker, so clients can neither read nor change it as a setting.
      */
-    public static boolean isOwn(String namespace) {
+    public static boolean isInternal(String namespace) {
         return namespace.startsWith(SCHEDULES)
                 || namespace.startsWith(ALERTS)
                 || namespace.startsWith(ACCOUNTS)

@@ -10,18 +10,18 @@ public final class TopicTemplate {
     /**
      * Derives a topic from the template that the producer names, which must exist and have the inherit permission.
      *
-     * @param queuesAsked the requested queue count; capped at the template's
+     * @param requestedQueues the requested queue count; capped at the template's
      * @return the new topic's configuration, or null if the template does not allow it
      * @throws IllegalArgumentException if the topic name is invalid
      */
-    public static @Nullable TopicConfig derive(Catalog catalog, String name, String template, int queuesAsked) {
+    public static @Nullable TopicConfig derive(Catalog catalog, String name, String template, int requestedQueues) {
         Names.checkTopic(name);
-        Topic model = catalog.topic(template);
-        if (model == null || (model.config().permission() & Permission.INHERIT) == 0) {
+        Topic templateTopic = catalog.topic(template);
+        if (templateTopic == null || (templateTopic.config().permission() & Permission.INHERIT) == 0) {
             return null;
         }
-        int queues = Math.max(1, Math.min(queuesAsked, model.config().writeQueues()));
-        int permission = model.config().permission() & ~Permission.INHERIT;
+        int queues = Math.max(1, Math.min(requestedQueues, templateTopic.config().writeQueues()));
+        int permission = templateTopic.config().permission() & ~Permission.INHERIT;
         return new TopicConfig(name, queues, queues, permission, false, Map.of());
     }
 

@@ -13,19 +13,19 @@ public final class QueueClaim {
     /** The lock's expiry is updated only if it is off by more than the lock time divided by this value. */
     private static final int RENEWALS_PER_LOCK = 4;
 
-    private static final Side FREE = new Side(false, null, 0);
-    private static final Side LEASED = new Side(true, null, 0);
+    private static final Owner FREE = new Owner(false, null, 0);
+    private static final Owner LEASED = new Owner(true, null, 0);
 
     /** Placeholder for an unclaimed queue; never assigned. */
     public static final QueueClaim NONE = new QueueClaim(1);
 
     private final long lockMs;
-    private final AtomicReference<Side> side = new AtomicReference<>(FREE);
-    private volatile @Nullable DoneOffsets done;
+    private final AtomicReference<Owner> owner = new AtomicReference<>(FREE);
+    private volatile @Nullable AcknowledgedOffsets acknowledged;
     private volatile long pulledOffset;
-    private long doneMs;
+    private long leaseEndedMs;
 
-    private record Side(boolean leased, @Nullable Connection puller, long untilMs) {
+    private record Owner(boolean leased, @Nullable Connection puller, long untilMs) {
         boolean isByOffset(long nowMs) {
             return puller != null && untilMs > nowMs;
         }
@@ -37,26 +37,26 @@ public final class QueueClaim {
 
 
     /** Returns whether the member was the last owner. */
-    public boolean isOf(Connection member) {
-        return side().puller == member;
+    public boolean wasOwnedBy(Connection member) {
+        return owner().puller == member;
     }
 
     /** Returns the pull consumer that owns the queue, or null. */
     public @Nullable Connection reader(long nowMs) {
-        Side now = side();
-        return now.isByOffset(nowMs) ? now.puller : null;
+        Owner current = owner();
+        return current.isByOffset(nowMs) ? current.puller : null;
     }
 
     /**
      * Renews the member's lock. Returns false if the member is not the owner and must request the queue from the
      * shard.
      */
-    public boolean isHeldBy(Connection member, long nowMs) {
+    public boolean renew(Connection member, long nowMs) {
         return hold(member, nowMs + lockMs);
     }
 
     /** Records that the member pulls from this offset, so all earlier messages were delivered. */
-    public void pulls(long offset) {
+    public void onPull(long offset) {
         pulledOffset = offset;
     }
 
@@ -66,81 +66,81 @@ public final class QueueClaim {
     }
 
     /** Extends the owner's lock to cover a long poll. */
-    public void waits(Connection member, long deadlineMs) {
+    public void onLongPoll(Connection member, long deadlineMs) {
         boolean unused = hold(member, deadlineMs + lockMs);
     }
 
     private boolean hold(Connection member, long untilMs) {
         while (true) {
-            Side now = side();
-            if (now.puller != member) {
+            Owner current = owner();
+            if (current.puller != member) {
                 return false;
             }
-            boolean isCloseEnough = Math.abs(untilMs - now.untilMs) <= lockMs / RENEWALS_PER_LOCK;
-            if (isCloseEnough || side.compareAndSet(now, new Side(false, member, untilMs))) {
+            boolean isCloseEnough = Math.abs(untilMs - current.untilMs) <= lockMs / RENEWALS_PER_LOCK;
+            if (isCloseEnough || owner.compareAndSet(current, new Owner(false, member, untilMs))) {
                 return true;
             }
         }
     }
 
     /** Frees the queue if the member that left the group owned it. */
-    public void left(Connection member) {
-        Side now = side();
-        while (now.puller == member && !side.compareAndSet(now, FREE)) {
-            now = side();
+    public void release(Connection member) {
+        Owner current = owner();
+        while (current.puller == member && !owner.compareAndSet(current, FREE)) {
+            current = owner();
         }
     }
 
     /** Returns whether the queue is owned by lease consumers. */
     public boolean isLeased() {
-        return side().leased;
+        return owner().leased;
     }
 
     /**
      * Returns the offsets acknowledged by earlier lease consumers, which pulls must skip, or null if there are none.
      */
-    public @Nullable DoneOffsets done() {
-        return done;
+    public @Nullable AcknowledgedOffsets acknowledged() {
+        return acknowledged;
     }
 
-    private Side side() {
-        return Objects.requireNonNull(side.get());
+    private Owner owner() {
+        return Objects.requireNonNull(owner.get());
     }
 
 
     /** Assigns the queue to the member. */
-    public void give(Connection member, long nowMs) {
-        side.set(new Side(false, member, nowMs + lockMs));
+    public void assign(Connection member, long nowMs) {
+        owner.set(new Owner(false, member, nowMs + lockMs));
     }
 
     /** Claims the queue for lease consumers. Returns false if a pull consumer owns it. */
     public boolean lease(long nowMs) {
         while (true) {
-            Side now = side();
-            if (now.leased) {
+            Owner current = owner();
+            if (current.leased) {
                 return true;
             }
-            if (now.isByOffset(nowMs)) {
+            if (current.isByOffset(nowMs)) {
                 return false;
             }
-            if (side.compareAndSet(now, LEASED)) {
+            if (owner.compareAndSet(current, LEASED)) {
                 return true;
             }
         }
     }
 
     /** Ends lease ownership, if any. Later pulls skip the acknowledged offsets. */
-    public void endLease(DoneOffsets doneByLease, long nowMs) {
+    public void endLease(AcknowledgedOffsets acknowledgedByLease, long nowMs) {
         if (isLeased()) {
-            done = doneByLease;
-            doneMs = nowMs;
-            side.set(FREE);
+            acknowledged = acknowledgedByLease;
+            leaseEndedMs = nowMs;
+            owner.set(FREE);
         }
     }
 
     /** Clears the acknowledged offsets after an explicit offset reset. */
-    public void forgetDone() {
-        done = null;
+    public void clearAcknowledged() {
+        acknowledged = null;
     }
 
     /**
@@ -148,24 +148,24 @@ public final class QueueClaim {
      *
      * @return false while the queue is leased, or if the offset is below what lease consumers had committed
      */
-    public boolean admitsReport(long offset) {
-        DoneOffsets before = done;
+    public boolean acceptsCommit(long offset) {
+        AcknowledgedOffsets before = acknowledged;
         if (before != null && !isLeased() && offset >= before.end()) {
-            done = null;
+            acknowledged = null;
         }
         return !isLeased() && (before == null || offset >= before.floor());
     }
 
     /** Expires a claim that was not renewed. Returns whether it is unowned and can be removed safely. */
-    boolean retire(long nowMs, long doneKeptMs) {
-        Side now = side();
-        boolean isOver = done == null || nowMs - doneMs >= doneKeptMs;
-        return isOver && !now.leased && !now.isByOffset(nowMs) && side.compareAndSet(now, FREE);
+    boolean retire(long nowMs, long retentionMs) {
+        Owner current = owner();
+        boolean isOver = acknowledged == null || nowMs - leaseEndedMs >= retentionMs;
+        return isOver && !current.leased && !current.isByOffset(nowMs) && owner.compareAndSet(current, FREE);
     }
 
     /** Revokes the claim; the next consumer must request the queue again. */
     public void revoke() {
-        done = null;
-        side.set(FREE);
+        acknowledged = null;
+        owner.set(FREE);
     }
 }

@@ -18,7 +18,7 @@ public final class QueueClaims {
      * How long offsets acknowledged by lease are remembered, because an earlier pull consumer may still hold a stale
      * offset.
      */
-    static final long DONE_KEPT_MS = 600_000;
+    static final long ACKNOWLEDGED_RETENTION_MS = 600_000;
 
     private static final int TOPIC_BYTES = 512;
     private static final int CLAIM_BYTES = 96;
@@ -52,11 +52,11 @@ public final class QueueClaims {
     }
 
     /** Frees the queues of a member that left the group. Thread-safe. */
-    public void left(String group, Connection member, long nowMs) {
+    public void memberLeft(String group, Connection member, long nowMs) {
         GroupClaims claims = groups.get(group);
         if (claims != null) {
             claims.leftMs = nowMs;
-            forEach(claims, claim -> claim.left(member));
+            forEach(claims, claim -> claim.release(member));
         }
     }
 
@@ -102,7 +102,7 @@ public final class QueueClaims {
     }
 
     /** Removes the claims of a deleted group. Shard thread only. */
-    public void forgetGroup(String group) {
+    public void removeGroup(String group) {
         GroupClaims claims = groups.remove(group);
         if (claims != null) {
             forEach(claims, QueueClaim::revoke);
@@ -111,7 +111,7 @@ public final class QueueClaims {
     }
 
     /** Removes the group's claims on a topic whose offsets were deleted. Shard thread only. */
-    public void forgetTopic(String group, String topic) {
+    public void removeTopic(String group, String topic) {
         GroupClaims claims = groups.get(group);
         @Nullable QueueClaim[] queues = claims == null ? null : claims.topics.remove(topic);
         if (queues != null) {
@@ -121,8 +121,8 @@ public final class QueueClaims {
     }
 
     /** Removes all claims on a deleted topic. Shard thread only. */
-    public void forgetTopic(String topic) {
-        groups.keySet().forEach(group -> forgetTopic(group, topic));
+    public void removeTopic(String topic) {
+        groups.keySet().forEach(group -> removeTopic(group, topic));
     }
 
     /** Removes unowned claims. Shard thread only. */
@@ -131,7 +131,7 @@ public final class QueueClaims {
             claims.topics.values().removeIf(queues -> {
                 boolean isRetired = Arrays.stream(queues)
                         .filter(Objects::nonNull)
-                        .allMatch(claim -> claim.retire(nowMs, DONE_KEPT_MS));
+                        .allMatch(claim -> claim.retire(nowMs, ACKNOWLEDGED_RETENTION_MS));
                 if (isRetired) {
                     released(queues);
                 }

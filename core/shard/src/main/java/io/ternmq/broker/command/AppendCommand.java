@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Atomically appends messages to one queue. Each message's offset and position are set by the time
- * {@link #committed()} is called.
+ * {@link #onCommitted()} is called.
  */
 public abstract class AppendCommand extends Command {
     private final int queueNo;
@@ -64,11 +64,11 @@ public abstract class AppendCommand extends Command {
         long bytes = isCompacted ? compactedBytes() : logBytes;
         String problem = problem(decision.limits(), isCompacted ? mostKeys + 1 : mostKeys, bytes);
         if (problem != null) {
-            refuse(Refusal.TOO_LARGE, problem);
+            reject(ErrorCode.TOO_LARGE, problem);
         } else if (!decision.state().topics().isLive(queueNo)) {
-            refuse(Refusal.UNKNOWN_TOPIC, "queue: " + queueNo + " (expected: a queue of an existing topic)");
+            reject(ErrorCode.UNKNOWN_TOPIC, "queue: " + queueNo + " (expected: a queue of an existing topic)");
         } else if (isCompacted && !Arrays.stream(messages).allMatch(message -> message.hasKeyIn(queueNo))) {
-            refuse(Refusal.KEY_MISSING, "KEYS: none (expected: a key in each message, since the topic is compacted)");
+            reject(ErrorCode.KEY_MISSING, "KEYS: none (expected: a key in each message, since the topic is compacted)");
         } else if (rule.admits(this, decision) && decision.admitsWrite(this, bytes)) {
             storeTimeMs = decision.nowMs();
             for (EncodedMessage message : messages) {

@@ -3,7 +3,7 @@ package io.ternmq.broker.command;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A long poll that waits, without a thread, until a queue has a message at or after an offset. {@link #committed()}
+ * A long poll that waits, without a thread, until a queue has a message at or after an offset. {@link #onCommitted()}
  * signals that the caller should read again or that the deadline has passed.
  */
 public abstract class AwaitMessages extends Command {

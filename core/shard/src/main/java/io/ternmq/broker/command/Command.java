@@ -6,14 +6,14 @@ import org.jspecify.annotations.Nullable;
 public abstract class Command {
     private static final int WAITING_REQUEST_BYTES = 1_024;
 
-    private @Nullable Refusal refusal;
-    private String refusalDetail = "";
-    private boolean outOfSight;
+    private @Nullable ErrorCode errorCode;
+    private String errorDetail = "";
+    private boolean outcomeUnknown;
 
     /**
      * Reads state and appends the resulting changes to the decision, on the shard thread. If this throws, only this
-     * command is rejected and its appends are discarded. The error code is that of a {@link RefusedException},
-     * otherwise {@link Refusal#FAILED}.
+     * command is rejected and its appends are discarded. The error code is that of a {@link RejectedException},
+     * otherwise {@link ErrorCode#FAILED}.
      */
     public abstract void decide(Decision decision);
 
@@ -33,48 +33,48 @@ public abstract class Command {
     }
 
     /** Rejects the command. {@code detail} has the form {@code name: value (expected: ...)}. */
-    public final void refuse(Refusal reason, String detail) {
-        this.refusal = reason;
-        this.refusalDetail = detail;
+    public final void reject(ErrorCode reason, String detail) {
+        this.errorCode = reason;
+        this.errorDetail = detail;
     }
 
     /** Marks the outcome as unknown, unless the command was already rejected. */
-    public final void loseSight(String detail) {
-        if (refusal == null) {
-            outOfSight = true;
-            refusalDetail = detail;
+    public final void markUnknown(String detail) {
+        if (errorCode == null) {
+            outcomeUnknown = true;
+            errorDetail = detail;
         }
     }
 
-    public final boolean isRefused() {
-        return refusal != null;
+    public final boolean isRejected() {
+        return errorCode != null;
     }
 
     /** Invokes the completion callback. The shard calls this once, after the commit. */
     public final void complete() {
-        if (outOfSight) {
-            unknown(refusalDetail);
-        } else if (refusal == null) {
-            committed();
+        if (outcomeUnknown) {
+            onUnknown(errorDetail);
+        } else if (errorCode == null) {
+            onCommitted();
         } else {
-            refused(refusal, refusalDetail);
+            onRejected(errorCode, errorDetail);
         }
     }
 
     /** Called when the changes are committed. Runs on the shard thread; must return quickly and must not throw. */
-    protected abstract void committed();
+    protected abstract void onCommitted();
 
     /**
      * Called when the command was rejected and changed nothing. Runs on the shard thread; must return quickly and must
      * not throw.
      */
-    protected abstract void refused(Refusal reason, String detail);
+    protected abstract void onRejected(ErrorCode reason, String detail);
 
     /**
-     * Called when the changes may or may not have been stored; by default reports {@link Refusal#OUTCOME_UNKNOWN}.
+     * Called when the changes may or may not have been stored; by default reports {@link ErrorCode#OUTCOME_UNKNOWN}.
      * Runs on the shard thread; must return quickly and must not throw.
      */
-    protected void unknown(String detail) {
-        refused(Refusal.OUTCOME_UNKNOWN, detail);
+    protected void onUnknown(String detail) {
+        onRejected(ErrorCode.OUTCOME_UNKNOWN, detail);
     }
 }

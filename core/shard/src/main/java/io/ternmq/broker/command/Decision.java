@@ -52,36 +52,36 @@ public interface Decision {
      *
      * @param bytes a generous size estimate
      */
-    boolean hasRoom(long bytes);
+    boolean hasSpace(long bytes);
 
     /** Returns the name of the storage, for disk-full errors. */
-    String space();
+    String storageName();
 
-    /** @throws RefusedException if there is no {@link #hasRoom space} for that many bytes */
-    default void requireRoom(long bytes) {
-        if (!hasRoom(bytes)) {
-            throw new RefusedException(Refusal.DISK_FULL, space() + ": full (expected: free space for " + bytes + " bytes)");
+    /** @throws RejectedException if there is no {@link #hasSpace space} for that many bytes */
+    default void requireSpace(long bytes) {
+        if (!hasSpace(bytes)) {
+            throw new RejectedException(ErrorCode.DISK_FULL, storageName() + ": full (expected: free space for " + bytes + " bytes)");
         }
     }
 
     /** Returns the shard's memory account. State added by a command is charged when the command ends. */
     MemoryAccount memory();
 
-    /** @throws RefusedException if that many more bytes would exceed the memory budget */
+    /** @throws RejectedException if that many more bytes would exceed the memory budget */
     default void requireMemory(MemoryUse use, long bytes) {
-        if (!memory().hasRoom(use, bytes)) {
-            throw RefusedException.overBudget(memory(), use);
+        if (!memory().hasCapacity(use, bytes)) {
+            throw RejectedException.overBudget(memory(), use);
         }
     }
 
     /**
      * Like {@link #requireMemory}, but may use the budget's headroom. For work that serves existing clients.
      *
-     * @throws RefusedException if the headroom is exhausted too
+     * @throws RejectedException if the headroom is exhausted too
      */
     default void requireHeadroom(MemoryUse use, long bytes) {
         if (!memory().hasHeadroom(use, bytes)) {
-            throw RefusedException.overBudget(memory(), use);
+            throw RejectedException.overBudget(memory(), use);
         }
     }
 
@@ -102,7 +102,7 @@ public interface Decision {
     void await(AwaitMessages waiter);
 
     /** Yields: the command does not complete now and runs again in the next iteration. */
-    void again(Command command);
+    void continueLater(Command command);
 
     /** Defers completion. The caller keeps the command and must resubmit it. */
     void postpone(Command command);

@@ -17,8 +17,8 @@ public final class InternalCommand extends Command {
     }
 
     @Override
-    protected void committed() {}
+    protected void onCommitted() {}
 
     @Override
-    protected void refused(Refusal reason, String detail) {}
+    protected void onRejected(ErrorCode reason, String detail) {}
 }

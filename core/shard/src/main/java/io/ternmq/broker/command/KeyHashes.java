@@ -20,7 +20,7 @@ public final class KeyHashes {
      */
     public static final int COUNT_MAX = KeyIndex.RECORD_KEY_COUNT_MAX - 1 - FormerPosition.KEYS_MAX;
 
-    private static final int TOPICS_REMEMBERED_MAX = 4_096;
+    private static final int CACHED_TOPICS_MAX = 4_096;
     private static final long[] NONE = {};
 
     private final Map<String, Long> topicSeeds = new HashMap<>();
@@ -84,7 +84,7 @@ public final class KeyHashes {
         if (known != null) {
             return known;
         }
-        if (topicSeeds.size() >= TOPICS_REMEMBERED_MAX) {
+        if (topicSeeds.size() >= CACHED_TOPICS_MAX) {
             topicSeeds.clear();
         }
         long seed = KeyHash.topicSeed(topic);

@@ -6,15 +6,15 @@ package io.ternmq.broker.command;
  */
 public interface Outcome<T> {
     /** The changes are committed. */
-    void committed(T result);
+    void onCommitted(T result);
 
     /**
      * The command was rejected and changed nothing. {@code detail} has the form {@code name: value (expected: ...)}.
      */
-    void refused(Refusal refusal, String detail);
+    void onRejected(ErrorCode errorCode, String detail);
 
-    /** The command may or may not have taken effect. By default reported as {@link Refusal#OUTCOME_UNKNOWN}. */
-    default void unknown(String detail) {
-        refused(Refusal.OUTCOME_UNKNOWN, detail);
+    /** The command may or may not have taken effect. By default reported as {@link ErrorCode#OUTCOME_UNKNOWN}. */
+    default void onUnknown(String detail) {
+        onRejected(ErrorCode.OUTCOME_UNKNOWN, detail);
     }
 }

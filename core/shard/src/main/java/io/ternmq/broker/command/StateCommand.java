@@ -12,7 +12,7 @@ public final class StateCommand<T> extends Command {
     private final Outcome<T> outcome;
     private @Nullable T result;
 
-    /** The rule rejects by throwing {@link RefusedException}, which discards its appends. */
+    /** The rule rejects by throwing {@link RejectedException}, which discards its appends. */
     public StateCommand(boolean writes, Function<Decision, T> rule, Outcome<T> outcome) {
         this.writes = writes;
         this.rule = rule;
@@ -33,20 +33,20 @@ public final class StateCommand<T> extends Command {
     }
 
     @Override
-    protected void committed() {
+    protected void onCommitted() {
         if (result == null) {
             throw new IllegalStateException("committed before it was decided");
         }
-        outcome.committed(result);
+        outcome.onCommitted(result);
     }
 
     @Override
-    protected void refused(Refusal reason, String detail) {
-        outcome.refused(reason, detail);
+    protected void onRejected(ErrorCode reason, String detail) {
+        outcome.onRejected(reason, detail);
     }
 
     @Override
-    protected void unknown(String detail) {
-        outcome.unknown(detail);
+    protected void onUnknown(String detail) {
+        outcome.onUnknown(detail);
     }
 }

@@ -29,7 +29,7 @@ public final class StateCommands {
     private static final int OFFSET_BYTES = 1_024;
 
     /** Prefix of internal settings, such as those for alerts and redrives. */
-    private static final String OWN_NAMESPACE_PREFIX = "TERN_";
+    private static final String INTERNAL_NAMESPACE_PREFIX = "TERN_";
 
     private StateCommands() {}
 
@@ -43,14 +43,14 @@ public final class StateCommands {
         return new StateCommand<>(
                 true,
                 d -> {
-                    Topic known = d.state().topics().get(config.name());
-                    return known == null ? putTopic(d, config) : known;
+                    Topic existing = d.state().topics().get(config.name());
+                    return existing == null ? putTopic(d, config) : existing;
                 },
                 outcome);
     }
 
     /** Like {@link #putTopicIfAbsent}, for the few internal topics, which the memory budget never rejects. */
-    public static Command putOwnTopicIfAbsent(TopicConfig config, Outcome<Topic> outcome) {
+    public static Command putInternalTopicIfAbsent(TopicConfig config, Outcome<Topic> outcome) {
         return new StateCommand<>(
                 true,
                 d -> {
@@ -68,12 +68,12 @@ public final class StateCommands {
                 true,
                 d -> {
                     if (Names.isSystemTopic(topic)) {
-                        throw new RefusedException(
-                                Refusal.ILLEGAL, "topic: " + topic + " (expected: a non-system topic)");
+                        throw new RejectedException(
+                                ErrorCode.ILLEGAL, "topic: " + topic + " (expected: a non-system topic)");
                     }
                     var deleted = d.state().topics().decideDelete(topic);
                     deleted.ifPresent(record -> append(d, record));
-                    d.progress().forgetTopic(topic);
+                    d.progress().discardTopic(topic);
                     return deleted.isPresent();
                 },
                 outcome);
@@ -94,8 +94,8 @@ public final class StateCommands {
         return new StateCommand<>(
                 true,
                 d -> {
-                    GroupConfig known = d.state().groups().get(config.name());
-                    return known == null ? putGroup(d, config) : known;
+                    GroupConfig existing = d.state().groups().get(config.name());
+                    return existing == null ? putGroup(d, config) : existing;
                 },
                 outcome);
     }
@@ -124,11 +124,11 @@ public final class StateCommands {
         return new StateCommand<>(
                 true,
                 d -> {
-                    checkGathered(d, offset);
+                    checkPending(d, offset);
                     if (d.progress().isLeased(offset)) {
-                        goOnAt(d, List.of(offset));
+                        seek(d, List.of(offset));
                     } else {
-                        d.progress().choose(offset);
+                        d.progress().seek(offset);
                     }
                     return offset;
                 },
@@ -143,7 +143,7 @@ public final class StateCommands {
         return new StateCommand<>(
                 true,
                 d -> {
-                    checkGathered(d, offset);
+                    checkPending(d, offset);
                     d.progress().report(offset);
                     return offset;
                 },
@@ -157,21 +157,21 @@ public final class StateCommands {
                 d -> {
                     offsets.forEach(offset -> checkOffset(d, offset));
                     admitOffsets(d, offsets);
-                    goOnAt(d, offsets);
+                    seek(d, offsets);
                     return offsets;
                 },
                 outcome);
     }
 
-    private static void goOnAt(Decision decision, List<CommittedOffset> offsets) {
-        decision.requireRoom(Decision.RECORDS_BYTES + (long) OFFSET_BYTES * offsets.size());
-        offsets.forEach(offset -> forgetProgress(decision, offset));
+    private static void seek(Decision decision, List<CommittedOffset> offsets) {
+        decision.requireSpace(Decision.RECORDS_BYTES + (long) OFFSET_BYTES * offsets.size());
+        offsets.forEach(offset -> clearProgress(decision, offset));
         OffsetsCommitted.inParts(offsets).forEach(decision::append);
     }
 
     /** Reads consumer offsets. The function runs on the shard thread and must be fast. */
-    public static <T> Command readProgress(Function<PendingProgress, T> reading, Outcome<T> outcome) {
-        return new StateCommand<>(false, d -> reading.apply(d.progress()), outcome);
+    public static <T> Command readProgress(Function<PendingProgress, T> query, Outcome<T> outcome) {
+        return new StateCommand<>(false, d -> query.apply(d.progress()), outcome);
     }
 
     /**
@@ -201,9 +201,9 @@ public final class StateCommands {
                     Settings settings = d.state().settings();
                     String problem = settings.problem(key, value);
                     if (problem != null) {
-                        throw new RefusedException(Refusal.BUSY, problem);
+                        throw new RejectedException(ErrorCode.BUSY, problem);
                     }
-                    if (key.namespace().startsWith(OWN_NAMESPACE_PREFIX)) {
+                    if (key.namespace().startsWith(INTERNAL_NAMESPACE_PREFIX)) {
                         d.requireHeadroom(MemoryUse.METADATA, settings.growthBytes(key, value));
                     } else {
                         d.requireMemory(MemoryUse.METADATA, settings.growthBytes(key, value));
@@ -227,9 +227,9 @@ public final class StateCommands {
     }
 
     private static Topic putTopic(Decision decision, TopicConfig config) {
-        Topic known = decision.state().topics().get(config.name());
-        refuse(Attributes.problem(
-                config, known == null ? Map.of() : known.config().attributes()));
+        Topic existing = decision.state().topics().get(config.name());
+        rejectIfInvalid(Attributes.problem(
+                config, existing == null ? Map.of() : existing.config().attributes()));
         requireMemory(decision, config);
         decision.state().topics().decidePut(config).ifPresent(record -> append(decision, record));
         return Objects.requireNonNull(decision.state().topics().get(config.name()));
@@ -239,20 +239,20 @@ public final class StateCommands {
      * Checks that a topic's creation or change fits the memory budget. Retry and dead-letter topics of existing groups
      * may use the headroom.
      *
-     * @throws RefusedException if it does not fit
+     * @throws RejectedException if it does not fit
      */
     public static void requireMemory(Decision decision, TopicConfig config) {
         String name = config.name();
-        Topic known = decision.state().topics().get(name);
-        int queueCount = Math.max(config.queueCount(), known == null ? 0 : known.queueCount());
-        long bytes = HeapBytes.ofTopic(config, queueCount) - HeapBytes.of(known);
+        Topic existing = decision.state().topics().get(name);
+        int queueCount = Math.max(config.queueCount(), existing == null ? 0 : existing.queueCount());
+        long bytes = HeapBytes.ofTopic(config, queueCount) - HeapBytes.of(existing);
         String group = Names.isRetryTopic(name)
                 ? Names.groupOfRetryTopic(name)
                 : Names.isDeadLetterTopic(name) ? name.substring(Names.DEAD_LETTER_PREFIX.length()) : "";
         requireMemory(decision, group, bytes);
-        String problem = decision.memory().partitionsProblem(queueCount - (known == null ? 0 : known.queueCount()));
+        String problem = decision.memory().partitionsProblem(queueCount - (existing == null ? 0 : existing.queueCount()));
         if (problem != null && decision.state().groups().get(group) == null) {
-            throw new RefusedException(Refusal.BUSY, problem);
+            throw new RejectedException(ErrorCode.BUSY, problem);
         }
     }
 
@@ -285,59 +285,59 @@ public final class StateCommands {
     }
 
     private static GroupConfig putGroup(Decision decision, GroupConfig config) {
-        GroupConfig known = decision.state().groups().get(config.name());
-        refuse(Attributes.problem(config, known == null ? Map.of() : known.attributes()));
-        decision.requireMemory(MemoryUse.METADATA, HeapBytes.of(config) - HeapBytes.of(known));
+        GroupConfig existing = decision.state().groups().get(config.name());
+        rejectIfInvalid(Attributes.problem(config, existing == null ? Map.of() : existing.attributes()));
+        decision.requireMemory(MemoryUse.METADATA, HeapBytes.of(config) - HeapBytes.of(existing));
         decision.state().groups().decidePut(config).ifPresent(record -> append(decision, record));
         return config;
     }
 
-    private static void refuse(@Nullable String problem) {
+    private static void rejectIfInvalid(@Nullable String problem) {
         if (problem != null) {
-            throw new RefusedException(Refusal.ILLEGAL, problem);
+            throw new RejectedException(ErrorCode.ILLEGAL, problem);
         }
     }
 
     private static void deleteProgress(Decision decision, String group) {
         decision.state().progress().decideDelete(group, "").ifPresent(record -> append(decision, record));
-        decision.progress().forgetGroup(group);
+        decision.progress().discardGroup(group);
     }
 
     private static void append(Decision decision, ControlRecord record) {
-        decision.requireRoom(Decision.RECORDS_BYTES);
+        decision.requireSpace(Decision.RECORDS_BYTES);
         decision.append(record);
     }
 
-    private static void forgetProgress(Decision decision, CommittedOffset offset) {
-        decision.progress().forget(offset);
+    private static void clearProgress(Decision decision, CommittedOffset offset) {
+        decision.progress().discard(offset);
         if (decision.progress().hasLeases(offset)) {
             decision.append(new LeasesForgotten(offset.group(), offset.topic(), offset.queueId()));
         }
     }
 
     /** Pending offsets cannot be written while the disk is full, so their number is bounded. */
-    private static void checkGathered(Decision decision, CommittedOffset offset) {
+    private static void checkPending(Decision decision, CommittedOffset offset) {
         checkOffset(decision, offset);
         long unused = admitOffset(decision, offset, 0);
         if (decision.progress().isFull()) {
-            decision.requireRoom(Decision.RECORDS_BYTES);
+            decision.requireSpace(Decision.RECORDS_BYTES);
         }
     }
 
     private static void checkOffset(Decision decision, CommittedOffset offset) {
         Topic topic = decision.state().topics().get(offset.topic());
         if (topic == null) {
-            throw new RefusedException(
-                    Refusal.UNKNOWN_TOPIC, "topic: " + offset.topic() + " (expected: one that exists)");
+            throw new RejectedException(
+                    ErrorCode.UNKNOWN_TOPIC, "topic: " + offset.topic() + " (expected: one that exists)");
         }
         if (!topic.hasQueue(offset.queueId())) {
-            throw new RefusedException(
-                    Refusal.ILLEGAL,
+            throw new RejectedException(
+                    ErrorCode.ILLEGAL,
                     "queueId: " + offset.queueId() + " (expected: 0.." + (topic.queueCount() - 1) + " of "
                             + offset.topic() + ")");
         }
         if (offset.offset() < 0) {
-            throw new RefusedException(Refusal.ILLEGAL, "offset: " + offset.offset() + " (expected: 0 or more)");
+            throw new RejectedException(ErrorCode.ILLEGAL, "offset: " + offset.offset() + " (expected: 0 or more)");
         }
     }
 }

@@ -6,12 +6,12 @@ import io.ternmq.broker.command.Decision;
 import io.ternmq.broker.command.EncodedMessage;
 import io.ternmq.broker.command.FormerPosition;
 import io.ternmq.broker.command.InternalCommand;
-import io.ternmq.broker.copy.Carrier;
+import io.ternmq.broker.copy.Relocator;
 import io.ternmq.broker.copy.MessageCopier;
 import io.ternmq.broker.state.ShardState;
 import io.ternmq.log.CommandLimits;
 import io.ternmq.log.CommitLog;
-import io.ternmq.log.LogReader.Reading;
+import io.ternmq.log.LogReader.ReadStatus;
 import io.ternmq.log.ReadScratch;
 import io.ternmq.log.index.IndexEntries;
 import io.ternmq.protocol.message.MessageRecord;
@@ -21,13 +21,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Preserves the latest message per key when retention deletes part of the log: scans that part and moves the retained
- * messages. Shard thread only, except {@link #survey}.
+ * messages. Shard thread only, except {@link #scan}.
  */
-public final class Compaction implements Carrier {
+public final class Compaction implements Relocator {
     /** Compaction is skipped if more than this fraction of the range would have to be moved. */
     private static final double MOVED_SHARE_MAX = 0.75;
     /** The maximum size of the list of messages to move, at one or two bytes each. */
-    static final int SURVIVOR_BYTES_MAX = 4 * 1024 * 1024;
+    static final int RETAINED_LIST_BYTES_MAX = 4 * 1024 * 1024;
     /**
      * Limits per command, because each move reads from the oldest part of the log. The last message may exceed the
      * byte limit.
@@ -36,45 +36,45 @@ public final class Compaction implements Carrier {
 
     private static final long BYTES_MAX = 256 * 1024;
     /** Retry interval and timeout for read errors; after the timeout the message counts as corrupt and is dropped. */
-    private static final long TRY_AGAIN_MS = 1_000;
+    private static final long RETRY_INTERVAL_MS = 1_000;
 
-    private static final long TRIED_MS_MAX = 60_000;
+    private static final long RETRY_TIMEOUT_MS = 60_000;
 
     private final CommitLog log;
     private final ShardState state;
-    private final int survivorBytesMax;
+    private final int retainedListBytesMax;
     private final ReadScratch scratch = new ReadScratch();
     private final IndexEntries entry = new IndexEntries(1);
     private final MessageRecord record = new MessageRecord();
     private final MessageCopier copier = new MessageCopier();
-    private final ReadScratch surveyScratch = new ReadScratch();
+    private final ReadScratch scanScratch = new ReadScratch();
     private final ReadScratch versionScratch = new ReadScratch();
-    private volatile @Nullable Survey survey;
-    private boolean carrying;
+    private volatile @Nullable CompactionScan scan;
+    private boolean moving;
     /** Whether the cursor is on a retained message that still has to be moved. */
-    private boolean atSurvivor;
+    private boolean hasCurrent;
     /** The next retry time and the retry deadline after a read error; 0 if there was none. */
-    private long tryAgainMs;
+    private long nextRetryMs;
 
-    private long triedUntilMs;
+    private long retryDeadlineMs;
 
     public Compaction(CommitLog log, ShardState state) {
-        this(log, state, SURVIVOR_BYTES_MAX);
+        this(log, state, RETAINED_LIST_BYTES_MAX);
     }
 
-    Compaction(CommitLog log, ShardState state, int survivorBytesMax) {
+    Compaction(CommitLog log, ShardState state, int retainedListBytesMax) {
         this.log = log;
         this.state = state;
-        this.survivorBytesMax = survivorBytesMax;
+        this.retainedListBytesMax = retainedListBytesMax;
     }
 
     /** Runs one step of the pending scan on the log's background thread, and returns whether more work may remain. */
-    public boolean survey() {
-        Survey wanted = survey;
-        if (wanted == null || wanted.isDone()) {
+    public boolean scan() {
+        CompactionScan current = scan;
+        if (current == null || current.isDone()) {
             return false;
         }
-        wanted.work(surveyScratch, versionScratch);
+        current.work(scanScratch, versionScratch);
         return true;
     }
 
@@ -86,82 +86,82 @@ public final class Compaction implements Carrier {
      * @return a scanned position at or before {@code position}; {@code startPosition} if the scan is unfinished or
      *     almost everything would have to be moved
      */
-    public long surveyed(long startPosition, long position) {
+    public long scannedPosition(long startPosition, long position) {
         int[] queueNos = state.topics().compactedQueues();
-        Survey known = survey;
+        CompactionScan current = scan;
         if (queueNos.length == 0) {
-            survey = null;
+            scan = null;
             return position;
         }
-        if (known == null || !known.answers(queueNos, startPosition, position)) {
+        if (current == null || !current.covers(queueNos, startPosition, position)) {
             begin(queueNos, position);
             return startPosition;
         }
-        if (!known.isDone()) {
+        if (!current.isDone()) {
             return startPosition;
         }
-        if (known.liveBytes() <= MOVED_SHARE_MAX * (known.before() - startPosition)) {
-            return known.before();
+        if (current.liveBytes() <= MOVED_SHARE_MAX * (current.before() - startPosition)) {
+            return current.before();
         }
-        if (position > known.before()) {
+        if (position > current.before()) {
             begin(queueNos, position);
         }
         return startPosition;
     }
 
     private void begin(int[] queueNos, long before) {
-        survey = new Survey(log, queueNos, before, survivorBytesMax);
-        carrying = false;
+        scan = new CompactionScan(log, queueNos, before, retainedListBytesMax);
+        moving = false;
         log.wakeBackground();
     }
 
     @Override
-    public boolean carry(long before, Consumer<Command> executor) {
-        Survey known = survey;
-        if (known == null || known.before() != before) {
+    public boolean relocate(long before, Consumer<Command> executor) {
+        CompactionScan current = scan;
+        if (current == null || current.before() != before) {
             return true;
         }
-        if (!known.isDone() || !log.takesMoves()) {
+        if (!current.isDone() || !log.acceptsMoves()) {
             return false;
         }
-        if (!carrying) {
-            carrying = true;
-            tryAgainMs = 0;
-            triedUntilMs = 0;
-            atSurvivor = known.survivors().advance();
+        if (!moving) {
+            moving = true;
+            nextRetryMs = 0;
+            retryDeadlineMs = 0;
+            hasCurrent = current.retained().advance();
         }
-        if (atSurvivor) {
-            Command moves = new InternalCommand(decision -> move(decision, known));
+        if (hasCurrent) {
+            Command moves = new InternalCommand(decision -> move(decision, current));
             executor.accept(moves);
-            if (moves.isRefused()) {
-                begin(known.queueNos(), before); // nothing was written, but the cursor has advanced
+            if (moves.isRejected()) {
+                begin(current.queueNos(), before); // nothing was written, but the cursor has advanced
             }
             return false;
         }
         if (!log.movesSettled()) {
             return false;
         }
-        if (!known.isComplete()) {
-            begin(known.queueNos(), before);
+        if (!current.isComplete()) {
+            begin(current.queueNos(), before);
             return false;
         }
-        survey = null;
+        scan = null;
         return true;
     }
 
-    private void move(Decision decision, Survey known) {
-        if (decision.nowMs() < tryAgainMs) {
+    private void move(Decision decision, CompactionScan current) {
+        if (decision.nowMs() < nextRetryMs) {
             return;
         }
-        Survivors survivors = known.survivors();
+        RetainedOffsets retained = current.retained();
         long bytes = 0;
-        for (int i = 0; i < COUNT_MAX && atSurvivor && bytes < BYTES_MAX; i++) {
-            long movedBytes = move(decision, survivors.queueNo(), survivors.offset(), known.before());
+        for (int i = 0; i < COUNT_MAX && hasCurrent && bytes < BYTES_MAX; i++) {
+            long movedBytes = move(decision, retained.queueNo(), retained.offset(), current.before());
             if (movedBytes < 0) {
                 return;
             }
             bytes += movedBytes;
-            atSurvivor = survivors.advance();
+            hasCurrent = retained.advance();
         }
     }
 
@@ -170,44 +170,44 @@ public final class Compaction implements Carrier {
      * error).
      */
     private long move(Decision decision, int queueNo, long offset, long before) {
-        boolean isThere = decision.state().topics().isCompacted(queueNo)
+        boolean exists = decision.state().topics().isCompacted(queueNo)
                 && log.queues().copy(queueNo, offset, 1, entry) == 1
                 && entry.firstOffset() == offset
                 && !entry.isHole(0)
                 && entry.position(0) < before;
-        if (!isThere) {
+        if (!exists) {
             return 0;
         }
         int size = entry.size(0);
-        if (!log.hasRoom(
+        if (!log.hasSpace(
                 CommandLimits.messageBytes(size, MessageCopier.KEYS_MAX + 1 + FormerPosition.KEYS_MAX), true)) {
             return -1;
         }
-        Reading reading = log.reader()
+        ReadStatus readStatus = log.reader()
                 .readEntry(
                         entry,
                         0,
-                        (buffer, index, length, itsOffset) -> {
+                        (buffer, index, length, recordOffset) -> {
                             decision.move(message(buffer, index, length, queueNo), queueNo);
                             return true;
                         },
                         scratch);
-        if (reading == Reading.UNREADABLE && isTriedAgain(decision.nowMs())) {
+        if (readStatus == ReadStatus.UNREADABLE && shouldRetry(decision.nowMs())) {
             return -1;
         }
-        if (reading == Reading.READ) {
-            triedUntilMs = 0;
+        if (readStatus == ReadStatus.READ) {
+            retryDeadlineMs = 0;
             return size;
         }
         return 0;
     }
 
-    private boolean isTriedAgain(long nowMs) {
-        if (triedUntilMs == 0) {
-            triedUntilMs = nowMs + TRIED_MS_MAX;
+    private boolean shouldRetry(long nowMs) {
+        if (retryDeadlineMs == 0) {
+            retryDeadlineMs = nowMs + RETRY_TIMEOUT_MS;
         }
-        tryAgainMs = nowMs + TRY_AGAIN_MS;
-        return nowMs < triedUntilMs;
+        nextRetryMs = nowMs + RETRY_INTERVAL_MS;
+        return nowMs < retryDeadlineMs;
     }
 
     private EncodedMessage message(DirectBuffer buffer, int index, int length, int queueNo) {

@@ -48,18 +48,18 @@ public final class MessageCopier {
     /** Returns the committed, consumer-visible copy of the half message stored at the given position. */
     public EncodedMessage commit(MessageRecord half, Changes changes, long halfPosition) {
         int sysFlag = (half.sysFlag() & ~SysFlag.TRANSACTION_MASK) | SysFlag.TRANSACTION_COMMIT;
-        return copy(half, changes, sysFlag, halfPosition, fitting(half, changes));
+        return copy(half, changes, sysFlag, halfPosition, propertiesOrOriginal(half, changes));
     }
 
     /**
      * Like {@link #copy}, but keeps the original properties if the new ones are too large, because the shard must be
      * able to process every message.
      */
-    public EncodedMessage copyInAnyCase(MessageRecord source, Changes changes) {
-        return copy(source, changes, source.sysFlag(), 0, fitting(source, changes));
+    public EncodedMessage copyWithFallback(MessageRecord source, Changes changes) {
+        return copy(source, changes, source.sysFlag(), 0, propertiesOrOriginal(source, changes));
     }
 
-    private static byte[] fitting(MessageRecord source, Changes changes) {
+    private static byte[] propertiesOrOriginal(MessageRecord source, Changes changes) {
         byte[] properties = MessageProperties.format(changes.properties());
         if (properties.length > MessageRecordLayout.PROPERTIES_BYTES_MAX) {
             properties = new byte[source.propertiesLength()];

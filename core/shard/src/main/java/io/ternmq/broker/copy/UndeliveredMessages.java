@@ -19,24 +19,24 @@ import java.util.Objects;
  */
 public final class UndeliveredMessages {
     /** Exceeds the number of messages that currently failing commands can have reached. */
-    private static final int PLACES_MAX = 4_096;
+    private static final int TRACKED_FAILURES_MAX = 4_096;
 
     private static final TopicConfig TOPIC =
             new TopicConfig(Names.UNDELIVERED_TOPIC, 1, 1, Permission.READ, false, Map.of());
 
     private final Listener listener;
     private final MessageCopier copier = new MessageCopier();
-    private final Map<Place, Integer> failures = new LinkedHashMap<>() {
+    private final Map<Location, Integer> failures = new LinkedHashMap<>() {
         private static final long serialVersionUID = 1L;
 
         @Override
-        protected boolean removeEldestEntry(Map.Entry<Place, Integer> eldest) {
-            return size() > PLACES_MAX;
+        protected boolean removeEldestEntry(Map.Entry<Location, Integer> eldest) {
+            return size() > TRACKED_FAILURES_MAX;
         }
     };
     private boolean failed;
 
-    private record Place(int queueNo, long offset) {}
+    private record Location(int queueNo, long offset) {}
 
     @FunctionalInterface
     public interface Listener {
@@ -60,30 +60,30 @@ public final class UndeliveredMessages {
      * @param delivery appends the message to its destination; exceptions propagate to the caller
      */
     public void deliver(MessageRecord record, int queueNo, long offset, Decision decision, Runnable delivery) {
-        int failedBefore = failures.isEmpty() ? 0 : failures.getOrDefault(new Place(queueNo, offset), 0);
+        int failedBefore = failures.isEmpty() ? 0 : failures.getOrDefault(new Location(queueNo, offset), 0);
         try {
             switch (failedBefore) {
                 case 0 -> delivery.run();
-                case 1 -> keep(record, decision);
+                case 1 -> setAside(record, decision);
                 default -> listener.undelivered(topicOf(record), false);
             }
         } catch (LogFailedException | UncheckedIOException e) {
             throw e; // not caused by the message
         } catch (RuntimeException e) {
-            failures.put(new Place(queueNo, offset), failedBefore + 1);
+            failures.put(new Location(queueNo, offset), failedBefore + 1);
             failed = true;
             throw e;
         }
     }
 
     /** Returns and clears the flag that a delivery failed, in which case rerunning the command will make progress. */
-    public boolean takeFailed() {
+    public boolean getAndClearFailed() {
         boolean hasFailed = failed;
         failed = false;
         return hasFailed;
     }
 
-    private void keep(MessageRecord record, Decision decision) {
+    private void setAside(MessageRecord record, Decision decision) {
         Topic topic = decision.state().topics().get(TOPIC.name());
         if (topic == null) {
             decision.state().topics().decidePut(TOPIC).ifPresent(decision::append);
@@ -91,7 +91,7 @@ public final class UndeliveredMessages {
         }
         MessageCopier.Changes changes =
                 new MessageCopier.Changes(TOPIC.name(), 0, record.reconsumeTimes(), MessageCopier.properties(record));
-        decision.append(copier.copyInAnyCase(record, changes), topic.queueNo(0));
+        decision.append(copier.copyWithFallback(record, changes), topic.queueNo(0));
         listener.undelivered(topicOf(record), true);
     }
 

@@ -32,7 +32,7 @@ public final class DelayedDelivery {
      * @param dropped notified of messages whose topic or queue no longer exists
      * @param undelivered keeps messages whose delivery fails
      */
-    public DelayedDelivery(CommitLog log, ShardState state, DroppedMessage dropped, UndeliveredMessages undelivered) {
+    public DelayedDelivery(CommitLog log, ShardState state, DroppedMessageListener dropped, UndeliveredMessages undelivered) {
         this.log = log;
         this.state = state;
         this.undelivered = undelivered;
@@ -88,10 +88,10 @@ public final class DelayedDelivery {
         int count = 0;
         for (int level = 1; level <= DelayLevels.LEVEL_MAX; level++) {
             if (dueMs[level] <= nowMs) {
-                Command delivers = new DeliverLevel(this, level);
-                executor.accept(delivers);
-                if (delivers.isRefused()) {
-                    watch(level, undelivered.takeFailed() ? nowMs : nowMs + Decision.RETRY_MS);
+                Command command = new DeliverLevel(this, level);
+                executor.accept(command);
+                if (command.isRejected()) {
+                    setDueTime(level, undelivered.getAndClearFailed() ? nowMs : nowMs + Decision.RETRY_MS);
                 }
                 count++;
             }
@@ -100,7 +100,7 @@ public final class DelayedDelivery {
     }
 
     /** Returns the maximum size of one command's records. */
-    long roomBytes() {
+    long commandBytesMax() {
         return (long) DueMessages.BYTES_MAX + log.recordBytesMax() + Decision.RECORDS_BYTES;
     }
 
@@ -112,7 +112,7 @@ public final class DelayedDelivery {
         return queueNos[DelayLevels.queueId(level)];
     }
 
-    void watch(int level, long nextDueMs) {
+    void setDueTime(int level, long nextDueMs) {
         dueMs[level] = nextDueMs;
     }
 }

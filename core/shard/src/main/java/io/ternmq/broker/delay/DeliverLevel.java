@@ -2,7 +2,7 @@ package io.ternmq.broker.delay;
 
 import io.ternmq.broker.command.Command;
 import io.ternmq.broker.command.Decision;
-import io.ternmq.broker.command.Refusal;
+import io.ternmq.broker.command.ErrorCode;
 import io.ternmq.broker.record.DelayCursorMoved;
 
 /** Delivers one level's due messages and advances its cursor atomically. */
@@ -20,8 +20,8 @@ final class DeliverLevel extends Command {
 
     @Override
     public void decide(Decision decision) {
-        if (!decision.hasRoom(delivery.roomBytes())) {
-            delivery.watch(level, decision.nowMs() + Decision.RETRY_MS);
+        if (!decision.hasSpace(delivery.commandBytesMax())) {
+            delivery.setDueTime(level, decision.nowMs() + Decision.RETRY_MS);
             return;
         }
         int queueNo = delivery.queueNo(level);
@@ -32,18 +32,18 @@ final class DeliverLevel extends Command {
             decision.append(new DelayCursorMoved(level, next));
         }
         if (next >= decision.nextOffset(queueNo)) {
-            delivery.watch(level, DelayedDelivery.NONE);
+            delivery.setDueTime(level, DelayedDelivery.NONE);
         } else if (due.nextDueMs() > decision.nowMs()) {
-            delivery.watch(level, due.nextDueMs());
+            delivery.setDueTime(level, due.nextDueMs());
         } else {
-            delivery.watch(level, next > cursor ? decision.nowMs() : decision.nowMs() + SOON_MS);
+            delivery.setDueTime(level, next > cursor ? decision.nowMs() : decision.nowMs() + SOON_MS);
         }
     }
 
     @Override
-    protected void committed() {}
+    protected void onCommitted() {}
 
     /** Nothing to undo: the messages and the cursor are unchanged. */
     @Override
-    protected void refused(Refusal reason, String detail) {}
+    protected void onRejected(ErrorCode reason, String detail) {}
 }

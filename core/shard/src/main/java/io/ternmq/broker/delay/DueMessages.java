@@ -24,7 +24,7 @@ final class DueMessages {
     private static final ReadLimits LIMITS = new ReadLimits(64, DueMessages.BYTES_MAX, 64);
 
     private final CommitLog log;
-    private final DroppedMessage dropped;
+    private final DroppedMessageListener dropped;
     private final UndeliveredMessages undelivered;
     private final ReadScratch scratch = new ReadScratch();
     private final MessageRecord record = new MessageRecord();
@@ -34,7 +34,7 @@ final class DueMessages {
     private long delayMs;
     private long nextDueMs;
 
-    DueMessages(CommitLog log, DroppedMessage dropped, UndeliveredMessages undelivered) {
+    DueMessages(CommitLog log, DroppedMessageListener dropped, UndeliveredMessages undelivered) {
         this.log = log;
         this.dropped = dropped;
         this.undelivered = undelivered;
@@ -81,7 +81,7 @@ final class DueMessages {
         }
         DelayRule.undelay(properties);
         into.append(
-                copier.copyInAnyCase(
+                copier.copyWithFallback(
                         record, new MessageCopier.Changes(topicName, queueId, record.reconsumeTimes(), properties)),
                 topic.queueNo(queueId));
     }

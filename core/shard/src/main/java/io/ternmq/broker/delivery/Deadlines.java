@@ -85,7 +85,7 @@ public final class Deadlines {
         }
 
         /** Makes the next poll examine this tick again. */
-        void isNotThrough() {
+        void markUnfinished() {
             earliestMs = Long.MIN_VALUE;
         }
     }
@@ -121,12 +121,12 @@ public final class Deadlines {
     }
 
     private boolean remove(Tick tick, int timer) {
-        boolean isThere = tick.timers.remove(timer) != null;
+        boolean existed = tick.timers.remove(timer) != null;
         if (tick.timers.isEmpty()) {
             ticks.remove(tick.number);
             last = null;
         }
-        return isThere;
+        return existed;
     }
 
     public boolean isEmpty() {
@@ -148,7 +148,7 @@ public final class Deadlines {
         int count = 0;
         for (Timer timer : tick.due(nowMs)) {
             if (count == countMax) {
-                tick.isNotThrough();
+                tick.markUnfinished();
                 return count;
             }
             if (remove(tick, timer.number)) { // an earlier timer may have cancelled this one

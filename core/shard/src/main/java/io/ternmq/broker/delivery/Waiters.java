@@ -2,7 +2,7 @@ package io.ternmq.broker.delivery;
 
 import io.ternmq.broker.command.AwaitMessages;
 import io.ternmq.broker.command.Command;
-import io.ternmq.broker.command.Refusal;
+import io.ternmq.broker.command.ErrorCode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -37,15 +37,15 @@ public final class Waiters {
         public void due(long nowMs) {
             List<Waiting> waiting = byQueue.get(command.queueNo());
             remove(waiting, this);
-            forgetIfEmpty(command.queueNo(), waiting);
-            isReady(this);
+            removeIfEmpty(command.queueNo(), waiting);
+            markReady(this);
         }
     }
 
     /** Adds a waiter. A rejected waiter becomes ready immediately. */
     public void add(AwaitMessages command) {
         if (count >= COUNT_MAX) {
-            command.refuse(Refusal.BUSY, "waiting consumers: " + COUNT_MAX + " (expected: fewer)");
+            command.reject(ErrorCode.BUSY, "waiting consumers: " + COUNT_MAX + " (expected: fewer)");
             ready.add(command);
             return;
         }
@@ -63,13 +63,13 @@ public final class Waiters {
         List<Waiting> waiting = byQueue.get(queueNo);
         if (waiting != null) {
             for (int i = waiting.size() - 1; i >= 0; i--) { // backwards, so the element swapped in by a removal was already visited
-                Waiting one = waiting.get(i);
-                if (one.command.wants(tagHash) || one.command.isAbandoned()) {
-                    remove(waiting, one);
-                    wake(one);
+                Waiting waiter = waiting.get(i);
+                if (waiter.command.wants(tagHash) || waiter.command.isAbandoned()) {
+                    remove(waiting, waiter);
+                    wake(waiter);
                 }
             }
-            forgetIfEmpty(queueNo, waiting);
+            removeIfEmpty(queueNo, waiting);
         }
     }
 
@@ -97,13 +97,13 @@ public final class Waiters {
     public int wakeAbandoned() {
         List<Waiting> abandoned = byQueue.values().stream()
                 .flatMap(List::stream)
-                .filter(one -> one.command.isAbandoned())
+                .filter(waiter -> waiter.command.isAbandoned())
                 .toList();
-        for (Waiting one : abandoned) {
-            List<Waiting> waiting = byQueue.get(one.command.queueNo());
-            remove(waiting, one);
-            forgetIfEmpty(one.command.queueNo(), waiting);
-            wake(one);
+        for (Waiting waiter : abandoned) {
+            List<Waiting> waiting = byQueue.get(waiter.command.queueNo());
+            remove(waiting, waiter);
+            removeIfEmpty(waiter.command.queueNo(), waiting);
+            wake(waiter);
         }
         return abandoned.size();
     }
@@ -134,26 +134,26 @@ public final class Waiters {
     }
 
     /** Removes in constant time by swapping in the last element. */
-    private static void remove(List<Waiting> waiting, Waiting one) {
+    private static void remove(List<Waiting> waiting, Waiting waiter) {
         Waiting last = waiting.remove(waiting.size() - 1);
-        if (last != one) {
-            waiting.set(one.index, last);
-            last.index = one.index;
+        if (last != waiter) {
+            waiting.set(waiter.index, last);
+            last.index = waiter.index;
         }
     }
 
-    private void wake(Waiting one) {
-        deadlines.cancel(one.timerId);
-        isReady(one);
+    private void wake(Waiting waiter) {
+        deadlines.cancel(waiter.timerId);
+        markReady(waiter);
     }
 
-    private void isReady(Waiting one) {
+    private void markReady(Waiting waiter) {
         count--;
-        heapBytes -= one.command.heapBytes();
-        ready.add(one.command);
+        heapBytes -= waiter.command.heapBytes();
+        ready.add(waiter.command);
     }
 
-    private void forgetIfEmpty(int queueNo, List<Waiting> waiting) {
+    private void removeIfEmpty(int queueNo, List<Waiting> waiting) {
         if (waiting.isEmpty()) {
             byQueue.remove(queueNo);
         }

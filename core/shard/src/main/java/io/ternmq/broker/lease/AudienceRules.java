@@ -10,9 +10,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class AudienceRules {
     /** The maximum in-flight messages per queue reserved for consumers of other topics. */
-    static final int RESERVED_MAX = QueueLeases.OPEN_MAX / 2;
+    static final int RESERVED_MAX = QueueLeases.IN_FLIGHT_MAX / 2;
     /** The maximum in-flight messages per queue assigned to lanes; the excess goes to the base. */
-    static final int LANED_MAX = QueueLeases.OPEN_MAX / 2;
+    static final int LANED_MAX = QueueLeases.IN_FLIGHT_MAX / 2;
     /** Beyond this number of lists, lanes without consumers share the base's list. */
     private static final int LISTS_MAX = 64;
     /** The maximum messages read per request. */
@@ -56,21 +56,21 @@ final class AudienceRules {
      * Determines a message's audience from its properties. Falls back to the base if too many messages of the queue
      * wait for lanes, or too many in the retry topic are reserved for other topics.
      *
-     * @param home the original topic of a retried message, or null
+     * @param originalTopic the original topic of a retried message, or null
      */
-    Audience audience(String lane, @Nullable String home) {
-        boolean isRetry = home != null && Names.isRetryTopic(topic.name());
+    Audience audience(String lane, @Nullable String originalTopic) {
+        boolean isRetry = originalTopic != null && Names.isRetryTopic(topic.name());
         if (lane.isEmpty() || lanedCount >= LANED_MAX || (isRetry && reservedCount >= RESERVED_MAX)) {
             return Audience.BASE;
         }
-        Audience audience = new Audience(isRetry ? home : null, lane);
+        Audience audience = new Audience(isRetry ? originalTopic : null, lane);
         return hasConsumers(audience) || ready.audienceCount() < LISTS_MAX ? audience : Audience.BASE;
     }
 
-    void assign(Lease lease, Audience audience) {
-        count(lease.audience(), -1);
+    void assign(MessageLease messageLease, Audience audience) {
+        count(messageLease.audience(), -1);
         count(audience, 1);
-        lease.isFor(audience);
+        messageLease.setAudience(audience);
     }
 
     private void count(Audience audience, int by) {
@@ -83,28 +83,28 @@ final class AudienceRules {
     }
 
     /** Reads ready messages whose audience is unknown. Returns false if more remain. */
-    boolean readAll(Routing routing) {
+    boolean readAll(RoutingReader routingReader) {
         for (int count = 0; count < READ_MAX; count++) {
-            Lease lease = ready.poll(audience -> !audience.isRead());
-            if (lease == null) {
+            MessageLease messageLease = ready.poll(audience -> !audience.isRead());
+            if (messageLease == null) {
                 return true;
             }
-            Audience unused = read(lease, routing);
-            ready.add(lease);
+            Audience unused = read(messageLease, routingReader);
+            ready.add(messageLease);
         }
         return false;
     }
 
     /** Returns the message's audience, reading the message if lanes are in use. */
-    Audience read(Lease lease, Routing routing) {
-        Audience audience = lease.audience();
+    Audience read(MessageLease messageLease, RoutingReader routingReader) {
+        Audience audience = messageLease.audience();
         if (!audience.isRead() && topic.usesLanes()) {
-            int unused = routing.readAll(queueNo, lease.offset(), 1);
-            Audience read = routing.isKnown(0) ? audience(routing.lane(0), routing.home(0)) : Audience.BASE;
+            int unused = routingReader.readAll(queueNo, messageLease.offset(), 1);
+            Audience read = routingReader.isKnown(0) ? audience(routingReader.lane(0), routingReader.originalTopic(0)) : Audience.BASE;
             String reservingTopic = audience.topic();
-            assign(lease, reservingTopic == null ? read : read.ofTopic(reservingTopic));
+            assign(messageLease, reservingTopic == null ? read : read.ofTopic(reservingTopic));
         }
-        return lease.audience();
+        return messageLease.audience();
     }
 
     void clear() {

@@ -3,14 +3,14 @@ package io.ternmq.broker.lease;
 import io.ternmq.broker.command.Decision;
 
 /** Waits until a topic has a message that the group could receive, without receiving it. */
-public abstract class AwaitLeasable extends LeaseWait {
+public abstract class AwaitLeasable extends LeasePoll {
     /** @param leases the leases of the target shard */
     protected AwaitLeasable(Leases leases, Request request) {
         super(leases, request);
     }
 
     @Override
-    final boolean take(TopicLeases topic, MessageSelector selector, Decision decision) {
-        return selector.hasSome(this, topic, decision);
+    final boolean tryReceive(TopicLeases topic, MessageSelector selector, Decision decision) {
+        return selector.hasDeliverable(this, topic, decision);
     }
 }

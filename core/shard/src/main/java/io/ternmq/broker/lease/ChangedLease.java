@@ -3,7 +3,7 @@ package io.ternmq.broker.lease;
 /**
  * The result of changing a lease.
  *
- * @param answer {@link LeaseAnswer#DONE} if the deadline was changed
+ * @param status {@link LeaseStatus#DONE} if the deadline was changed
  * @param popTimeMs the new pop time, or 0 if unchanged
  */
-public record ChangedLease(LeaseAnswer answer, long popTimeMs) {}
+public record ChangedLease(LeaseStatus status, long popTimeMs) {}

@@ -22,22 +22,22 @@ import java.util.function.Consumer;
  */
 final class FailedMessages {
     /** Messages with at least this retry delay wait on disk. */
-    static final long FAR_MS = 60_000;
+    static final long LONG_DELAY_MS = 60_000;
 
     /** Limits per command; the last message may exceed the byte limit. */
     private static final int COUNT_MAX = 128;
 
     private static final long BYTES_MAX = 256 * 1024;
     /** Lease records may use the command size limit divided by this value, so they always fit next to the copies. */
-    private static final int NOTES_PART = 4;
+    private static final int LEASE_RECORDS_DIVISOR = 4;
     /** The retry delay when dead-lettering fails or the disk is full. */
-    private static final long TRY_AGAIN_MS = 10_000;
+    private static final long RETRY_MS = 10_000;
 
     private final ShardState state;
     private final RetryCopier copier;
-    private final ArrayDeque<Lease> failed = new ArrayDeque<>();
+    private final ArrayDeque<MessageLease> failed = new ArrayDeque<>();
     /** The leases polled by the current command, in order. */
-    private final ArrayDeque<Lease> taken = new ArrayDeque<>();
+    private final ArrayDeque<MessageLease> polled = new ArrayDeque<>();
 
     private boolean closing;
 
@@ -47,10 +47,10 @@ final class FailedMessages {
     }
 
     /**
-     * @param lease an exhausted lease, or one with a long delay, which may still be acknowledged before it is moved
+     * @param messageLease an exhausted lease, or one with a long delay, which may still be acknowledged before it is moved
      */
-    void add(Lease lease) {
-        failed.add(lease);
+    void add(MessageLease messageLease) {
+        failed.add(messageLease);
     }
 
     boolean isEmpty() {
@@ -64,24 +64,24 @@ final class FailedMessages {
         }
         Command moves = new InternalCommand(this::moveSome);
         executor.accept(moves);
-        if (moves.isRefused()) {
-            takeBack(nowMs);
+        if (moves.isRejected()) {
+            rollBack(nowMs);
         }
-        taken.clear();
+        polled.clear();
         return 1;
     }
 
     /** Rolls back a failed command: the offending message is retried later, the others immediately. */
-    private void takeBack(long nowMs) {
+    private void rollBack(long nowMs) {
         if (closing) { // the leases are already closed in memory, and continuing would persist that without the copies
             throw new IllegalStateException("failed to record moved messages as acknowledged");
         }
-        Lease culprit = taken.pollLast();
+        MessageLease culprit = polled.pollLast();
         if (culprit != null) {
-            tryAgain(culprit, nowMs);
+            retryLater(culprit, nowMs);
         }
-        while (!taken.isEmpty()) {
-            failed.addFirst(taken.removeLast());
+        while (!polled.isEmpty()) {
+            failed.addFirst(polled.removeLast());
         }
     }
 
@@ -91,79 +91,79 @@ final class FailedMessages {
      */
     private void moveSome(Decision decision) {
         closing = false;
-        if (!decision.hasRoom(RetryCopier.ROOM_BYTES)) {
-            failed.forEach(lease -> tryAgain(lease, decision.nowMs()));
+        if (!decision.hasSpace(RetryCopier.OVERHEAD_BYTES)) {
+            failed.forEach(messageLease -> retryLater(messageLease, decision.nowMs()));
             failed.clear();
             return;
         }
-        Set<Lease> moved = new LinkedHashSet<>();
-        Set<QueueLeases> met = new HashSet<>();
-        long notesMax = decision.limits().commandBytesMax() / NOTES_PART;
-        long noteBytes = 0;
+        Set<MessageLease> moved = new LinkedHashSet<>();
+        Set<QueueLeases> visited = new HashSet<>();
+        long recordBytesMax = decision.limits().commandBytesMax() / LEASE_RECORDS_DIVISOR;
+        long recordBytes = 0;
         long bytesMax = copier.copiedBytes() + BYTES_MAX;
-        for (int count = 0; count < COUNT_MAX && copier.copiedBytes() < bytesMax && noteBytes < notesMax; count++) {
-            Lease lease = failed.poll();
-            if (lease == null) {
+        for (int count = 0; count < COUNT_MAX && copier.copiedBytes() < bytesMax && recordBytes < recordBytesMax; count++) {
+            MessageLease messageLease = failed.poll();
+            if (messageLease == null) {
                 break;
             }
-            taken.add(lease);
-            noteBytes += met.add(lease.queue()) ? lease.queue().noteBytes() : 0;
-            if (isToMove(lease, decision.nowMs()) && !moved.contains(lease) && move(lease, decision)) {
-                moved.add(lease);
+            polled.add(messageLease);
+            recordBytes += visited.add(messageLease.queue()) ? messageLease.queue().recordBytes() : 0;
+            if (shouldMove(messageLease, decision.nowMs()) && !moved.contains(messageLease) && move(messageLease, decision)) {
+                moved.add(messageLease);
             }
         }
         closing = true;
         Set<QueueLeases> queues = new LinkedHashSet<>();
-        for (Lease lease : moved) {
-            lease.queue().close(lease);
-            queues.add(lease.queue());
+        for (MessageLease messageLease : moved) {
+            messageLease.queue().close(messageLease);
+            queues.add(messageLease.queue());
         }
-        queues.forEach(queue -> note(queue, decision));
+        queues.forEach(queue -> persist(queue, decision));
     }
 
-    private static boolean isToMove(Lease lease, long nowMs) {
-        return switch (lease.state()) {
+    private static boolean shouldMove(MessageLease messageLease, long nowMs) {
+        return switch (messageLease.state()) {
             case EXHAUSTED -> true;
-            case DELAYED -> lease.deadlineMs() - nowMs >= FAR_MS / 2;
+            case DELAYED -> messageLease.deadlineMs() - nowMs >= LONG_DELAY_MS / 2;
             default -> false; // the consumer changed the lease in the meantime
         };
     }
 
     /** Returns whether the message's lease in this queue can be closed. */
-    private boolean move(Lease lease, Decision decision) {
-        GroupConfig group = state.groups().get(lease.queue().topic().group());
-        RetryCopier.Result result = group == null ? RetryCopier.Result.GONE : copy(lease, group, decision);
+    private boolean move(MessageLease messageLease, Decision decision) {
+        GroupConfig group = state.groups().get(messageLease.queue().topic().group());
+        RetryCopier.Result result = group == null ? RetryCopier.Result.GONE : copy(messageLease, group, decision);
         return switch (result) {
             case COPIED, GONE -> true;
             case NO_ROOM, TOO_LARGE -> {
-                tryAgain(lease, decision.nowMs());
+                retryLater(messageLease, decision.nowMs());
                 yield false;
             }
         };
     }
 
-    private RetryCopier.Result copy(Lease lease, GroupConfig group, Decision decision) {
+    private RetryCopier.Result copy(MessageLease messageLease, GroupConfig group, Decision decision) {
         RetryCopier.Failed message =
-                new RetryCopier.Failed(lease.queue().queueNo(), lease.offset(), lease.attempts(), lease.failure());
-        return lease.state() == Lease.State.EXHAUSTED
-                ? copier.bury(message, group, decision)
-                : copier.retry(message, group, lease.retryMax(), lease.deadlineMs() - decision.nowMs(), decision);
+                new RetryCopier.Failed(messageLease.queue().queueNo(), messageLease.offset(), messageLease.attempts(), messageLease.failure());
+        return messageLease.state() == MessageLease.State.EXHAUSTED
+                ? copier.copyToDeadLetters(message, group, decision)
+                : copier.retry(message, group, messageLease.retryMax(), messageLease.deadlineMs() - decision.nowMs(), decision);
     }
 
     /** Schedules another dead-lettering attempt. A delayed message just stays in its queue until its retry. */
-    private static void tryAgain(Lease lease, long nowMs) {
-        if (lease.state() == Lease.State.EXHAUSTED) {
-            Deadlines deadlines = lease.queue().topic().deadlines();
-            lease.renew(nowMs, nowMs + TRY_AGAIN_MS, deadlines);
+    private static void retryLater(MessageLease messageLease, long nowMs) {
+        if (messageLease.state() == MessageLease.State.EXHAUSTED) {
+            Deadlines deadlines = messageLease.queue().topic().deadlines();
+            messageLease.renew(nowMs, nowMs + RETRY_MS, deadlines);
         }
     }
 
     /** Also records the committed offset, because a queue without in-flight messages may be evicted from now on. */
-    private static void note(QueueLeases queue, Decision decision) {
+    private static void persist(QueueLeases queue, Decision decision) {
         TopicLeases topic = queue.topic();
         CommittedOffset floor = new CommittedOffset(topic.group(), topic.name(), queue.queueId(), queue.floorOffset());
         decision.append(new OffsetsCommitted(List.of(floor)));
         decision.progress().commit(floor);
-        decision.append(queue.note(decision.nowMs()));
+        decision.append(queue.toRecord(decision.nowMs()));
     }
 }

@@ -10,33 +10,33 @@ import org.jspecify.annotations.Nullable;
  * successors may be delivered, so a failing message blocks only its own key. Shard thread only.
  */
 final class KeyChains {
-    private static final Deque<Lease> NONE = new ArrayDeque<>(0);
+    private static final Deque<MessageLease> NONE = new ArrayDeque<>(0);
 
-    private final Long2ObjectHashMap<Deque<Lease>> byKey = new Long2ObjectHashMap<>();
+    private final Long2ObjectHashMap<Deque<MessageLease>> byKey = new Long2ObjectHashMap<>();
 
     /** Appends a message to its key's chain. */
-    void add(Lease lease, long key) {
-        lease.join(key);
-        byKey.computeIfAbsent(key, k -> new ArrayDeque<>(2)).addLast(lease);
+    void add(MessageLease messageLease, long key) {
+        messageLease.setOrderingKey(key);
+        byKey.computeIfAbsent(key, k -> new ArrayDeque<>(2)).addLast(messageLease);
     }
 
-    boolean isFirst(Lease lease) {
-        return of(lease).peekFirst() == lease;
+    boolean isFirst(MessageLease messageLease) {
+        return of(messageLease).peekFirst() == messageLease;
     }
 
     /** Returns the lease's chain. Do not modify it. */
-    Deque<Lease> of(Lease lease) {
-        return byKey.getOrDefault(lease.orderingKey(), NONE);
+    Deque<MessageLease> of(MessageLease messageLease) {
+        return byKey.getOrDefault(messageLease.orderingKey(), NONE);
     }
 
     /** Removes a lease. Returns the chain's new head if the lease was the head, otherwise null. */
     @Nullable
-    Lease remove(Lease lease) {
-        Deque<Lease> chain = of(lease);
-        boolean wasFirst = chain.peekFirst() == lease;
-        chain.remove(lease);
+    MessageLease remove(MessageLease messageLease) {
+        Deque<MessageLease> chain = of(messageLease);
+        boolean wasFirst = chain.peekFirst() == messageLease;
+        chain.remove(messageLease);
         if (chain.isEmpty()) {
-            byKey.remove(lease.orderingKey());
+            byKey.remove(messageLease.orderingKey());
         }
         return wasFirst ? chain.peekFirst() : null;
     }

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 final class Lane implements Deadlines.Timed {
     private final Lanes lanes;
     private final LaneKey key;
-    private final Map<String, LaneSeat> seats = new HashMap<>();
+    private final Map<String, LaneMembership> memberships = new HashMap<>();
     private long timerId = Deadlines.NONE;
 
     record LaneKey(String group, String topic, String lane) {}
@@ -25,31 +25,31 @@ final class Lane implements Deadlines.Timed {
 
     /** Adds or refreshes a member. Returns null if the lane is full. */
     @Nullable
-    LaneSeat seat(String member, long nowMs, Deadlines deadlines) {
-        LaneSeat seat = seats.get(member);
-        if (seat == null && seats.size() < Lanes.MEMBERS_MAX) {
-            seat = new LaneSeat(nowMs);
-            seats.put(member, seat);
-        } else if (seat != null) {
-            seat.sign(nowMs);
+    LaneMembership join(String member, long nowMs, Deadlines deadlines) {
+        LaneMembership membership = memberships.get(member);
+        if (membership == null && memberships.size() < Lanes.MEMBERS_MAX) {
+            membership = new LaneMembership(nowMs);
+            memberships.put(member, membership);
+        } else if (membership != null) {
+            membership.heartbeat(nowMs);
         }
         if (timerId == Deadlines.NONE) {
             checkLater(nowMs + Lanes.ALIVE_MS, deadlines);
         }
-        return seat;
+        return membership;
     }
 
     /** Removes a member, and returns whether it was the last. */
     boolean leave(String member) {
-        LaneSeat seat = seats.remove(member);
-        if (seat == null) {
+        LaneMembership membership = memberships.remove(member);
+        if (membership == null) {
             return false;
         }
-        seat.leave();
-        return seats.isEmpty();
+        membership.leave();
+        return memberships.isEmpty();
     }
 
-    void forget(Deadlines deadlines) {
+    void cancelTimer(Deadlines deadlines) {
         deadlines.cancel(timerId);
         timerId = Deadlines.NONE;
     }
@@ -57,12 +57,12 @@ final class Lane implements Deadlines.Timed {
     @Override
     public void due(long nowMs) {
         timerId = Deadlines.NONE;
-        seats.values().removeIf(seat -> seat.untilMs(nowMs) <= nowMs);
-        if (seats.isEmpty()) {
+        memberships.values().removeIf(membership -> membership.untilMs(nowMs) <= nowMs);
+        if (memberships.isEmpty()) {
             lanes.ended(this);
         } else {
-            long nextMs = seats.values().stream()
-                    .mapToLong(seat -> seat.untilMs(nowMs))
+            long nextMs = memberships.values().stream()
+                    .mapToLong(membership -> membership.untilMs(nowMs))
                     .max()
                     .orElse(nowMs);
             checkLater(nextMs, lanes.deadlines());

@@ -29,7 +29,7 @@ final class Lanes {
 
     private final Deadlines deadlines;
     private final Consumer<LaneKey> ended;
-    private final NotedLanes noted = new NotedLanes();
+    private final LaneStore store = new LaneStore();
     private final Map<String, Map<String, Map<String, Lane>>> groups = new HashMap<>();
 
     /** @param ended notified when a lane loses its last member */
@@ -59,7 +59,7 @@ final class Lanes {
 
     /** Registers a member that requests messages. Returns its membership, or null if a limit is reached. */
     @Nullable
-    LaneSeat join(String group, String topic, LaneMember member, long nowMs) {
+    LaneMembership join(String group, String topic, LaneMember member, long nowMs) {
         Map<String, Lane> ofTopic =
                 groups.computeIfAbsent(group, name -> new HashMap<>()).computeIfAbsent(topic, name -> new HashMap<>());
         Lane lane = ofTopic.get(member.lane());
@@ -69,9 +69,9 @@ final class Lanes {
             }
             lane = new Lane(this, new LaneKey(group, topic, member.lane()));
             ofTopic.put(member.lane(), lane);
-            noted.changed(lane.key());
+            store.changed(lane.key());
         }
-        return lane.seat(member.name(), nowMs, deadlines);
+        return lane.join(member.name(), nowMs, deadlines);
     }
 
     /** Removes a member from all lanes. Its leases remain valid until they end. */
@@ -94,7 +94,7 @@ final class Lanes {
     }
 
     void ended(Lane lane) {
-        lane.forget(deadlines);
+        lane.cancelTimer(deadlines);
         LaneKey key = lane.key();
         groups.computeIfPresent(key.group(), (group, topics) -> {
             topics.computeIfPresent(key.topic(), (topic, ofTopic) -> {
@@ -103,23 +103,23 @@ final class Lanes {
             });
             return topics.isEmpty() ? null : topics;
         });
-        noted.changed(key);
+        store.changed(key);
         ended.accept(key);
     }
 
     /** Reopens the persisted lanes after a restart, for one inactivity timeout. */
     void restore(Settings settings, long nowMs) {
-        NotedLanes.forEach(settings, key -> {
-            LaneSeat unused = join(key.group(), key.topic(), new LaneMember(key.lane(), ""), nowMs);
+        LaneStore.forEach(settings, key -> {
+            LaneMembership unused = join(key.group(), key.topic(), new LaneMember(key.lane(), ""), nowMs);
         });
     }
 
     /** Returns whether there are changes to persist. */
     boolean isChanged() {
-        return !noted.isEmpty();
+        return !store.isEmpty();
     }
 
-    void note(Decision decision) {
-        noted.note(this, decision);
+    void persist(Decision decision) {
+        store.persist(this, decision);
     }
 }

@@ -12,7 +12,7 @@ import io.ternmq.broker.record.GroupDeleted;
 import io.ternmq.broker.record.LeasesForgotten;
 import io.ternmq.broker.record.OffsetsCommitted;
 import io.ternmq.broker.record.OffsetsDeleted;
-import io.ternmq.broker.record.QueueStanding;
+import io.ternmq.broker.record.QueueLeaseState;
 import io.ternmq.broker.record.TopicDeleted;
 import io.ternmq.broker.record.TopicPut;
 import io.ternmq.broker.state.PendingProgress;
@@ -39,21 +39,21 @@ final class LeaseTopics {
     private static final int QUEUE_BYTES = 900;
 
     /** Memory that new queues must leave free, so that active groups can still receive messages. */
-    private static final int OPEN_MESSAGES_ROOM_BYTES = 256 * OpenMessageLimit.MESSAGE_BYTES;
+    private static final int IN_FLIGHT_RESERVE_BYTES = 256 * InFlightLimit.MESSAGE_BYTES;
 
     private final Leases leases;
     private final CommitLog log;
     private final PendingProgress progress;
     private final QueueClaims claims;
-    private final OpenMessageLimit openMessages;
+    private final InFlightLimit inFlight;
     private volatile LongPredicate recent = position -> true;
     private final Map<String, Map<String, TopicLeases>> groups = new HashMap<>();
     private final Int2ObjectHashMap<List<TopicLeases>> byQueueNo = new Int2ObjectHashMap<>();
     private int queueCount;
 
     LeaseTopics(
-            Leases leases, CommitLog log, PendingProgress progress, QueueClaims claims, OpenMessageLimit openMessages) {
-        this.openMessages = openMessages;
+            Leases leases, CommitLog log, PendingProgress progress, QueueClaims claims, InFlightLimit inFlight) {
+        this.inFlight = inFlight;
         this.claims = claims;
         this.leases = leases;
         this.log = log;
@@ -67,37 +67,37 @@ final class LeaseTopics {
 
     TopicLeases getOrAdd(String group, String topic) {
         return groups.computeIfAbsent(group, name -> new HashMap<>())
-                .computeIfAbsent(topic, name -> new TopicLeases(leases, openMessages.of(group), group, name));
+                .computeIfAbsent(topic, name -> new TopicLeases(leases, inFlight.of(group), group, name));
     }
 
     long heapBytes() {
-        return (long) QUEUE_BYTES * queueCount + (long) OpenMessageLimit.MESSAGE_BYTES * openMessages.count();
+        return (long) QUEUE_BYTES * queueCount + (long) InFlightLimit.MESSAGE_BYTES * inFlight.count();
     }
 
     /**
      * Checks the memory needed for queues that the group does not lease yet, and limits how much the request may
      * receive.
      *
-     * @throws io.ternmq.broker.command.RefusedException if the memory budget is exceeded
+     * @throws io.ternmq.broker.command.RejectedException if the memory budget is exceeded
      */
-    void admit(LeaseWait.Request request, Decision decision) {
+    void admit(LeasePoll.Request request, Decision decision) {
         TopicLeases known = get(request.group(), request.topic());
         int wantedCount = Objects.requireNonNull(decision.state().topics().get(request.topic()))
                 .queueCount();
         int missingCount = wantedCount - (known == null ? 0 : known.queueCount());
         int lastQueueId = wantedCount - 1;
-        if (request.queueId() != LeaseWait.ANY_QUEUE) {
+        if (request.queueId() != LeasePoll.ANY_QUEUE) {
             missingCount = known == null || known.queue(request.queueId()) == null ? 1 : 0;
             lastQueueId = request.queueId();
         }
         if (missingCount > 0) {
             long bytes = (long) QUEUE_BYTES * missingCount + QueueClaims.growthBytes(lastQueueId);
-            decision.requireMemory(MemoryUse.LEASES, bytes + OPEN_MESSAGES_ROOM_BYTES);
+            decision.requireMemory(MemoryUse.LEASES, bytes + IN_FLIGHT_RESERVE_BYTES);
             decision.requireHeadroom(
                     MemoryUse.METADATA,
                     decision.state().progress().growthBytes(request.group(), request.topic(), lastQueueId));
         }
-        openMessages.limitBy(decision.memory().availableWithHeadroom(MemoryUse.LEASES));
+        inFlight.limitBy(decision.memory().availableWithHeadroom(MemoryUse.LEASES));
     }
 
     /** Returns the lease state of each group that consumes the queue. */
@@ -117,7 +117,7 @@ final class LeaseTopics {
         forEach(topic -> topic.queues().forEach(action));
     }
 
-    boolean knows(QueueLeases queue) {
+    boolean contains(QueueLeases queue) {
         return queue.topic().queue(queue.queueId()) == queue
                 && get(queue.topic().group(), queue.topic().name()) == queue.topic();
     }
@@ -130,7 +130,7 @@ final class LeaseTopics {
     QueueLeases queue(TopicLeases topicLeases, Topic topic, int queueId, boolean fromLatest, Decision decision) {
         QueueClaim claim = claims.getOrAdd(topicLeases.group(), topic.name(), queueId);
         if (!claim.lease(decision.nowMs())) {
-            topicLeases.passedOver(decision.nowMs());
+            topicLeases.scheduleRecheck(decision.nowMs());
             return null;
         }
         QueueLeases known = topicLeases.queue(queueId);
@@ -160,21 +160,21 @@ final class LeaseTopics {
     }
 
     /** Sets the test of whether a log position is recent. By default, all are. */
-    void recentBy(LongPredicate newRecent) {
+    void setRecencyTest(LongPredicate newRecent) {
         recent = newRecent;
     }
 
     /** Restores a queue's persisted lease state. */
-    void restore(QueueStanding noted, ShardState state, long nowMs) {
-        Topic topic = state.topics().get(noted.topic());
-        if (topic != null && topic.hasQueue(noted.queueId())) {
-            int queueNo = topic.queueNo(noted.queueId());
-            boolean unused = claims.getOrAdd(noted.group(), noted.topic(), noted.queueId())
+    void restore(QueueLeaseState persisted, ShardState state, long nowMs) {
+        Topic topic = state.topics().get(persisted.topic());
+        if (topic != null && topic.hasQueue(persisted.queueId())) {
+            int queueNo = topic.queueNo(persisted.queueId());
+            boolean unused = claims.getOrAdd(persisted.group(), persisted.topic(), persisted.queueId())
                     .lease(nowMs);
-            long committed = progress.get(noted.group(), noted.topic(), noted.queueId());
-            TopicLeases topicLeases = getOrAdd(noted.group(), noted.topic());
-            add(topicLeases, noted.queueId(), queueNo, Math.max(0, committed))
-                    .restore(noted, log.queues().maxOffset(queueNo), nowMs);
+            long committed = progress.get(persisted.group(), persisted.topic(), persisted.queueId());
+            TopicLeases topicLeases = getOrAdd(persisted.group(), persisted.topic());
+            add(topicLeases, persisted.queueId(), queueNo, Math.max(0, committed))
+                    .restore(persisted, log.queues().maxOffset(queueNo), nowMs);
         }
     }
 
@@ -204,7 +204,7 @@ final class LeaseTopics {
     void dropIfIdle(QueueLeases queue, long nowMs) {
         QueueClaim claim = claim(queue);
         if (queue.isIdle() && (!claim.isLeased() || !isWaitedFor(queue.topic()))) {
-            claim.endLease(queue.done(), nowMs);
+            claim.endLease(queue.acknowledged(), nowMs);
             drop(queue);
             dropIfEmpty(queue.topic());
         }
@@ -229,7 +229,7 @@ final class LeaseTopics {
 
     private void drop(QueueLeases queue) {
         TopicLeases topic = queue.topic();
-        queue.forget();
+        queue.clear();
         topic.remove(queue);
         queueCount--;
         progress.endLease(topic.group(), topic.name(), queue.queueId());
@@ -247,66 +247,66 @@ final class LeaseTopics {
                 return topics.isEmpty() ? null : topics;
             });
             if (!groups.containsKey(topic.group())) {
-                openMessages.forget(topic.group());
+                inFlight.remove(topic.group());
             }
         }
     }
 
     /** Applies a control record, and returns the waiting requests whose topic or group state it deleted. */
-    List<LeaseWait> applied(ControlRecord record) {
+    List<LeasePoll> applied(ControlRecord record) {
         if (record instanceof LeasesForgotten forgotten) {
             TopicLeases topic = get(forgotten.group(), forgotten.topic());
             QueueLeases queue = topic == null ? null : topic.queue(forgotten.queueId());
             if (queue != null) {
-                queue.topic().forgotten(queue);
+                queue.topic().onLeasesDiscarded(queue);
                 claim(queue).revoke();
                 drop(queue);
-                queue.topic().hasNews();
+                queue.topic().signal();
             }
         } else if (record instanceof TopicDeleted deleted) {
-            claims.forgetTopic(deleted.topic());
+            claims.removeTopic(deleted.topic());
             return drop(topic -> topic.name().equals(deleted.topic()));
         } else if (record instanceof GroupDeleted deleted) {
-            claims.forgetGroup(deleted.group());
+            claims.removeGroup(deleted.group());
             return drop(topic -> topic.group().equals(deleted.group()));
         } else if (record instanceof OffsetsDeleted deleted) {
-            forgetClaims(deleted);
+            removeClaims(deleted);
             return drop(topic -> topic.group().equals(deleted.group())
                     && (deleted.topic().isEmpty() || topic.name().equals(deleted.topic())));
         } else if (record instanceof TopicPut put) {
-            hasMoreQueues(put.config().name());
+            onTopicChanged(put.config().name());
         }
         return List.of();
     }
 
-    private void forgetClaims(OffsetsDeleted deleted) {
+    private void removeClaims(OffsetsDeleted deleted) {
         if (deleted.topic().isEmpty()) {
-            claims.forgetGroup(deleted.group());
+            claims.removeGroup(deleted.group());
         } else {
-            claims.forgetTopic(deleted.group(), deleted.topic());
+            claims.removeTopic(deleted.group(), deleted.topic());
         }
     }
 
     /** Wakes waiting requests, because the topic was created or may have new queues. */
-    private void hasMoreQueues(String name) {
+    private void onTopicChanged(String name) {
         for (Map<String, TopicLeases> topics : groups.values()) {
             TopicLeases topic = topics.get(name);
             if (topic != null) {
-                topic.hasNews();
+                topic.signal();
             }
         }
         if (Names.isRetryTopic(name)) {
-            waitedFor(Names.groupOfRetryTopic(name)).forEach(TopicLeases::hasNews);
+            waitedFor(Names.groupOfRetryTopic(name)).forEach(TopicLeases::signal);
         }
     }
 
-    private List<LeaseWait> drop(Predicate<TopicLeases> condition) {
-        List<TopicLeases> gone = groups.values().stream()
+    private List<LeasePoll> drop(Predicate<TopicLeases> condition) {
+        List<TopicLeases> removed = groups.values().stream()
                 .flatMap(topics -> topics.values().stream())
                 .filter(condition)
                 .toList();
-        List<LeaseWait> waiting = new ArrayList<>();
-        for (TopicLeases topic : gone) {
+        List<LeasePoll> waiting = new ArrayList<>();
+        for (TopicLeases topic : removed) {
             waiting.addAll(topic.waiting());
             topic.waiting().clear();
             topic.queues().forEach(this::drop);
@@ -316,38 +316,38 @@ final class LeaseTopics {
     }
 
     /**
-     * Applies the action to each lease of the handle. Returns {@link LeaseAnswer#DONE} if all matched or were already
+     * Applies the action to each lease of the handle. Returns {@link LeaseStatus#DONE} if all matched or were already
      * acknowledged, otherwise a failure status.
      */
-    LeaseAnswer forEachLease(LeaseHandle handle, BiConsumer<QueueLeases, Lease> action) {
+    LeaseStatus forEachLease(LeaseHandle handle, BiConsumer<QueueLeases, MessageLease> action) {
         TopicLeases topic = get(handle.queue().group(), handle.queue().topic());
         QueueLeases queue = topic == null ? null : topic.queue(handle.queue().queueId());
-        LeaseAnswer answer = LeaseAnswer.DONE;
+        LeaseStatus status = LeaseStatus.DONE;
         for (long offset : handle.offsets()) {
-            LeaseAnswer one = queue == null
-                    ? ofIdleQueue(handle.queue(), offset)
+            LeaseStatus leaseStatus = queue == null
+                    ? statusInIdleQueue(handle.queue(), offset)
                     : ofQueue(queue, offset, handle.popTimeMs(), action);
-            answer = one == LeaseAnswer.DONE ? answer : one;
+            status = leaseStatus == LeaseStatus.DONE ? status : leaseStatus;
         }
-        return answer;
+        return status;
     }
 
-    private static LeaseAnswer ofQueue(
-            QueueLeases queue, long offset, long popTimeMs, BiConsumer<QueueLeases, Lease> action) {
-        Lease lease = queue.lease(offset);
-        if (lease == null) {
-            return offset < queue.nextOffset() ? LeaseAnswer.DONE : LeaseAnswer.UNKNOWN;
+    private static LeaseStatus ofQueue(
+            QueueLeases queue, long offset, long popTimeMs, BiConsumer<QueueLeases, MessageLease> action) {
+        MessageLease messageLease = queue.lease(offset);
+        if (messageLease == null) {
+            return offset < queue.nextOffset() ? LeaseStatus.DONE : LeaseStatus.UNKNOWN;
         }
-        if (!lease.isOf(popTimeMs)) {
-            return LeaseAnswer.TOO_LATE;
+        if (!messageLease.matches(popTimeMs)) {
+            return LeaseStatus.TOO_LATE;
         }
-        action.accept(queue, lease);
-        return LeaseAnswer.DONE;
+        action.accept(queue, messageLease);
+        return LeaseStatus.DONE;
     }
 
-    private LeaseAnswer ofIdleQueue(QueueRef queue, long offset) {
+    private LeaseStatus statusInIdleQueue(QueueRef queue, long offset) {
         return offset < progress.get(queue.group(), queue.topic(), queue.queueId())
-                ? LeaseAnswer.DONE
-                : LeaseAnswer.UNKNOWN;
+                ? LeaseStatus.DONE
+                : LeaseStatus.UNKNOWN;
     }
 }

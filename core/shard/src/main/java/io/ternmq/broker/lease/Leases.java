@@ -37,42 +37,42 @@ public final class Leases {
     private final boolean isReplicated;
     private final Deadlines deadlines;
     private final LeaseTopics topics;
-    private final Attempts attempts = new Attempts();
+    private final ReceiveAttemptCache receiveAttemptCache = new ReceiveAttemptCache();
     private final ReaderAdmission readers;
     private final Lanes lanes;
-    private final OpenMessageLimit openMessages;
+    private final InFlightLimit inFlight;
     private final FailedMessages failedMessages;
-    private final OverfullLeases overfull;
+    private final InFlightOverflow overflow;
     private final PendingProgress progress;
-    private final LeaseWaits waits;
+    private final LeasePolls waits;
     private List<QueueLeases> changed = new ArrayList<>();
     private long sweepMs;
 
     /**
      * Starts empty until {@link #begin}.
      *
-     * @param openMax the in-flight message limit across all groups
+     * @param inFlightMax the in-flight message limit across all groups
      * @param isReplicated whether another node takes over after a crash while consumers keep running; see
-     *     {@link QueueNotes}
+     *     {@link LeaseJournal}
      */
     public Leases(
             CommitLog log,
             ShardState state,
             PendingProgress progress,
             QueueClaims claims,
-            int openMax,
+            int inFlightMax,
             boolean isReplicated) {
         this.isReplicated = isReplicated;
         this.state = state;
         this.progress = progress;
         this.deadlines = new Deadlines();
-        this.openMessages = new OpenMessageLimit(openMax);
-        this.topics = new LeaseTopics(this, log, progress, claims, openMessages);
+        this.inFlight = new InFlightLimit(inFlightMax);
+        this.topics = new LeaseTopics(this, log, progress, claims, inFlight);
         this.readers = new ReaderAdmission(topics, claims);
         this.lanes = new Lanes(deadlines, this::laneEnded);
-        this.waits = new LeaseWaits(topics, lanes, deadlines, new MessageSelector(log, topics, attempts));
+        this.waits = new LeasePolls(topics, lanes, deadlines, new MessageSelector(log, topics, receiveAttemptCache));
         this.failedMessages = new FailedMessages(log, state);
-        this.overfull = new OverfullLeases(log, state, openMessages);
+        this.overflow = new InFlightOverflow(log, state, inFlight);
     }
 
 
@@ -80,12 +80,12 @@ public final class Leases {
      * Sets the test of whether a log position is recent. A group starting from the latest offset reads the whole queue
      * if its first message is recent.
      */
-    public void recentBy(LongPredicate recent) {
-        topics.recentBy(recent);
+    public void setRecencyTest(LongPredicate recent) {
+        topics.setRecencyTest(recent);
     }
 
     /** Acknowledges the messages still held under the handle. */
-    public Command acknowledge(LeaseHandle handle, Outcome<LeaseAnswer> outcome) {
+    public Command acknowledge(LeaseHandle handle, Outcome<LeaseStatus> outcome) {
         return new StateCommand<>(true, d -> acknowledge(handle, d), outcome);
     }
 
@@ -107,32 +107,32 @@ public final class Leases {
      * @param retryMax the retry limit, if higher than the group's
      * @param outcome as for {@link #change}
      */
-    public Command tryAgain(LeaseHandle handle, long delayMs, int retryMax, Outcome<ChangedLease> outcome) {
-        return new StateCommand<>(true, d -> tryAgain(handle, delayMs, retryMax, d), outcome);
+    public Command nack(LeaseHandle handle, long delayMs, int retryMax, Outcome<ChangedLease> outcome) {
+        return new StateCommand<>(true, d -> nack(handle, delayMs, retryMax, d), outcome);
     }
 
     /**
      * Releases messages that never reached the consumer. They are redelivered after the delay, and this delivery does
      * not count as an attempt.
      */
-    public Command takeBack(LeaseHandle handle, long delayMs, Outcome<LeaseAnswer> outcome) {
+    public Command revertDelivery(LeaseHandle handle, long delayMs, Outcome<LeaseStatus> outcome) {
         return new StateCommand<>(
-                true, d -> settle(handle, d, (queue, lease) -> queue.takeBack(lease, d.nowMs() + delayMs)), outcome);
+                true, d -> settle(handle, d, (queue, messageLease) -> queue.revertDelivery(messageLease, d.nowMs() + delayMs)), outcome);
     }
 
     /**
      * Reserves leased messages for the consumers of another topic, as needed for the group's shared retry topic. They
      * become available immediately, and this delivery does not count as an attempt.
      */
-    public Command handOver(LeaseHandle handle, String topic, Outcome<LeaseAnswer> outcome) {
+    public Command reserveForTopic(LeaseHandle handle, String topic, Outcome<LeaseStatus> outcome) {
         return new StateCommand<>(
-                true, d -> settle(handle, d, (queue, lease) -> queue.handOver(lease, topic, d.nowMs())), outcome);
+                true, d -> settle(handle, d, (queue, messageLease) -> queue.reserveForTopic(messageLease, topic, d.nowMs())), outcome);
     }
 
     /** Dead-letters leased messages without counting this delivery as an attempt. */
-    public Command giveUp(LeaseHandle handle, Outcome<LeaseAnswer> outcome) {
+    public Command deadLetterUndelivered(LeaseHandle handle, Outcome<LeaseStatus> outcome) {
         return new StateCommand<>(
-                true, d -> settle(handle, d, (queue, lease) -> queue.giveUp(lease, d.nowMs())), outcome);
+                true, d -> settle(handle, d, (queue, messageLease) -> queue.deadLetterUndelivered(messageLease, d.nowMs())), outcome);
     }
 
     /**
@@ -140,8 +140,8 @@ public final class Leases {
      *
      * @param failure a one-line reason, or empty
      */
-    public Command bury(LeaseHandle handle, String failure, Outcome<LeaseAnswer> outcome) {
-        return new StateCommand<>(true, d -> settle(handle, d, (queue, lease) -> queue.bury(lease, failure)), outcome);
+    public Command deadLetter(LeaseHandle handle, String failure, Outcome<LeaseStatus> outcome) {
+        return new StateCommand<>(true, d -> settle(handle, d, (queue, messageLease) -> queue.deadLetter(messageLease, failure)), outcome);
     }
 
     /**
@@ -181,8 +181,8 @@ public final class Leases {
      *
      * @param outcome whether the member now owns the queue; if not, it may retry shortly
      */
-    public Command giveToReader(QueueRef queue, Connection member, Outcome<Boolean> outcome) {
-        return new StateCommand<>(false, d -> readers.give(queue, member, d), outcome);
+    public Command assignToReader(QueueRef queue, Connection member, Outcome<Boolean> outcome) {
+        return new StateCommand<>(false, d -> readers.assign(queue, member, d), outcome);
     }
 
     /**
@@ -207,7 +207,7 @@ public final class Leases {
      *
      * @param outcome always receives true
      */
-    public Command stopHandingOut(Outcome<Boolean> outcome) {
+    public Command stopDelivery(Outcome<Boolean> outcome) {
         return new StateCommand<>(
                 false,
                 d -> {
@@ -218,35 +218,35 @@ public final class Leases {
     }
 
     /** Lists up to {@code countMax} in-flight messages of a group across all topics, oldest delivery first. */
-    public Command list(String group, int countMax, Outcome<List<OpenLease>> outcome) {
+    public Command list(String group, int countMax, Outcome<List<LeaseSnapshot>> outcome) {
         return new StateCommand<>(
                 false,
                 d -> topics.ofGroup(group)
                         .flatMap(topic -> topic.queues().stream())
                         .flatMap(QueueLeases::open)
                         .limit(LISTED_MAX)
-                        .sorted(Comparator.comparingLong(Lease::popTimeMs))
+                        .sorted(Comparator.comparingLong(MessageLease::popTimeMs))
                         .limit(countMax)
-                        .map(Lease::view)
+                        .map(MessageLease::view)
                         .toList(),
                 outcome);
     }
 
     /** Looks up a message's lease. The result is empty if the message is not in flight. */
-    public Command find(QueueRef queue, long offset, Outcome<Optional<OpenLease>> outcome) {
+    public Command find(QueueRef queue, long offset, Outcome<Optional<LeaseSnapshot>> outcome) {
         return new StateCommand<>(
                 false,
                 d -> {
                     TopicLeases topic = topics.get(queue.group(), queue.topic());
                     QueueLeases leases = topic == null ? null : topic.queue(queue.queueId());
-                    Lease lease = leases == null ? null : leases.lease(offset);
-                    return Optional.ofNullable(lease).map(Lease::view);
+                    MessageLease messageLease = leases == null ? null : leases.lease(offset);
+                    return Optional.ofNullable(messageLease).map(MessageLease::view);
                 },
                 outcome);
     }
 
     /** Finds the first offset never delivered to the group; 0 if the group does not lease the queue. */
-    public Command handedOutUpTo(QueueRef queue, Outcome<Long> outcome) {
+    public Command deliveredUpTo(QueueRef queue, Outcome<Long> outcome) {
         return new StateCommand<>(
                 false,
                 d -> {
@@ -258,8 +258,8 @@ public final class Leases {
     }
 
     /** Counts the in-flight messages of all groups. */
-    public Command countOpen(Outcome<Integer> outcome) {
-        return new StateCommand<>(false, d -> openMessages.count(), outcome);
+    public Command countInFlight(Outcome<Integer> outcome) {
+        return new StateCommand<>(false, d -> inFlight.count(), outcome);
     }
 
     /** Counts a group's waiting requests on a topic. */
@@ -280,14 +280,14 @@ public final class Leases {
      * @param hasMoved whether an earlier call moved any
      * @return whether any were moved; if so, commit and call again
      */
-    public boolean makeRoom(boolean hasMoved, Consumer<Command> executor) {
-        return overfull.moveSome(hasMoved, executor);
+    public boolean evictExcess(boolean hasMoved, Consumer<Command> executor) {
+        return overflow.moveSome(hasMoved, executor);
     }
 
     /** Restores the persisted state. Call before the first iteration. */
     public void begin(long nowMs) {
         lanes.restore(state.settings(), nowMs);
-        state.leases().forEach(noted -> topics.restore(noted, state, nowMs));
+        state.leases().forEach(persisted -> topics.restore(persisted, state, nowMs));
     }
 
     /** Schedules the queue's waiting requests to run after the appended message is committed. */
@@ -297,29 +297,29 @@ public final class Leases {
 
     /** Updates the leases and waiting requests that depend on an applied record. */
     public void applied(ControlRecord record) {
-        topics.applied(record).forEach(waits::isOver);
+        topics.applied(record).forEach(waits::expire);
     }
 
     /** Handles expired deadlines and serves waiting requests. Returns the amount of work done. */
     public int serve(long nowMs, Consumer<Command> executor) {
-        waits.seeAppended();
+        waits.appendsCommitted();
         if (nowMs >= sweepMs) {
             sweepMs = nowMs + SWEEP_INTERVAL_MS;
             topics.sweep(state, nowMs);
-            attempts.forgetOldest(nowMs);
+            receiveAttemptCache.evict(nowMs);
         }
         int count = deadlines.poll(nowMs) + waits.serve(executor);
         return count + failedMessages.decide(nowMs, executor);
     }
 
     /** Removes and returns all waiting requests. */
-    public List<Command> takeWaiting() {
-        return waits.takeAll();
+    public List<Command> drainWaiting() {
+        return waits.drainAll();
     }
 
     /** Returns when {@link #serve} is next due, in epoch milliseconds. */
     public long nextMs(long nowMs) {
-        if (waits.hasNews() || !failedMessages.isEmpty()) {
+        if (waits.hasWork() || !failedMessages.isEmpty()) {
             return nowMs;
         }
         return deadlines.isEmpty() ? Long.MAX_VALUE : nowMs + Deadlines.TICK_MS;
@@ -336,36 +336,36 @@ public final class Leases {
     }
 
     /** Submits commands that persist the changes. */
-    public void note(Consumer<Command> executor) {
+    public void persist(Consumer<Command> executor) {
         if (lanes.isChanged()) {
             executor.accept(new InternalCommand(decision -> {
-                if (decision.hasRoom(Decision.RECORDS_BYTES)) {
-                    lanes.note(decision);
+                if (decision.hasSpace(Decision.RECORDS_BYTES)) {
+                    lanes.persist(decision);
                 }
             }));
         }
-        List<QueueLeases> toNote = changed;
+        List<QueueLeases> dirty = changed;
         changed = new ArrayList<>();
-        for (QueueLeases queue : toNote) {
-            if (topics.knows(queue)) {
-                executor.accept(new InternalCommand(decision -> note(queue, decision)));
+        for (QueueLeases queue : dirty) {
+            if (topics.contains(queue)) {
+                executor.accept(new InternalCommand(decision -> persist(queue, decision)));
             }
         }
     }
 
-    private void note(QueueLeases queue, Decision decision) {
-        if (!decision.hasRoom(queue.noteBytes())) {
+    private void persist(QueueLeases queue, Decision decision) {
+        if (!decision.hasSpace(queue.recordBytes())) {
             changed.add(queue); // stays dirty until space is available
             return;
         }
         TopicLeases topic = queue.topic();
         progress.commit(new CommittedOffset(topic.group(), topic.name(), queue.queueId(), queue.floorOffset()));
-        LeasesChanged changes = queue.note(decision.nowMs());
-        if (!changes.standing().isEmpty() || state.leases().knows(topic.group(), topic.name(), queue.queueId())) {
+        LeasesChanged changes = queue.toRecord(decision.nowMs());
+        if (!changes.standing().isEmpty() || state.leases().contains(topic.group(), topic.name(), queue.queueId())) {
             decision.append(changes);
         }
-        if (queue.wantsOneMoreNote()) {
-            queue.touch();
+        if (queue.needsAnotherRecord()) {
+            queue.markDirty();
         } else {
             topics.dropIfIdle(queue, decision.nowMs());
         }
@@ -386,7 +386,7 @@ public final class Leases {
         return waits.endAbandoned();
     }
 
-    LeaseWaits waits() {
+    LeasePolls waits() {
         return waits;
     }
 
@@ -412,7 +412,7 @@ public final class Leases {
     private void laneEnded(Lane.LaneKey lane) {
         TopicLeases topic = topics.get(lane.group(), lane.topic());
         if (topic != null) {
-            topic.hasNews();
+            topic.signal();
         }
     }
 
@@ -425,70 +425,70 @@ public final class Leases {
         changed.add(queue);
     }
 
-    void failed(Lease lease) {
-        failedMessages.add(lease);
+    void failed(MessageLease messageLease) {
+        failedMessages.add(messageLease);
     }
 
     boolean isReplicated() {
         return isReplicated;
     }
 
-    private LeaseAnswer settle(LeaseHandle handle, Decision decision, BiConsumer<QueueLeases, Lease> action) {
+    private LeaseStatus settle(LeaseHandle handle, Decision decision, BiConsumer<QueueLeases, MessageLease> action) {
         if (!isReplicated) {
             return topics.forEachLease(handle, action);
         }
-        List<Lease> recorded = new ArrayList<>(0);
-        LeaseAnswer answer = topics.forEachLease(handle, (queue, lease) -> {
-            if (lease.hasNotedDeadline()) {
-                recorded.add(lease);
+        List<MessageLease> recorded = new ArrayList<>(0);
+        LeaseStatus status = topics.forEachLease(handle, (queue, messageLease) -> {
+            if (messageLease.hasPersistedDeadline()) {
+                recorded.add(messageLease);
             }
-            action.accept(queue, lease);
+            action.accept(queue, messageLease);
         });
         if (!recorded.isEmpty()) {
             QueueLeases queue = recorded.get(0).queue();
             QueueRef ref = handle.queue();
-            long notedNextOffset = state.leases().nextOffset(ref.group(), ref.topic(), ref.queueId());
-            if (notedNextOffset >= 0 && decision.hasRoom(queue.noteBytes())) {
-                decision.append(queue.noteOnly(recorded, notedNextOffset));
+            long persistedNextOffset = state.leases().nextOffset(ref.group(), ref.topic(), ref.queueId());
+            if (persistedNextOffset >= 0 && decision.hasSpace(queue.recordBytes())) {
+                decision.append(queue.toPartialRecord(recorded, persistedNextOffset));
             }
         }
-        return answer;
+        return status;
     }
 
-    private LeaseAnswer acknowledge(LeaseHandle handle, Decision decision) {
-        return settle(handle, decision, (queue, lease) -> {
-            lease.sign(decision.nowMs());
-            queue.acknowledge(lease);
+    private LeaseStatus acknowledge(LeaseHandle handle, Decision decision) {
+        return settle(handle, decision, (queue, messageLease) -> {
+            messageLease.heartbeat(decision.nowMs());
+            queue.acknowledge(messageLease);
         });
     }
 
     private ChangedLease change(LeaseHandle handle, long invisibleMs, Decision decision) {
-        return renew(handle, invisibleMs, decision, (queue, lease) -> {
-            if (lease.isKeptAlive()) {
-                queue.retryLater(lease, invisibleMs);
+        return renew(handle, invisibleMs, decision, (queue, messageLease) -> {
+            if (messageLease.isKeptAlive()) {
+                queue.retryLater(messageLease, invisibleMs);
             } else {
-                queue.touch();
+                queue.markDirty();
             }
         });
     }
 
-    private ChangedLease tryAgain(LeaseHandle handle, long delayMs, int retryMax, Decision decision) {
-        return renew(handle, delayMs, decision, (queue, lease) -> {
-            lease.allow(retryMax);
-            queue.retryLater(lease, delayMs);
+    private ChangedLease nack(LeaseHandle handle, long delayMs, int retryMax, Decision decision) {
+        return renew(handle, delayMs, decision, (queue, messageLease) -> {
+            messageLease.raiseRetryMax(retryMax);
+            queue.retryLater(messageLease, delayMs);
         });
     }
 
     private ChangedLease renew(
-            LeaseHandle handle, long invisibleMs, Decision decision, BiConsumer<QueueLeases, Lease> then) {
-        @Nullable Lease[] changedLease = {null};
-        LeaseAnswer answer = settle(handle, decision, (queue, lease) -> {
-            lease.sign(decision.nowMs());
-            lease.renew(decision.nowMs(), decision.nowMs() + invisibleMs, deadlines);
-            then.accept(queue, lease);
-            changedLease[0] = lease;
+            LeaseHandle handle, long invisibleMs, Decision decision, BiConsumer<QueueLeases, MessageLease> then) {
+        @Nullable MessageLease[] changedLease = {null};
+        LeaseStatus status = settle(handle, decision, (queue, messageLease) -> {
+            messageLease.heartbeat(decision.nowMs());
+            messageLease.renew(decision.nowMs(), decision.nowMs() + invisibleMs, deadlines);
+            then.accept(queue, messageLease);
+            changedLease[0] = messageLease;
         });
-        Lease lease = changedLease[0];
-        return lease == null ? new ChangedLease(answer, 0) : new ChangedLease(answer, lease.popTimeMs());
+        MessageLease messageLease = changedLease[0];
+        return messageLease == null ? new ChangedLease(status, 0) : new ChangedLease(status, messageLease.popTimeMs());
     }
 }

@@ -5,9 +5,9 @@ import io.ternmq.broker.catalog.Names;
 import io.ternmq.broker.catalog.Priority;
 import io.ternmq.broker.catalog.Topic;
 import io.ternmq.broker.command.Decision;
-import io.ternmq.broker.lease.Attempts.Attempt;
+import io.ternmq.broker.lease.ReceiveAttemptCache.Attempt;
 import io.ternmq.broker.record.HandOutMarked;
-import io.ternmq.broker.record.QueueStanding;
+import io.ternmq.broker.record.QueueLeaseState;
 import io.ternmq.log.CommitLog;
 import io.ternmq.log.index.IndexEntries;
 import java.util.ArrayList;
@@ -24,102 +24,102 @@ import org.jspecify.annotations.Nullable;
  */
 final class MessageSelector {
     /** The retry topic is served first on every n-th request, and otherwise fills the remaining capacity. */
-    private static final int RETRIES_FIRST_EACH = 5;
+    private static final int RETRIES_FIRST_INTERVAL = 5;
 
-    private static final int ENTRIES_AT_ONCE = 256;
+    private static final int ENTRY_BATCH_SIZE = 256;
 
     private final CommitLog log;
     private final LeaseTopics topics;
-    private final Attempts attempts;
+    private final ReceiveAttemptCache receiveAttemptCache;
     private final Search.Sources sources;
-    private int turn;
+    private int requestCounter;
 
-    MessageSelector(CommitLog log, LeaseTopics topics, Attempts attempts) {
-        this.attempts = attempts;
+    MessageSelector(CommitLog log, LeaseTopics topics, ReceiveAttemptCache receiveAttemptCache) {
+        this.receiveAttemptCache = receiveAttemptCache;
         this.log = log;
         this.topics = topics;
         this.sources = new Search.Sources(
-                log.queues(), new IndexEntries(ENTRIES_AT_ONCE), new IndexEntries(1), new Routing(log));
+                log.queues(), new IndexEntries(ENTRY_BATCH_SIZE), new IndexEntries(1), new RoutingReader(log));
     }
 
     /** Returns whether any message was delivered. */
-    boolean take(TakeMessages command, TopicLeases topic, Decision decision) {
-        HandOut handOut = new HandOut(command.terms(), Math.max(decision.nowMs(), topic.popTimeMinMs()));
-        boolean whole = false;
+    boolean receive(AcquireLeases command, TopicLeases topic, Decision decision) {
+        DeliveryBatch batch = new DeliveryBatch(command.options(), Math.max(decision.nowMs(), topic.popTimeMinMs()));
+        boolean completed = false;
         try {
-            boolean isFound = take(handOut, command, topic, decision);
-            whole = true;
+            boolean isFound = receive(batch, command, topic, decision);
+            completed = true;
             return isFound;
         } finally {
-            if (!whole) { // the request failed: release the selected messages to other consumers
-                handOut.leases().forEach(lease -> lease.queue().putBack(lease));
+            if (!completed) { // the request failed: release the selected messages to other consumers
+                batch.leases().forEach(messageLease -> messageLease.queue().release(messageLease));
             }
         }
     }
 
-    private boolean take(HandOut handOut, TakeMessages command, TopicLeases topic, Decision decision) {
+    private boolean receive(DeliveryBatch batch, AcquireLeases command, TopicLeases topic, Decision decision) {
         Attempt attempt = attempt(command, topic);
         if (attempt != null) {
-            attempts.takeBack(attempt, decision.nowMs());
+            receiveAttemptCache.release(attempt, decision.nowMs());
         }
-        turn = (turn + 1) % RETRIES_FIRST_EACH;
-        if (turn == 0) {
-            chooseRetries(handOut, command, decision);
+        requestCounter = (requestCounter + 1) % RETRIES_FIRST_INTERVAL;
+        if (requestCounter == 0) {
+            chooseRetries(batch, command, decision);
         }
-        choose(handOut, command.request(), topic, decision);
-        chooseRetries(handOut, command, decision);
-        command.searched(handOut.hasSeenAll());
-        if (!handOut.hasSeenAll()) {
-            topic.hasNews();
+        choose(batch, command.request(), topic, decision);
+        chooseRetries(batch, command, decision);
+        command.searched(batch.isComplete());
+        if (!batch.isComplete()) {
+            topic.signal();
         }
-        if (handOut.isEmpty()) {
+        if (batch.isEmpty()) {
             return false;
         }
-        handOver(handOut, command, decision);
+        deliver(batch, command, decision);
         if (attempt != null) {
-            attempts.remember(attempt, handOut.leases(), handOut.popTimeMs(), decision.nowMs());
+            receiveAttemptCache.put(attempt, batch.leases(), batch.popTimeMs(), decision.nowMs());
         }
         return true;
     }
 
-    private static @Nullable Attempt attempt(TakeMessages command, TopicLeases topic) {
-        String id = command.terms().attemptId();
+    private static @Nullable Attempt attempt(AcquireLeases command, TopicLeases topic) {
+        String id = command.options().attemptId();
         return id == null ? null : new Attempt(topic.group(), topic.name(), id);
     }
 
     /** Returns whether any message is deliverable, ignoring tags. */
-    boolean hasSome(AwaitLeasable command, TopicLeases topic, Decision decision) {
+    boolean hasDeliverable(AwaitLeasable command, TopicLeases topic, Decision decision) {
         Search search = search(command.request(), tagHash -> true);
-        if (hasSome(search, topic, command.request(), decision)) {
+        if (hasDeliverable(search, topic, command.request(), decision)) {
             return true;
         }
         TopicLeases retries = retries(command.request(), decision);
-        return retries != null && hasSome(search, retries, anyOf(retries, command.request()), decision);
+        return retries != null && hasDeliverable(search, retries, anyOf(retries, command.request()), decision);
     }
 
-    private boolean hasSome(Search search, TopicLeases topic, LeaseWait.Request from, Decision decision) {
+    private boolean hasDeliverable(Search search, TopicLeases topic, LeasePoll.Request from, Decision decision) {
         return queues(topic, from, decision).stream()
-                .anyMatch(queue -> queue.selection().hasSome(search));
+                .anyMatch(queue -> queue.selection().hasDeliverable(search));
     }
 
-    private void chooseRetries(HandOut handOut, TakeMessages command, Decision decision) {
-        boolean isOneKeyOnly = command.request().ordered() && !handOut.isEmpty();
-        if (isOneKeyOnly || handOut.isFull()) {
+    private void chooseRetries(DeliveryBatch batch, AcquireLeases command, Decision decision) {
+        boolean isOneKeyOnly = command.request().ordered() && !batch.isEmpty();
+        if (isOneKeyOnly || batch.isFull()) {
             return;
         }
         TopicLeases retries = retries(command.request(), decision);
         if (retries != null) {
             Search search = search(command.request(), tagHash -> true);
-            choose(handOut, search, retries, queues(retries, anyOf(retries, command.request()), decision));
+            choose(batch, search, retries, queues(retries, anyOf(retries, command.request()), decision));
         }
     }
 
-    private Search search(LeaseWait.Request request, IntPredicate tagFilter) {
+    private Search search(LeasePoll.Request request, IntPredicate tagFilter) {
         return new Search(request.topic(), request.member().lane(), tagFilter, sources);
     }
 
     /** Returns the state of the group's retry topic if the request includes retries, otherwise null. */
-    private @Nullable TopicLeases retries(LeaseWait.Request request, Decision decision) {
+    private @Nullable TopicLeases retries(LeasePoll.Request request, Decision decision) {
         String retryTopic = Names.retryTopic(request.group());
         boolean isWanted = request.withRetries() && !retryTopic.equals(request.topic());
         return isWanted && decision.state().topics().get(retryTopic) != null
@@ -127,11 +127,11 @@ final class MessageSelector {
                 : null;
     }
 
-    private static LeaseWait.Request anyOf(TopicLeases topic, LeaseWait.Request request) {
-        return new LeaseWait.Request(
+    private static LeasePoll.Request anyOf(TopicLeases topic, LeasePoll.Request request) {
+        return new LeasePoll.Request(
                 topic.group(),
                 topic.name(),
-                LeaseWait.ANY_QUEUE,
+                LeasePoll.ANY_QUEUE,
                 false,
                 tagHash -> true,
                 false,
@@ -140,16 +140,16 @@ final class MessageSelector {
                 request.member());
     }
 
-    private void choose(HandOut handOut, LeaseWait.Request request, TopicLeases topic, Decision decision) {
+    private void choose(DeliveryBatch batch, LeasePoll.Request request, TopicLeases topic, Decision decision) {
         Search search = search(request, request.tagFilter());
         if (request.ordered()) {
-            chooseOrdered(handOut, search, queues(topic, request, decision));
+            chooseOrdered(batch, search, queues(topic, request, decision));
         } else if (topic.isPrioritized() && topic.isPriorityTurn(priorityFactor(topic, decision))) {
             queues(topic, 0, request, decision).stream()
                     .sorted(Comparator.comparingInt(QueueLeases::queueId).reversed())
-                    .forEach(queue -> choose(handOut, search, topic, List.of(queue)));
+                    .forEach(queue -> choose(batch, search, topic, List.of(queue)));
         } else {
-            choose(handOut, search, topic, queues(topic, request, decision));
+            choose(batch, search, topic, queues(topic, request, decision));
         }
     }
 
@@ -158,47 +158,47 @@ final class MessageSelector {
         return group == null ? Priority.FACTOR_MAX : Priority.factor(group);
     }
 
-    private static void choose(HandOut handOut, Search search, TopicLeases topic, List<QueueLeases> queues) {
+    private static void choose(DeliveryBatch batch, Search search, TopicLeases topic, List<QueueLeases> queues) {
         for (QueueLeases queue : queues) {
-            queue.selection().chooseReady(handOut, search);
+            queue.selection().chooseReady(batch, search);
         }
         boolean byLane = topic.usesLanes();
         for (QueueLeases queue : queues) {
             boolean hasSeenAll = byLane
-                    ? queue.selection().chooseByLane(handOut, search)
-                    : queue.selection().chooseNew(handOut, search);
+                    ? queue.selection().chooseByLane(batch, search)
+                    : queue.selection().chooseNew(batch, search);
             if (!hasSeenAll) {
-                handOut.leaveRest();
+                batch.markIncomplete();
             }
         }
     }
 
     /** Selects one ordering key per request, so that a failure blocks no other key. */
-    private static void chooseOrdered(HandOut handOut, Search search, List<QueueLeases> queues) {
+    private static void chooseOrdered(DeliveryBatch batch, Search search, List<QueueLeases> queues) {
         for (QueueLeases queue : queues) {
-            if (!handOut.isEmpty()) {
+            if (!batch.isEmpty()) {
                 return;
             }
-            if (!queue.selection().chooseOrdered(handOut, search)) {
-                handOut.leaveRest();
+            if (!queue.selection().chooseOrdered(batch, search)) {
+                batch.markIncomplete();
             }
         }
     }
 
     /** Returns the queues in round-robin order. */
-    private List<QueueLeases> queues(TopicLeases topicLeases, LeaseWait.Request request, Decision decision) {
+    private List<QueueLeases> queues(TopicLeases topicLeases, LeasePoll.Request request, Decision decision) {
         Topic topic = decision.state().topics().get(topicLeases.name());
         int first = topic == null ? 0 : topicLeases.nextRotation(topic.queueCount());
         return queues(topicLeases, first, request, decision);
     }
 
     private List<QueueLeases> queues(
-            TopicLeases topicLeases, int firstOfAny, LeaseWait.Request request, Decision decision) {
+            TopicLeases topicLeases, int firstOfAny, LeasePoll.Request request, Decision decision) {
         Topic topic = decision.state().topics().get(topicLeases.name());
         if (topic == null) {
             return List.of();
         }
-        boolean isAny = request.queueId() == LeaseWait.ANY_QUEUE;
+        boolean isAny = request.queueId() == LeasePoll.ANY_QUEUE;
         if (!isAny && !topic.hasQueue(request.queueId())) {
             return List.of();
         }
@@ -211,49 +211,49 @@ final class MessageSelector {
             if (queue != null) {
                 queues.add(queue);
                 if (request.member().isBase()) {
-                    queue.asked(decision.nowMs());
+                    queue.onRequest(decision.nowMs());
                 }
             }
         }
         return queues;
     }
 
-    private void handOver(HandOut handOut, TakeMessages command, Decision decision) {
-        long deadlineMs = decision.nowMs() + command.terms().invisibleMs();
-        Map<QueueLeases, List<Lease>> byQueue = new LinkedHashMap<>();
-        for (Lease lease : handOut.leases()) {
-            byQueue.computeIfAbsent(lease.queue(), queue -> new ArrayList<>()).add(lease);
-            lease.handOut(
-                    handOut.popTimeMs(),
+    private void deliver(DeliveryBatch batch, AcquireLeases command, Decision decision) {
+        long deadlineMs = decision.nowMs() + command.options().invisibleMs();
+        Map<QueueLeases, List<MessageLease>> byQueue = new LinkedHashMap<>();
+        for (MessageLease messageLease : batch.leases()) {
+            byQueue.computeIfAbsent(messageLease.queue(), queue -> new ArrayList<>()).add(messageLease);
+            messageLease.deliver(
+                    batch.popTimeMs(),
                     deadlineMs,
                     command,
-                    lease.queue().topic().deadlines());
-            if (command.terms().renewal() != null) {
-                lease.keepAlive(command.terms().renewal(), decision.nowMs());
+                    messageLease.queue().topic().deadlines());
+            if (command.options().renewal() != null) {
+                messageLease.keepAlive(command.options().renewal(), decision.nowMs());
             }
         }
-        List<TakenMessages> taken = new ArrayList<>(byQueue.size());
-        long rest = 0;
-        for (Map.Entry<QueueLeases, List<Lease>> entry : byQueue.entrySet()) {
+        List<LeasedMessages> leased = new ArrayList<>(byQueue.size());
+        long remaining = 0;
+        for (Map.Entry<QueueLeases, List<MessageLease>> entry : byQueue.entrySet()) {
             QueueLeases queue = entry.getKey();
-            QueueStanding mark =
-                    queue.handedOut(entry.getValue(), command.terms().invisibleMs());
+            QueueLeaseState mark =
+                    queue.onDelivered(entry.getValue(), command.options().invisibleMs());
             if (mark != null) {
                 decision.append(new HandOutMarked(mark));
             }
-            taken.add(taken(queue, entry.getValue()));
-            rest += log.queues().maxOffset(queue.queueNo()) - queue.nextOffset();
+            leased.add(toLeasedMessages(queue, entry.getValue()));
+            remaining += log.queues().maxOffset(queue.queueNo()) - queue.nextOffset();
         }
-        command.handedOut(taken, handOut.popTimeMs(), rest);
+        command.onDelivered(leased, batch.popTimeMs(), remaining);
     }
 
-    private static TakenMessages taken(QueueLeases queue, List<Lease> leases) {
-        leases.sort(Comparator.comparingLong(Lease::offset));
-        return new TakenMessages(
+    private static LeasedMessages toLeasedMessages(QueueLeases queue, List<MessageLease> leases) {
+        leases.sort(Comparator.comparingLong(MessageLease::offset));
+        return new LeasedMessages(
                 queue.topic().name(),
                 queue.queueId(),
                 queue.queueNo(),
-                leases.stream().mapToLong(Lease::offset).toArray(),
-                leases.stream().mapToInt(Lease::attempts).toArray());
+                leases.stream().mapToLong(MessageLease::offset).toArray(),
+                leases.stream().mapToInt(MessageLease::attempts).toArray());
     }
 }

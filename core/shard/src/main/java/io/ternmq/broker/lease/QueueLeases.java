@@ -1,9 +1,9 @@
 package io.ternmq.broker.lease;
 
-import io.ternmq.broker.claim.DoneOffsets;
+import io.ternmq.broker.claim.AcknowledgedOffsets;
 import io.ternmq.broker.record.LeasesChanged;
-import io.ternmq.broker.record.OpenMessage;
-import io.ternmq.broker.record.QueueStanding;
+import io.ternmq.broker.record.InFlightMessage;
+import io.ternmq.broker.record.QueueLeaseState;
 import io.ternmq.broker.state.LeasedQueue;
 import io.ternmq.log.index.QueueIndex;
 import java.util.Collection;
@@ -20,21 +20,21 @@ import org.jspecify.annotations.Nullable;
  */
 final class QueueLeases implements LeasedQueue {
     /** The in-flight limit per queue; delivery of new messages pauses when it is reached. */
-    static final int OPEN_MAX = 8_192;
+    static final int IN_FLIGHT_MAX = 8_192;
 
     private final TopicLeases topic;
     private final int queueId;
     private final int queueNo;
-    private final Long2ObjectHashMap<Lease> open = new Long2ObjectHashMap<>();
+    private final Long2ObjectHashMap<MessageLease> open = new Long2ObjectHashMap<>();
     private final ReadyMessages ready = new ReadyMessages();
     private final AudienceRules audiences;
     private final QueueSelection selection;
-    private final QueueNotes notes;
+    private final LeaseJournal journal;
     private @Nullable KeyChains chains;
     private long floorOffset;
     private long nextOffset;
-    private long askedMs;
-    private long handedOutMs;
+    private long lastRequestMs;
+    private long lastDeliveryMs;
     private boolean changed;
 
     /** @param floorOffset the committed offset */
@@ -46,7 +46,7 @@ final class QueueLeases implements LeasedQueue {
         this.nextOffset = floorOffset;
         this.audiences = new AudienceRules(topic, queueNo, ready);
         this.selection = new QueueSelection(this, ready, audiences);
-        this.notes = new QueueNotes(this, floorOffset);
+        this.journal = new LeaseJournal(this, floorOffset);
     }
 
     TopicLeases topic() {
@@ -66,51 +66,51 @@ final class QueueLeases implements LeasedQueue {
     }
 
     /** Records a base consumer's request. */
-    void asked(long nowMs) {
-        askedMs = nowMs;
+    void onRequest(long nowMs) {
+        lastRequestMs = nowMs;
     }
 
     /** Returns the time of the last request by a base consumer. */
-    long askedMs() {
-        return askedMs;
+    long lastRequestMs() {
+        return lastRequestMs;
     }
 
     /** Returns whether a consumer is processing any of the messages. */
-    boolean isInHands(long nowMs) {
-        return open.values().stream().anyMatch(lease -> lease.isInHands(nowMs));
+    boolean isBeingProcessed(long nowMs) {
+        return open.values().stream().anyMatch(messageLease -> messageLease.isBeingProcessed(nowMs));
     }
 
     /** Returns whether a message was delivered since the given time, or is delayed. */
-    boolean isWorkedOn(long sinceMs) {
-        return handedOutMs > sinceMs || open.values().stream().anyMatch(lease -> lease.state() == Lease.State.DELAYED);
+    boolean isActiveSince(long sinceMs) {
+        return lastDeliveryMs > sinceMs || open.values().stream().anyMatch(messageLease -> messageLease.state() == MessageLease.State.DELAYED);
     }
 
     @Override
     public int heldCount() {
         return (int) open.values().stream()
-                .filter(lease -> lease.state() == Lease.State.HELD)
+                .filter(messageLease -> messageLease.state() == MessageLease.State.HELD)
                 .count();
     }
 
     /** Returns the in-flight messages, unordered. */
-    Stream<Lease> open() {
+    Stream<MessageLease> open() {
         return open.values().stream();
     }
 
     /** Returns the acknowledged offsets, including messages about to be dead-lettered. */
-    DoneOffsets done() {
-        long[] undone = open.values().stream()
-                .filter(lease -> lease.state() != Lease.State.EXHAUSTED)
-                .mapToLong(Lease::offset)
+    AcknowledgedOffsets acknowledged() {
+        long[] unacknowledged = open.values().stream()
+                .filter(messageLease -> messageLease.state() != MessageLease.State.EXHAUSTED)
+                .mapToLong(MessageLease::offset)
                 .sorted()
                 .toArray();
-        return new DoneOffsets(nextOffset, undone);
+        return new AcknowledgedOffsets(nextOffset, unacknowledged);
     }
 
     /** Also closes the in-flight messages before the offset. */
     @Override
-    public void passed(long offset) {
-        open.values().stream().filter(lease -> lease.offset() < offset).toList().forEach(this::close);
+    public void advanceTo(long offset) {
+        open.values().stream().filter(messageLease -> messageLease.offset() < offset).toList().forEach(this::close);
         if (offset > nextOffset) {
             skipTo(offset);
         }
@@ -127,11 +127,11 @@ final class QueueLeases implements LeasedQueue {
     }
 
     long lastPopTimeMs() {
-        return open.values().stream().mapToLong(Lease::popTimeMs).max().orElse(0);
+        return open.values().stream().mapToLong(MessageLease::popTimeMs).max().orElse(0);
     }
 
     @Nullable
-    Lease lease(long offset) {
+    MessageLease lease(long offset) {
         return open.get(offset);
     }
 
@@ -140,55 +140,55 @@ final class QueueLeases implements LeasedQueue {
      * Restores the persisted state. Messages that consumers may still be processing stay invisible until their leases
      * expire.
      */
-    void restore(QueueStanding noted, long lastOffset, long nowMs) {
-        notes.restore(noted);
-        nextOffset = Math.max(nextOffset, Math.min(noted.nextOffset(), lastOffset));
-        noted.open().forEach(message -> reopen(message, true, nowMs));
-        long handedOutEnd = Math.min(noted.markOffset(), lastOffset);
-        while (nextOffset < handedOutEnd && hasRoom()) {
+    void restore(QueueLeaseState persisted, long lastOffset, long nowMs) {
+        journal.restore(persisted);
+        nextOffset = Math.max(nextOffset, Math.min(persisted.nextOffset(), lastOffset));
+        persisted.open().forEach(message -> reopen(message, true, nowMs));
+        long deliveredEnd = Math.min(persisted.markOffset(), lastOffset);
+        while (nextOffset < deliveredEnd && hasCapacity()) {
             if (!open.containsKey(nextOffset)) {
-                reopen(new OpenMessage(nextOffset, 0, 0), false, nowMs); // may never have been delivered
+                reopen(new InFlightMessage(nextOffset, 0, 0), false, nowMs); // may never have been delivered
             }
             nextOffset++;
         }
         advanceFloor();
-        touch();
+        markDirty();
     }
 
-    private void reopen(OpenMessage message, boolean isNoted, long nowMs) {
+    private void reopen(InFlightMessage message, boolean isPersisted, long nowMs) {
         if (message.offset() >= floorOffset) {
-            Lease lease = new Lease(this, message.offset());
-            long heldUntilMs = message.heldUntilMs() == 0 ? nowMs + notes.hiddenMs() : message.heldUntilMs();
-            lease.restore(message, isNoted, message.isHeld() ? heldUntilMs : message.visibleMs(), topic.deadlines());
-            put(lease);
-        } else if (isNoted) {
-            notes.closed(message.offset());
+            MessageLease messageLease = new MessageLease(this, message.offset());
+            long heldUntilMs = message.heldUntilMs() == 0 ? nowMs + journal.invisibleMs() : message.heldUntilMs();
+            messageLease.restore(message, isPersisted, message.isHeld() ? heldUntilMs : message.visibleMs(), topic.deadlines());
+            put(messageLease);
+        } else if (isPersisted) {
+            journal.closed(message.offset());
         }
     }
 
     /** Expires the leases held since before the restart, whose consumers are gone. */
     void releaseHeld() {
-        open.values().stream().filter(Lease::isHeldSinceBefore).toList().forEach(this::expired);
+        open.values().stream().filter(MessageLease::isHeldSinceRestart).toList().forEach(this::expired);
     }
 
 
     /** Returns whether one more message may be in flight. */
-    boolean hasRoom() {
-        return open.size() < OPEN_MAX && topic.openMessages().hasRoom(topic);
+    boolean hasCapacity() {
+        return open.size() < IN_FLIGHT_MAX && topic.inFlight().hasCapacity(topic);
     }
 
     /** Starts tracking a new message; skipped offsets before it count as acknowledged. */
-    Lease open(long offset) {
-        Lease lease = new Lease(this, offset);
-        put(lease);
+    MessageLease open(long offset) {
+        MessageLease messageLease = new MessageLease(this, offset);
+        put(messageLease);
         nextOffset = offset + 1;
-        return lease;
+        return messageLease;
     }
 
-    private void put(Lease lease) {
-        Lease former = open.put(lease.offset(), lease);
+    private void put(MessageLease messageLease) {
+        MessageLease former = open.put(messageLease.offset(), messageLease);
         if (former == null) {
-            topic.openMessages().opened();
+            topic.inFlight().opened();
         }
     }
 
@@ -198,7 +198,7 @@ final class QueueLeases implements LeasedQueue {
         if (open.isEmpty()) {
             floorOffset = offset;
         }
-        touch();
+        markDirty();
     }
 
     /**
@@ -208,28 +208,28 @@ final class QueueLeases implements LeasedQueue {
      * @return the state to persist before responding, or null
      */
     @Nullable
-    QueueStanding handedOut(List<Lease> leases, long leaseMs) {
-        touch();
-        handedOutMs = leases.get(0).popTimeMs();
-        return notes.handedOut(leases, leaseMs);
+    QueueLeaseState onDelivered(List<MessageLease> leases, long leaseMs) {
+        markDirty();
+        lastDeliveryMs = leases.get(0).popTimeMs();
+        return journal.onDelivered(leases, leaseMs);
     }
 
     // ---------------------------------------------------------------- state transitions
 
     /** Acknowledges a message. In ordered mode, it is closed only after all earlier messages of its key. */
-    void acknowledge(Lease lease) {
-        if (chains == null || chains.isFirst(lease)) {
-            close(lease);
+    void acknowledge(MessageLease messageLease) {
+        if (chains == null || chains.isFirst(messageLease)) {
+            close(messageLease);
         } else {
-            lease.moveTo(Lease.State.ACKNOWLEDGED, topic.deadlines());
-            touch();
+            messageLease.moveTo(MessageLease.State.ACKNOWLEDGED, topic.deadlines());
+            markDirty();
         }
     }
 
     /** Closes a lease and unblocks its successors. */
-    void close(Lease lease) {
-        Lease next = closeOne(lease);
-        while (next != null && next.state() == Lease.State.ACKNOWLEDGED) {
+    void close(MessageLease messageLease) {
+        MessageLease next = closeOne(messageLease);
+        while (next != null && next.state() == MessageLease.State.ACKNOWLEDGED) {
             next = closeOne(next);
         }
         if (next != null && next.isVisible()) {
@@ -238,53 +238,53 @@ final class QueueLeases implements LeasedQueue {
     }
 
     /** Returns the new head of the ordering key's chain if the lease was the head, otherwise null. */
-    private @Nullable Lease closeOne(Lease lease) {
-        lease.moveTo(Lease.State.CLOSED, topic.deadlines());
-        if (open.remove(lease.offset()) != null) {
-            topic.openMessages().closed(1);
+    private @Nullable MessageLease closeOne(MessageLease messageLease) {
+        messageLease.moveTo(MessageLease.State.CLOSED, topic.deadlines());
+        if (open.remove(messageLease.offset()) != null) {
+            topic.inFlight().closed(1);
         }
-        if (lease.isNoted()) {
-            notes.closed(lease.offset());
+        if (messageLease.isPersisted()) {
+            journal.closed(messageLease.offset());
         }
-        if (open.size() == OPEN_MAX - 1) {
-            topic.hasNews(); // the queue is below its in-flight limit again
+        if (open.size() == IN_FLIGHT_MAX - 1) {
+            topic.signal(); // the queue is below its in-flight limit again
         }
-        audiences.assign(lease, Audience.UNREAD);
-        if (lease.offset() == floorOffset) {
+        audiences.assign(messageLease, Audience.UNREAD);
+        if (messageLease.offset() == floorOffset) {
             advanceFloor();
         }
-        touch();
-        return chains == null ? null : chains.remove(lease);
+        markDirty();
+        return chains == null ? null : chains.remove(messageLease);
     }
 
-    void expired(Lease lease) {
-        if (lease.isExhausted(topic.retryMax())) {
-            exhaust(lease);
+    void expired(MessageLease messageLease) {
+        if (messageLease.isExhausted(topic.retryMax())) {
+            exhaust(messageLease);
         } else {
-            makeReady(lease);
+            makeReady(messageLease);
         }
-        touch();
+        markDirty();
     }
 
     /** Reverts a delivery that never reached the consumer, without counting an attempt. */
-    void takeBack(Lease lease, long visibleMs) {
-        lease.takeBack(visibleMs, topic.deadlines());
-        touch();
+    void revertDelivery(MessageLease messageLease, long visibleMs) {
+        messageLease.revertDelivery(visibleMs, topic.deadlines());
+        markDirty();
     }
 
     /** Reverts a delivery without counting an attempt, and makes the message available immediately. */
-    void comesBack(Lease lease) {
-        lease.uncount();
-        makeReady(lease);
-        touch();
+    void revertAndRelease(MessageLease messageLease) {
+        messageLease.decrementAttempts();
+        makeReady(messageLease);
+        markDirty();
     }
 
     /** Releases a message selected for a request that then failed. */
-    void putBack(Lease lease) {
-        if (lease.state() == Lease.State.HELD) {
-            comesBack(lease);
+    void release(MessageLease messageLease) {
+        if (messageLease.state() == MessageLease.State.HELD) {
+            revertAndRelease(messageLease);
         } else {
-            makeReady(lease);
+            makeReady(messageLease);
         }
     }
 
@@ -292,15 +292,15 @@ final class QueueLeases implements LeasedQueue {
      * Reserves a message for the consumers of another topic. If too many are already reserved, the message is requeued
      * to the retry topic with a delay, or dead-lettered if that topic has no consumers.
      */
-    void handOver(Lease lease, String toTopic, long nowMs) {
+    void reserveForTopic(MessageLease messageLease, String toTopic, long nowMs) {
         if (!audiences.isReservedFull()) {
-            audiences.assign(lease, lease.audience().ofTopic(toTopic));
-            takeBack(lease, nowMs);
+            audiences.assign(messageLease, messageLease.audience().ofTopic(toTopic));
+            revertDelivery(messageLease, nowMs);
         } else if (topic.hasConsumersOf(toTopic, nowMs)) {
-            takeBack(lease, nowMs + FailedMessages.FAR_MS);
-            topic.failed(lease);
+            revertDelivery(messageLease, nowMs + FailedMessages.LONG_DELAY_MS);
+            topic.failed(messageLease);
         } else {
-            giveUp(lease, nowMs);
+            deadLetterUndelivered(messageLease, nowMs);
         }
     }
 
@@ -308,12 +308,12 @@ final class QueueLeases implements LeasedQueue {
      * Schedules a retry. With a long delay the message waits on disk, unless that would break its ordering or lose its
      * priority.
      */
-    void retryLater(Lease lease, long delayMs) {
-        boolean isToStay = chains != null || keepsPriority() || lease.isRestored();
-        if (delayMs >= FailedMessages.FAR_MS && !isToStay) {
-            topic.failed(lease);
+    void retryLater(MessageLease messageLease, long delayMs) {
+        boolean staysInQueue = chains != null || keepsPriority() || messageLease.isRestored();
+        if (delayMs >= FailedMessages.LONG_DELAY_MS && !staysInQueue) {
+            topic.failed(messageLease);
         }
-        touch();
+        markDirty();
     }
 
     /**
@@ -321,36 +321,36 @@ final class QueueLeases implements LeasedQueue {
      * messages.
      */
     private boolean keepsPriority() {
-        return topic.isPrioritized() && open.size() <= OPEN_MAX / 2;
+        return topic.isPrioritized() && open.size() <= IN_FLIGHT_MAX / 2;
     }
 
     /** Dead-letters a message at its consumer's request. */
-    void bury(Lease lease, String failure) {
-        lease.failedBy(failure);
-        exhaust(lease);
-        touch();
+    void deadLetter(MessageLease messageLease, String failure) {
+        messageLease.setFailure(failure);
+        exhaust(messageLease);
+        markDirty();
     }
 
     /** Dead-letters a message without counting this delivery as an attempt. */
-    void giveUp(Lease lease, long nowMs) {
-        takeBack(lease, nowMs);
-        exhaust(lease);
+    void deadLetterUndelivered(MessageLease messageLease, long nowMs) {
+        revertDelivery(messageLease, nowMs);
+        exhaust(messageLease);
     }
 
-    private void exhaust(Lease lease) {
-        lease.moveTo(Lease.State.EXHAUSTED, topic.deadlines());
-        topic.failed(lease);
+    private void exhaust(MessageLease messageLease) {
+        messageLease.moveTo(MessageLease.State.EXHAUSTED, topic.deadlines());
+        topic.failed(messageLease);
     }
 
     /** Makes a message deliverable, or blocked if it is not the first of its ordering key. */
-    void makeReady(Lease lease) {
-        if (chains != null && !chains.isFirst(lease)) {
-            lease.moveTo(Lease.State.BLOCKED, topic.deadlines());
+    void makeReady(MessageLease messageLease) {
+        if (chains != null && !chains.isFirst(messageLease)) {
+            messageLease.moveTo(MessageLease.State.BLOCKED, topic.deadlines());
             return;
         }
-        lease.moveTo(Lease.State.READY, topic.deadlines());
-        ready.add(lease);
-        topic.hasNews();
+        messageLease.moveTo(MessageLease.State.READY, topic.deadlines());
+        ready.add(messageLease);
+        topic.signal();
     }
 
     /**
@@ -363,19 +363,19 @@ final class QueueLeases implements LeasedQueue {
         long minOffset = queues.minOffset(queueNo);
         if (floorOffset < minOffset) {
             open.values().stream()
-                    .filter(lease -> lease.offset() < minOffset)
+                    .filter(messageLease -> messageLease.offset() < minOffset)
                     .toList()
                     .forEach(this::close);
         }
         for (String reservingTopic : ready.reservingTopics()) {
             if (!isTopic.test(reservingTopic)) {
-                ready.take(audience -> reservingTopic.equals(audience.topic()), lease -> {
-                    exhaust(lease);
+                ready.removeWhile(audience -> reservingTopic.equals(audience.topic()), messageLease -> {
+                    exhaust(messageLease);
                     return true;
                 });
             }
         }
-        ready.tidy();
+        ready.purge();
     }
 
 
@@ -386,12 +386,12 @@ final class QueueLeases implements LeasedQueue {
     }
 
     /** Switches the queue to ordered delivery. */
-    KeyChains beginOrder(Routing routing) {
+    KeyChains beginOrder(RoutingReader routingReader) {
         KeyChains ordered = new KeyChains();
         chains = ordered;
-        open.values().stream().sorted(Comparator.comparingLong(Lease::offset)).forEach(lease -> {
-            int unused = routing.readKeys(queueNo, lease.offset(), 1);
-            ordered.add(lease, routing.isKnown(0) ? routing.key(0) : 0);
+        open.values().stream().sorted(Comparator.comparingLong(MessageLease::offset)).forEach(messageLease -> {
+            int unused = routingReader.readKeys(queueNo, messageLease.offset(), 1);
+            ordered.add(messageLease, routingReader.isKnown(0) ? routingReader.key(0) : 0);
         });
         return ordered;
     }
@@ -399,7 +399,7 @@ final class QueueLeases implements LeasedQueue {
     // ---------------------------------------------------------------- persistence
 
     /** Marks the queue as having unpersisted changes. */
-    void touch() {
+    void markDirty() {
         if (!changed) {
             changed = true;
             topic.changed(this);
@@ -407,46 +407,46 @@ final class QueueLeases implements LeasedQueue {
     }
 
     /** Returns the maximum size of the change record. */
-    long noteBytes() {
-        return notes.recordBytes(open.size());
+    long recordBytes() {
+        return journal.recordBytes(open.size());
     }
 
     /** Returns the lease changes since the last record. */
-    LeasesChanged note(long nowMs) {
+    LeasesChanged toRecord(long nowMs) {
         changed = false;
-        return notes.note(open.values(), nowMs);
+        return journal.toRecord(open.values(), nowMs);
     }
 
-    /** Returns a record of the given leases and all closed ones, leaving other changes to the next {@link #note}. */
-    LeasesChanged noteOnly(List<Lease> leases, long notedNextOffset) {
-        return notes.noteOnly(leases, notedNextOffset);
+    /** Returns a record of the given leases and all closed ones, leaving other changes to the next {@link #toRecord}. */
+    LeasesChanged toPartialRecord(List<MessageLease> leases, long persistedNextOffset) {
+        return journal.toPartialRecord(leases, persistedNextOffset);
     }
 
     /** Marks a clean shutdown: nothing more will be delivered. */
     void end() {
-        notes.end();
-        if (wantsOneMoreNote()) {
-            touch();
+        journal.end();
+        if (needsAnotherRecord()) {
+            markDirty();
         }
     }
 
     /**
      * Returns whether another record is needed, because a crash would hide undelivered messages or shorten a lease.
      */
-    boolean wantsOneMoreNote() {
-        return notes.markOffset() > nextOffset || notes.hasProvisional();
+    boolean needsAnotherRecord() {
+        return journal.markOffset() > nextOffset || journal.hasProvisional();
     }
 
     /** Returns whether the state can be rebuilt from the committed offset alone. */
     boolean isIdle() {
-        return !changed && open.isEmpty() && notes.markOffset() <= nextOffset;
+        return !changed && open.isEmpty() && journal.markOffset() <= nextOffset;
     }
 
     /** Ends all leases without notifying consumers. */
-    void forget() {
-        Collection<Lease> all = open.values();
-        all.forEach(lease -> lease.moveTo(Lease.State.CLOSED, topic.deadlines()));
-        topic.openMessages().closed(all.size());
+    void clear() {
+        Collection<MessageLease> all = open.values();
+        all.forEach(messageLease -> messageLease.moveTo(MessageLease.State.CLOSED, topic.deadlines()));
+        topic.inFlight().closed(all.size());
         open.clear();
         ready.clear();
         audiences.clear();

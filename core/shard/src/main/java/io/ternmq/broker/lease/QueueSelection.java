@@ -23,29 +23,29 @@ final class QueueSelection {
     }
 
     /** Selects ready messages: redeliveries, and messages waiting for this consumer's audience. */
-    void chooseReady(HandOut handOut, Search search) {
+    void chooseReady(DeliveryBatch batch, Search search) {
         if (usesLanes() && !audiences.readAll(search.routing())) {
-            handOut.leaveRest();
+            batch.markIncomplete();
         }
-        ready.take(
+        ready.removeWhile(
                 audience -> audiences.isFor(audience, search),
-                lease -> !handOut.isFull() && chooseIfThere(lease, handOut, search));
+                messageLease -> !batch.isFull() && chooseIfPresent(messageLease, batch, search));
     }
 
     /** Returns false if the message exists but does not fit. */
-    private boolean chooseIfThere(Lease lease, HandOut handOut, Search search) {
+    private boolean chooseIfPresent(MessageLease messageLease, DeliveryBatch batch, Search search) {
         IndexEntries entry = search.sources().one();
-        boolean isThere = search.queues().copy(queue.queueNo(), lease.offset(), 1, entry) == 1
-                && entry.firstOffset() == lease.offset()
+        boolean exists = search.queues().copy(queue.queueNo(), messageLease.offset(), 1, entry) == 1
+                && entry.firstOffset() == messageLease.offset()
                 && !entry.isHole(0);
-        if (!isThere || !search.tagFilter().test(entry.tagHash(0))) {
-            queue.close(lease);
+        if (!exists || !search.tagFilter().test(entry.tagHash(0))) {
+            queue.close(messageLease);
             return true;
         }
-        if (!handOut.fits(entry.size(0))) {
+        if (!batch.fits(entry.size(0))) {
             return false;
         }
-        handOut.add(lease, entry.size(0));
+        batch.add(messageLease, entry.size(0));
         return true;
     }
 
@@ -54,9 +54,9 @@ final class QueueSelection {
      *
      * @return false if the scan limit was reached, so more may be available
      */
-    boolean chooseNew(HandOut handOut, Search search) {
+    boolean chooseNew(DeliveryBatch batch, Search search) {
         int scanned = 0;
-        while (!handOut.isFull() && queue.hasRoom()) {
+        while (!batch.isFull() && queue.hasCapacity()) {
             if (scanned >= SCAN_MAX) {
                 return false;
             }
@@ -69,7 +69,7 @@ final class QueueSelection {
                 return true;
             }
             scanned += count;
-            if (!chooseNew(handOut, search.tagFilter(), entries)) {
+            if (!chooseNew(batch, search.tagFilter(), entries)) {
                 return true;
             }
         }
@@ -77,20 +77,20 @@ final class QueueSelection {
     }
 
     /** Returns false if no more messages can be added. */
-    private boolean chooseNew(HandOut handOut, IntPredicate tagFilter, IndexEntries entries) {
+    private boolean chooseNew(DeliveryBatch batch, IntPredicate tagFilter, IndexEntries entries) {
         KeyChains chains = queue.chains();
         for (int i = 0; i < entries.count(); i++) {
             if (entries.isHole(i) || !tagFilter.test(entries.tagHash(i))) {
                 queue.skipTo(entries.offset(i) + 1);
                 continue;
             }
-            if (handOut.isFull() || !handOut.fits(entries.size(i)) || !queue.hasRoom()) {
+            if (batch.isFull() || !batch.fits(entries.size(i)) || !queue.hasCapacity()) {
                 return false;
             }
-            Lease lease = queue.open(entries.offset(i));
-            handOut.add(lease, entries.size(i));
+            MessageLease messageLease = queue.open(entries.offset(i));
+            batch.add(messageLease, entries.size(i));
             if (chains != null) {
-                chains.add(lease, lease.offset()); // delivered unordered, so it gets a unique key
+                chains.add(messageLease, messageLease.offset()); // delivered unordered, so it gets a unique key
             }
         }
         return true;
@@ -103,15 +103,15 @@ final class QueueSelection {
      *
      * @return false if the search stopped early, so more may be available
      */
-    boolean chooseOrdered(HandOut handOut, Search search) {
+    boolean chooseOrdered(DeliveryBatch batch, Search search) {
         KeyChains known = queue.chains();
         KeyChains chains = known == null ? queue.beginOrder(search.routing()) : known;
         boolean isRead = !usesLanes() || audiences.readAll(search.routing());
         for (int admissions = 0; admissions <= ADMISSIONS_MAX; admissions++) {
-            Lease first = firstOfItsKey(chains, search);
+            MessageLease first = firstOfItsKey(chains, search);
             if (first != null) {
-                chooseChain(List.copyOf(chains.of(first)), handOut, search);
-                if (!handOut.isEmpty()) {
+                chooseChain(List.copyOf(chains.of(first)), batch, search);
+                if (!batch.isEmpty()) {
                     return true;
                 }
             } else if (!admit(search)) {
@@ -122,29 +122,29 @@ final class QueueSelection {
     }
 
     /** Messages acknowledged before the head of their chain are redelivered with it. */
-    private void chooseChain(List<Lease> chain, HandOut handOut, Search search) {
-        for (Lease lease : chain) {
-            boolean isFree = lease.isVisible() || lease.state() == Lease.State.ACKNOWLEDGED;
-            if (handOut.isFull()
+    private void chooseChain(List<MessageLease> chain, DeliveryBatch batch, Search search) {
+        for (MessageLease messageLease : chain) {
+            boolean isFree = messageLease.isVisible() || messageLease.state() == MessageLease.State.ACKNOWLEDGED;
+            if (batch.isFull()
                     || !isFree
-                    || !audiences.isFor(audiences.read(lease, search.routing()), search)
-                    || !chooseIfThere(lease, handOut, search)) {
+                    || !audiences.isFor(audiences.read(messageLease, search.routing()), search)
+                    || !chooseIfPresent(messageLease, batch, search)) {
                 return;
             }
         }
     }
 
-    private @Nullable Lease firstOfItsKey(KeyChains chains, Search search) {
-        for (Lease lease = poll(search); lease != null; lease = poll(search)) {
-            if (chains.isFirst(lease)) {
-                return lease;
+    private @Nullable MessageLease firstOfItsKey(KeyChains chains, Search search) {
+        for (MessageLease messageLease = poll(search); messageLease != null; messageLease = poll(search)) {
+            if (chains.isFirst(messageLease)) {
+                return messageLease;
             }
-            lease.moveTo(Lease.State.BLOCKED, queue.topic().deadlines());
+            messageLease.moveTo(MessageLease.State.BLOCKED, queue.topic().deadlines());
         }
         return null;
     }
 
-    private @Nullable Lease poll(Search search) {
+    private @Nullable MessageLease poll(Search search) {
         return ready.poll(audience -> audiences.isFor(audience, search));
     }
 
@@ -154,13 +154,13 @@ final class QueueSelection {
      *
      * @return as for {@link #chooseNew}
      */
-    boolean chooseByLane(HandOut handOut, Search search) {
+    boolean chooseByLane(DeliveryBatch batch, Search search) {
         for (int admissions = 0; admissions < ADMISSIONS_MAX; admissions++) {
-            if (handOut.isFull() || !admit(search)) {
+            if (batch.isFull() || !admit(search)) {
                 return true;
             }
-            chooseReady(handOut, search);
-            if (ready.hasSome(audience -> audiences.isFor(audience, search))) {
+            chooseReady(batch, search);
+            if (ready.hasReady(audience -> audiences.isFor(audience, search))) {
                 return true; // the next message does not fit
             }
         }
@@ -172,57 +172,57 @@ final class QueueSelection {
      * in-flight limit is reached.
      */
     private boolean admit(Search search) {
-        if (!queue.hasRoom()) {
+        if (!queue.hasCapacity()) {
             return false;
         }
         IndexEntries entries = search.entries();
-        Routing routing = search.routing();
+        RoutingReader routingReader = search.routing();
         boolean byLane = usesLanes();
-        int copied = search.queues().copy(queue.queueNo(), queue.nextOffset(), Routing.COUNT_MAX, entries);
+        int copied = search.queues().copy(queue.queueNo(), queue.nextOffset(), RoutingReader.COUNT_MAX, entries);
         if (entries.firstOffset() > queue.nextOffset()) {
             queue.skipTo(entries.firstOffset());
         }
-        int count = copied == 0 ? 0 : read(routing, byLane, entries.firstOffset(), copied);
+        int count = copied == 0 ? 0 : read(routingReader, byLane, entries.firstOffset(), copied);
         for (int i = 0; i < count; i++) {
-            Audience audience = byLane && routing.isKnown(i)
-                    ? audiences.audience(routing.lane(i), routing.home(i))
+            Audience audience = byLane && routingReader.isKnown(i)
+                    ? audiences.audience(routingReader.lane(i), routingReader.originalTopic(i))
                     : Audience.UNREAD;
-            boolean isRefused = (!byLane || audiences.isFor(audience, search))
+            boolean isFilteredOut = (!byLane || audiences.isFor(audience, search))
                     && !search.tagFilter().test(entries.tagHash(i));
-            if (entries.isHole(i) || !routing.isKnown(i) || isRefused) {
+            if (entries.isHole(i) || !routingReader.isKnown(i) || isFilteredOut) {
                 queue.skipTo(entries.offset(i) + 1);
             } else {
-                admit(queue.open(entries.offset(i)), audience, routing.key(i));
+                admit(queue.open(entries.offset(i)), audience, routingReader.key(i));
             }
         }
         return count > 0;
     }
 
-    private int read(Routing routing, boolean byLane, long fromOffset, int count) {
+    private int read(RoutingReader routingReader, boolean byLane, long fromOffset, int count) {
         return byLane
-                ? routing.readAll(queue.queueNo(), fromOffset, count)
-                : routing.readKeys(queue.queueNo(), fromOffset, count);
+                ? routingReader.readAll(queue.queueNo(), fromOffset, count)
+                : routingReader.readKeys(queue.queueNo(), fromOffset, count);
     }
 
-    private void admit(Lease lease, Audience audience, long key) {
-        audiences.assign(lease, audience);
+    private void admit(MessageLease messageLease, Audience audience, long key) {
+        audiences.assign(messageLease, audience);
         KeyChains chains = queue.chains();
         if (chains != null) {
-            chains.add(lease, key);
+            chains.add(messageLease, key);
         }
-        queue.makeReady(lease);
-        queue.touch();
+        queue.makeReady(messageLease);
+        queue.markDirty();
     }
 
     /** Returns whether a message is deliverable to the requester, ignoring tags. */
-    boolean hasSome(Search search) {
+    boolean hasDeliverable(Search search) {
         if (!usesLanes()) {
-            return (queue.hasRoom() && queue.nextOffset() < search.queues().maxOffset(queue.queueNo()))
-                    || ready.hasSome(audience -> audiences.isFor(audience, search));
+            return (queue.hasCapacity() && queue.nextOffset() < search.queues().maxOffset(queue.queueNo()))
+                    || ready.hasReady(audience -> audiences.isFor(audience, search));
         }
         boolean isRead = audiences.readAll(search.routing());
         for (int admissions = 0; admissions < ADMISSIONS_MAX; admissions++) {
-            if (ready.hasSome(audience -> audiences.isFor(audience, search))) {
+            if (ready.hasReady(audience -> audiences.isFor(audience, search))) {
                 return true;
             }
             if (!admit(search)) {

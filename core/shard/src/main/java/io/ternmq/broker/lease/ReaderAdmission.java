@@ -26,7 +26,7 @@ final class ReaderAdmission {
     }
 
     /** Returns whether the member now owns the queue; false while lease consumers use it. */
-    boolean give(QueueRef ref, Connection member, Decision decision) {
+    boolean assign(QueueRef ref, Connection member, Decision decision) {
         long nowMs = decision.nowMs();
         if (claims.find(ref.group(), ref.topic(), ref.queueId()) == null) {
             decision.requireMemory(MemoryUse.LEASES, QueueClaims.growthBytes(ref.queueId()));
@@ -38,29 +38,29 @@ final class ReaderAdmission {
             if (isInUse(queue, nowMs)) {
                 return false;
             }
-            claim.endLease(queue.done(), nowMs);
+            claim.endLease(queue.acknowledged(), nowMs);
         }
-        claim.give(member, nowMs);
+        claim.assign(member, nowMs);
         return true;
     }
 
     private boolean isInUse(QueueLeases queue, long nowMs) {
-        return queue.isInHands(nowMs) || (isAskedFor(queue, nowMs) && queue.isWorkedOn(nowMs - claims.lockMs()));
+        return queue.isBeingProcessed(nowMs) || (isRequested(queue, nowMs) && queue.isActiveSince(nowMs - claims.lockMs()));
     }
 
     /**
      * Requests made before a member left are ignored, because they may be that member's; remaining members will
      * request again.
      */
-    private boolean isAskedFor(QueueLeases queue, long nowMs) {
+    private boolean isRequested(QueueLeases queue, long nowMs) {
         TopicLeases topic = queue.topic();
         long sinceMs = Math.max(nowMs - claims.lockMs(), claims.leftMs(topic.group()));
-        return queue.askedMs() > sinceMs
-                || waiting(topic).anyMatch(wait -> !wait.isAbandoned() && wait.asksFor(queue.queueId()));
+        return queue.lastRequestMs() > sinceMs
+                || waiting(topic).anyMatch(wait -> !wait.isAbandoned() && wait.covers(queue.queueId()));
     }
 
     /** Every waiting request of a group also waits on the group's retry topic. */
-    private Stream<LeaseWait> waiting(TopicLeases topic) {
+    private Stream<LeasePoll> waiting(TopicLeases topic) {
         return Names.isRetryTopic(topic.name())
                 ? topics.waitedFor(topic.group()).flatMap(each -> each.waiting().stream())
                 : topic.waiting().stream();

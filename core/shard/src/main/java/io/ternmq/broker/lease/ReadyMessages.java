@@ -14,16 +14,16 @@ import org.jspecify.annotations.Nullable;
 final class ReadyMessages {
     private final List<ReadyList> lists = new ArrayList<>(1);
 
-    private record ReadyList(Audience audience, Deque<Lease> leases) {
+    private record ReadyList(Audience audience, Deque<MessageLease> leases) {
         /** Returns the first lease that is still ready, or null. */
         @Nullable
-        Lease first() {
-            Lease lease = leases.peekFirst();
-            while (lease != null && !isReady(lease)) {
+        MessageLease first() {
+            MessageLease messageLease = leases.peekFirst();
+            while (messageLease != null && !isReady(messageLease)) {
                 removeFirst();
-                lease = leases.peekFirst();
+                messageLease = leases.peekFirst();
             }
-            return lease;
+            return messageLease;
         }
 
         void removeFirst() {
@@ -32,10 +32,10 @@ final class ReadyMessages {
     }
 
     /** Appends a lease to its audience's list, unless it is already listed. */
-    void add(Lease lease) {
-        if (!lease.isInReadyList()) {
-            lease.inReadyList(true);
-            listOf(lease.audience()).leases.addLast(lease);
+    void add(MessageLease messageLease) {
+        if (!messageLease.isInReadyList()) {
+            messageLease.inReadyList(true);
+            listOf(messageLease.audience()).leases.addLast(messageLease);
         }
     }
 
@@ -55,7 +55,7 @@ final class ReadyMessages {
     }
 
     /** Returns whether a message is ready for a matching audience. */
-    boolean hasSome(Predicate<Audience> audience) {
+    boolean hasReady(Predicate<Audience> audience) {
         return next(audience) != null;
     }
 
@@ -64,13 +64,13 @@ final class ReadyMessages {
      *
      * @param wanted accepts a message; false stops the iteration and leaves that message in place
      */
-    void take(Predicate<Audience> audience, Predicate<Lease> wanted) {
+    void removeWhile(Predicate<Audience> audience, Predicate<MessageLease> wanted) {
         for (ReadyList list = next(audience); list != null; list = next(audience)) {
-            Lease lease = list.leases.getFirst();
-            if (!wanted.test(lease)) {
+            MessageLease messageLease = list.leases.getFirst();
+            if (!wanted.test(messageLease)) {
                 return;
             }
-            if (lease == list.leases.peekFirst()) {
+            if (messageLease == list.leases.peekFirst()) {
                 list.removeFirst();
             }
         }
@@ -78,14 +78,14 @@ final class ReadyMessages {
 
     /** Removes and returns the next message of a matching audience, or null. */
     @Nullable
-    Lease poll(Predicate<Audience> audience) {
+    MessageLease poll(Predicate<Audience> audience) {
         ReadyList list = next(audience);
         if (list == null) {
             return null;
         }
-        Lease lease = list.leases.getFirst();
+        MessageLease messageLease = list.leases.getFirst();
         list.removeFirst();
-        return lease;
+        return messageLease;
     }
 
     /** Returns the matching list whose first ready message has the lowest offset. */
@@ -93,7 +93,7 @@ final class ReadyMessages {
         ReadyList next = null;
         long lowest = Long.MAX_VALUE;
         for (ReadyList list : lists) {
-            Lease first = list.leases.isEmpty() || !audience.test(list.audience) ? null : list.first();
+            MessageLease first = list.leases.isEmpty() || !audience.test(list.audience) ? null : list.first();
             if (first != null && first.offset() < lowest) {
                 next = list;
                 lowest = first.offset();
@@ -112,23 +112,23 @@ final class ReadyMessages {
     }
 
     /** Removes stale leases and empty lists. */
-    void tidy() {
-        lists.forEach(list -> tidy(list.leases));
+    void purge() {
+        lists.forEach(list -> purge(list.leases));
         lists.removeIf(list -> list.leases.isEmpty());
     }
 
-    private static void tidy(Deque<Lease> leases) {
-        leases.removeIf(lease -> {
-            boolean isOld = !isReady(lease);
-            if (isOld) {
-                lease.inReadyList(false);
+    private static void purge(Deque<MessageLease> leases) {
+        leases.removeIf(messageLease -> {
+            boolean isStale = !isReady(messageLease);
+            if (isStale) {
+                messageLease.inReadyList(false);
             }
-            return isOld;
+            return isStale;
         });
     }
 
-    private static boolean isReady(Lease lease) {
-        return lease.state() == Lease.State.READY;
+    private static boolean isReady(MessageLease messageLease) {
+        return messageLease.state() == MessageLease.State.READY;
     }
 
     void clear() {

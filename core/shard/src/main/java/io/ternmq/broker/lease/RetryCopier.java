@@ -8,7 +8,7 @@ import io.ternmq.broker.command.AppendRule;
 import io.ternmq.broker.command.Decision;
 import io.ternmq.broker.command.EncodedMessage;
 import io.ternmq.broker.retry.EarlierAttempts;
-import io.ternmq.broker.retry.HandBack;
+import io.ternmq.broker.retry.SendBackCopier;
 import io.ternmq.log.CommitLog;
 import io.ternmq.log.ReadLimits;
 import io.ternmq.log.ReadResult;
@@ -24,12 +24,12 @@ import org.jspecify.annotations.Nullable;
 /** Copies failed messages to the group's retry or dead-letter topic. Shard thread only. */
 final class RetryCopier {
     /** A generous size estimate for the records written with a copy: lease changes and a new topic. */
-    static final int ROOM_BYTES = 512 * 1024;
+    static final int OVERHEAD_BYTES = 512 * 1024;
 
     private static final ReadLimits ONE = new ReadLimits(1, 1, 1);
 
     private final CommitLog log;
-    private final HandBack handBack = new HandBack();
+    private final SendBackCopier sendBackCopier = new SendBackCopier();
     private final ReadScratch scratch = new ReadScratch();
     private long copiedBytes;
 
@@ -51,7 +51,7 @@ final class RetryCopier {
     }
 
     /** Copies a message to the dead-letter topic. */
-    Result bury(Failed failed, GroupConfig group, Decision decision) {
+    Result copyToDeadLetters(Failed failed, GroupConfig group, Decision decision) {
         return copy(failed, record -> deadLetter(record, failed, group, decision.nowMs()), decision);
     }
 
@@ -69,30 +69,30 @@ final class RetryCopier {
                     int allowed = Math.max(retryMax, retryMax(record));
                     return attempts > Math.max(group.retryMax(), allowed)
                             ? deadLetter(record, failed, group, decision.nowMs())
-                            : handBack.retry(record, group, attempts, allowed, delayMs, decision.nowMs());
+                            : sendBackCopier.retry(record, group, attempts, allowed, delayMs, decision.nowMs());
                 },
                 decision);
     }
 
-    private HandBack.Copy deadLetter(MessageRecord record, Failed failed, GroupConfig group, long nowMs) {
+    private SendBackCopier.Copy deadLetter(MessageRecord record, Failed failed, GroupConfig group, long nowMs) {
         int reconsumeTimes = Math.max(0, EarlierAttempts.of(record) + failed.attempts() - 1);
-        EncodedMessage copy = handBack.deadLetter(record, group, reconsumeTimes, failed.failure(), nowMs);
-        TopicConfig home = TopicTemplate.deadLetterTopic(group.name());
-        return new HandBack.Copy(home, home.name(), 0, copy, AppendRule.NONE);
+        EncodedMessage copy = sendBackCopier.deadLetter(record, group, reconsumeTimes, failed.failure(), nowMs);
+        TopicConfig destination = TopicTemplate.deadLetterTopic(group.name());
+        return new SendBackCopier.Copy(destination, destination.name(), 0, copy, AppendRule.NONE);
     }
 
     /** Returns the consumer's retry limit stored in the record, or 0 if there is none. */
     static int retryMax(MessageRecord record) {
-        String asked = record.property(PropertyNames.MAX_RECONSUME_TIMES);
+        String requested = record.property(PropertyNames.MAX_RECONSUME_TIMES);
         try {
-            return asked == null ? 0 : Integer.parseInt(asked);
+            return requested == null ? 0 : Integer.parseInt(requested);
         } catch (NumberFormatException e) {
             return 0; // invalid value set by a client
         }
     }
 
-    private Result copy(Failed failed, Function<MessageRecord, HandBack.Copy> copying, Decision decision) {
-        HandBack.Copy copy;
+    private Result copy(Failed failed, Function<MessageRecord, SendBackCopier.Copy> copying, Decision decision) {
+        SendBackCopier.Copy copy;
         try {
             copy = read(failed, copying);
         } catch (MalformedMessageException e) {
@@ -101,13 +101,13 @@ final class RetryCopier {
         if (copy == null) {
             return Result.GONE;
         }
-        if (!decision.hasRoom(ROOM_BYTES + copy.message().logBytes())) {
+        if (!decision.hasSpace(OVERHEAD_BYTES + copy.message().logBytes())) {
             return Result.NO_ROOM;
         }
         copiedBytes += copy.message().length();
-        Topic home = topic(copy.home(), decision);
-        Topic to = copy.topic().equals(home.name())
-                ? home
+        Topic destination = topic(copy.destination(), decision);
+        Topic to = copy.topic().equals(destination.name())
+                ? destination
                 : decision.state().topics().get(copy.topic());
         copy.rule().append(copy.message(), Objects.requireNonNull(to).queueNo(copy.queueId()), decision);
         return Result.COPIED;
@@ -118,8 +118,8 @@ final class RetryCopier {
         return copiedBytes;
     }
 
-    private HandBack.@Nullable Copy read(Failed failed, Function<MessageRecord, HandBack.Copy> copying) {
-        HandBack.@Nullable Copy[] copy = {null};
+    private SendBackCopier.@Nullable Copy read(Failed failed, Function<MessageRecord, SendBackCopier.Copy> copying) {
+        SendBackCopier.@Nullable Copy[] copy = {null};
         ReadResult unused = log.reader()
                 .read(
                         failed.queueNo(),

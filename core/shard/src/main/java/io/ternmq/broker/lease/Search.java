@@ -18,7 +18,7 @@ record Search(String topic, String lane, IntPredicate tagFilter, Sources sources
      * @param entries buffer for a range of index entries
      * @param one buffer for a single index entry
      */
-    record Sources(QueueIndex queues, IndexEntries entries, IndexEntries one, Routing routing) {}
+    record Sources(QueueIndex queues, IndexEntries entries, IndexEntries one, RoutingReader routing) {}
 
     QueueIndex queues() {
         return sources.queues;
@@ -28,7 +28,7 @@ record Search(String topic, String lane, IntPredicate tagFilter, Sources sources
         return sources.entries;
     }
 
-    Routing routing() {
+    RoutingReader routing() {
         return sources.routing;
     }
 }

@@ -11,30 +11,30 @@ import org.jspecify.annotations.Nullable;
 /** One group's lease state and waiting requests for one topic. Shard thread only. */
 final class TopicLeases {
     /** The interval for rechecking a queue owned by a pull consumer. */
-    private static final long LOOK_AGAIN_MS = 500;
+    private static final long RECHECK_MS = 500;
 
     /** A topic with no request from the group for this long is assumed to have no consumers. */
-    private static final long CONSUMERS_GONE_MS = 600_000;
+    private static final long CONSUMER_TIMEOUT_MS = 600_000;
 
     private static final QueueLeases[] NO_QUEUES = {};
 
     private final Leases leases;
     private final String group;
     private final String name;
-    private final OpenMessageLimit.OfGroup openMessages;
-    private final ArrayDeque<LeaseWait> waiting = new ArrayDeque<>();
+    private final InFlightLimit.GroupQuota inFlight;
+    private final ArrayDeque<LeasePoll> waiting = new ArrayDeque<>();
     private QueueLeases[] queues = NO_QUEUES;
     private int queueCount;
     private int rotation;
     private int priorityTurns;
-    private long askedMs;
-    private boolean news;
+    private long lastRequestMs;
+    private boolean signalled;
     private long popTimeMinMs;
-    private long lookingAgainTimer = Deadlines.NONE;
+    private long recheckTimer = Deadlines.NONE;
 
-    TopicLeases(Leases leases, OpenMessageLimit.OfGroup openMessages, String group, String name) {
+    TopicLeases(Leases leases, InFlightLimit.GroupQuota inFlight, String group, String name) {
         this.leases = leases;
-        this.openMessages = openMessages;
+        this.inFlight = inFlight;
         this.group = group;
         this.name = name;
     }
@@ -52,18 +52,18 @@ final class TopicLeases {
     }
 
     /** Returns the whole group's in-flight quota. */
-    OpenMessageLimit.OfGroup openMessages() {
-        return openMessages;
+    InFlightLimit.GroupQuota inFlight() {
+        return inFlight;
     }
 
-    void asked(long nowMs) {
-        askedMs = nowMs;
+    void onRequest(long nowMs) {
+        lastRequestMs = nowMs;
     }
 
     /** Returns whether the group has recently requested messages of the given topic. */
     boolean hasConsumersOf(String topic, long nowMs) {
         TopicLeases other = leases.topic(group, topic);
-        return other != null && (!other.waiting.isEmpty() || nowMs - other.askedMs < CONSUMERS_GONE_MS);
+        return other != null && (!other.waiting.isEmpty() || nowMs - other.lastRequestMs < CONSUMER_TIMEOUT_MS);
     }
 
     boolean isReplicated() {
@@ -132,36 +132,36 @@ final class TopicLeases {
         return popTimeMinMs;
     }
 
-    void forgotten(QueueLeases queue) {
+    void onLeasesDiscarded(QueueLeases queue) {
         popTimeMinMs = Math.max(popTimeMinMs, queue.lastPopTimeMs() + 1);
     }
 
-    ArrayDeque<LeaseWait> waiting() {
+    ArrayDeque<LeasePoll> waiting() {
         return waiting;
     }
 
     /** Schedules a recheck, because a queue is owned by a pull consumer. */
-    void passedOver(long nowMs) {
-        if (lookingAgainTimer == Deadlines.NONE) {
-            lookingAgainTimer = deadlines().schedule(this::lookAgain, nowMs + LOOK_AGAIN_MS);
+    void scheduleRecheck(long nowMs) {
+        if (recheckTimer == Deadlines.NONE) {
+            recheckTimer = deadlines().schedule(this::recheck, nowMs + RECHECK_MS);
         }
     }
 
-    private void lookAgain(long nowMs) {
-        lookingAgainTimer = Deadlines.NONE;
-        hasNews();
+    private void recheck(long nowMs) {
+        recheckTimer = Deadlines.NONE;
+        signal();
     }
 
     /** Schedules the waiting requests, because messages may be available. */
-    void hasNews() {
-        if (!news) {
-            news = true;
-            leases.waits().cameTo(this);
+    void signal() {
+        if (!signalled) {
+            signalled = true;
+            leases.waits().schedule(this);
         }
     }
 
-    void newsTaken() {
-        news = false;
+    void clearSignal() {
+        signalled = false;
     }
 
     /** Returns whether lanes affect delivery from this topic. */
@@ -179,7 +179,7 @@ final class TopicLeases {
     }
 
     /** Schedules the message's move to the dead-letter or retry topic. */
-    void failed(Lease lease) {
-        leases.failed(lease);
+    void failed(MessageLease messageLease) {
+        leases.failed(messageLease);
     }
 }

@@ -15,7 +15,7 @@
  *                       └───acknowledged─────┴──► CLOSED
  * </pre>
  *
- * <p><b>Memory.</b> In-flight messages use heap, so {@link io.ternmq.broker.lease.OpenMessageLimit} bounds them across
+ * <p><b>Memory.</b> In-flight messages use heap, so {@link io.ternmq.broker.lease.InFlightLimit} bounds them across
  * all groups, and a message whose retry is at least a minute away moves to disk
  * ({@link io.ternmq.broker.lease.FailedMessages}).
  *
@@ -24,7 +24,7 @@
  *
  * <p><b>Lanes.</b> Lanes route canary traffic. A message's {@link io.ternmq.broker.lease.Audience} says which
  * consumers may receive it. Without lanes, no message is read to determine this. While the topic has an active lane
- * ({@link io.ternmq.broker.lease.Lanes}), new messages are read ({@link io.ternmq.broker.lease.Routing}) and listed by
+ * ({@link io.ternmq.broker.lease.Lanes}), new messages are read ({@link io.ternmq.broker.lease.RoutingReader}) and listed by
  * audience ({@link io.ternmq.broker.lease.ReadyMessages}). A lane consumer receives its lane's messages. A base
  * consumer, which has no lane, receives messages without a lane and those of lanes without consumers. No data moves
  * when a lane opens or ends.

@@ -34,7 +34,7 @@ public final class MemoryAccount implements AutoCloseable {
     }
 
     /** Returns whether that many more bytes fit; always true for 0 or less. */
-    public boolean hasRoom(MemoryUse use, long bytes) {
+    public boolean hasCapacity(MemoryUse use, long bytes) {
         return bytes <= 0 || budget.fits(use, bytes, false);
     }
 

@@ -1,7 +1,7 @@
 package io.ternmq.broker.record;
 
 /** Adds a deduplication entry for a message stored in the same log entry. */
-public record FirstSendNoted(String topic, FirstSend first) implements FirstSendChange {
+public record FirstSendNoted(String topic, DeduplicationEntry first) implements FirstSendChange {
     static final int KIND = 29;
 
     @Override
@@ -16,6 +16,6 @@ public record FirstSendNoted(String topic, FirstSend first) implements FirstSend
     }
 
     static FirstSendNoted decode(RecordInput in) {
-        return new FirstSendNoted(in.string(), FirstSend.decode(in));
+        return new FirstSendNoted(in.string(), DeduplicationEntry.decode(in));
     }
 }

@@ -7,7 +7,7 @@ package io.ternmq.broker.record;
  * @param handedOut the mark, plus individually recorded leases such as redeliveries; its next offset applies only if
  *     the queue has no earlier state
  */
-public record HandOutMarked(QueueStanding handedOut) implements LeaseRecord {
+public record HandOutMarked(QueueLeaseState handedOut) implements LeaseRecord {
     static final int KIND = 26;
 
     @Override
@@ -26,6 +26,6 @@ public record HandOutMarked(QueueStanding handedOut) implements LeaseRecord {
     }
 
     static HandOutMarked decode(RecordInput in) {
-        return new HandOutMarked(QueueStanding.decode(in));
+        return new HandOutMarked(QueueLeaseState.decode(in));
     }
 }

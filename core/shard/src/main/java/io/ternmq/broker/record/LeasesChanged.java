@@ -8,7 +8,7 @@ import java.util.List;
  * @param standing the new offsets, and only the new or changed in-flight messages
  * @param closed offsets that an earlier record listed as in flight and that are now closed
  */
-public record LeasesChanged(QueueStanding standing, List<Long> closed) implements LeaseRecord {
+public record LeasesChanged(QueueLeaseState standing, List<Long> closed) implements LeaseRecord {
     static final int KIND = 28;
 
     public LeasesChanged {
@@ -33,7 +33,7 @@ public record LeasesChanged(QueueStanding standing, List<Long> closed) implement
     }
 
     static LeasesChanged decode(RecordInput in) {
-        QueueStanding standing = QueueStanding.decode(in);
+        QueueLeaseState standing = QueueLeaseState.decode(in);
         int count = in.count(Long.BYTES);
         Long[] closed = new Long[count];
         for (int i = 0; i < count; i++) {

@@ -1,7 +1,7 @@
 package io.ternmq.broker.record;
 
 /** A full snapshot of a group's leases in a queue, replacing earlier state. */
-public record LeasesNoted(QueueStanding standing) implements LeaseRecord {
+public record LeasesNoted(QueueLeaseState standing) implements LeaseRecord {
     static final int KIND = 25;
 
     @Override
@@ -20,6 +20,6 @@ public record LeasesNoted(QueueStanding standing) implements LeaseRecord {
     }
 
     public static LeasesNoted decode(RecordInput in) {
-        return new LeasesNoted(QueueStanding.decode(in));
+        return new LeasesNoted(QueueLeaseState.decode(in));
     }
 }

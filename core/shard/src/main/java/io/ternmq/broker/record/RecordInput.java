@@ -25,15 +25,15 @@ public final class RecordInput {
     }
 
     public int intValue() {
-        return buffer.getInt(take(Integer.BYTES), ByteOrder.BIG_ENDIAN);
+        return buffer.getInt(advance(Integer.BYTES), ByteOrder.BIG_ENDIAN);
     }
 
     public long longValue() {
-        return buffer.getLong(take(Long.BYTES), ByteOrder.BIG_ENDIAN);
+        return buffer.getLong(advance(Long.BYTES), ByteOrder.BIG_ENDIAN);
     }
 
     public boolean bool() {
-        return buffer.getByte(take(1)) != 0;
+        return buffer.getByte(advance(1)) != 0;
     }
 
     /** Reads an element count and checks that that many elements of at least {@code bytesEach} bytes can follow. */
@@ -48,7 +48,7 @@ public final class RecordInput {
 
     public String string() {
         int length = count(1);
-        return buffer.getStringWithoutLengthUtf8(take(length), length);
+        return buffer.getStringWithoutLengthUtf8(advance(length), length);
     }
 
     public int[] ints() {
@@ -68,7 +68,7 @@ public final class RecordInput {
         return values;
     }
 
-    private int take(int bytes) {
+    private int advance(int bytes) {
         int at = index;
         if (bytes > end - at) {
             throw new IllegalArgumentException("record: " + (end - at) + " bytes left (expected: " + bytes + ")");

@@ -19,7 +19,7 @@ public final class RecentSends {
     static final int NONE = -1;
 
     /** The sender number of messages stored by another node. */
-    static final int ELSEWHERE = 0;
+    static final int OTHER_NODE = 0;
 
     /** The hash of a message without a unique key. */
     static final long NO_HASH = 0;
@@ -41,7 +41,7 @@ public final class RecentSends {
     private final MessageRecord record = new MessageRecord();
     private final PropertyScanner scanner = new PropertyScanner();
     private long count;
-    private int lastSender = ELSEWHERE;
+    private int lastSender = OTHER_NODE;
 
     /** @param countMax the capacity; a power of two */
     RecentSends(int countMax) {
@@ -58,7 +58,7 @@ public final class RecentSends {
     }
 
     /** Creates an instance sized for the heap: one 36-byte entry per 512 bytes. */
-    public static RecentSends inHeapOf(long heapBytes) {
+    public static RecentSends forHeap(long heapBytes) {
         long count = Math.max(COUNT_MIN, Math.min(COUNT_MAX, heapBytes / HEAP_BYTES_PER_SEND));
         return new RecentSends((int) Long.highestOneBit(count));
     }
@@ -72,7 +72,7 @@ public final class RecentSends {
                 add(
                         hash(buffer, index, scanner.valueIndex(), scanner.valueLength()),
                         position,
-                        ELSEWHERE,
+                        OTHER_NODE,
                         record.bornTimestamp());
                 return;
             }
@@ -131,7 +131,7 @@ public final class RecentSends {
     }
 
     /** Records that the message was acknowledged again, to the given sender. */
-    void answered(int slot, int sender, long bornMs) {
+    void markAcknowledged(int slot, int sender, long bornMs) {
         senders[slot] = sender;
         sentMs[slot] = (int) bornMs;
     }

@@ -23,7 +23,7 @@ final class Senders {
     /** Returns the connection's number; null maps to a number that is never connected. */
     int number(@Nullable Connection connection) {
         if (connection == null) {
-            return RecentSends.ELSEWHERE;
+            return RecentSends.OTHER_NODE;
         }
         Integer known = numbers.get(connection);
         if (known != null) {

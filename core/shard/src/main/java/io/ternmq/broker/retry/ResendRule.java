@@ -15,7 +15,7 @@ public final class ResendRule {
      * @param inOrder whether the group consumes in order
      */
     public static boolean isExhausted(GroupConfig group, int reconsumeTimes, int retryMax, boolean inOrder) {
-        int most = retryMax >= 0 ? retryMax : group.retryMax();
-        return reconsumeTimes > most || (inOrder && reconsumeTimes == most);
+        int limit = retryMax >= 0 ? retryMax : group.retryMax();
+        return reconsumeTimes > limit || (inOrder && reconsumeTimes == limit);
     }
 }

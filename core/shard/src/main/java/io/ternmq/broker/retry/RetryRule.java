@@ -28,17 +28,17 @@ public final class RetryRule {
      * Chooses the destination.
      *
      * @param reconsumeTimes the number of previous retries
-     * @param askedLevel the requested delay level: negative to dead-letter immediately, 0 to use the group's policy
+     * @param requestedLevel the requested delay level: negative to dead-letter immediately, 0 to use the group's policy
      * @param retryMax the retry limit; negative to use the group's
      */
-    public static Destination decide(GroupConfig group, int reconsumeTimes, int askedLevel, int retryMax) {
-        int most = retryMax >= 0 ? retryMax : group.retryMax();
-        if (reconsumeTimes >= most || askedLevel < 0) {
+    public static Destination decide(GroupConfig group, int reconsumeTimes, int requestedLevel, int retryMax) {
+        int limit = retryMax >= 0 ? retryMax : group.retryMax();
+        if (reconsumeTimes >= limit || requestedLevel < 0) {
             return new Destination(Names.deadLetterTopic(group.name()), 0, reconsumeTimes);
         }
-        long delayMs = askedLevel == 0
+        long delayMs = requestedLevel == 0
                 ? group.retryPolicy().delayMs(reconsumeTimes)
-                : DelayLevels.delayMs(DelayLevels.clamp(askedLevel));
+                : DelayLevels.delayMs(DelayLevels.clamp(requestedLevel));
         return new Destination(Names.retryTopic(group.name()), delayMs, reconsumeTimes + 1);
     }
 }

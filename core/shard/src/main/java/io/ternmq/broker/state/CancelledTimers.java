@@ -14,7 +14,7 @@ final class CancelledTimers {
     /** The number of checkpoint slices, split by slot. */
     static final int PARTS = 64;
 
-    private static final int SLOTS_A_PART = TimerSlots.COUNT / PARTS;
+    private static final int SLOTS_PER_PART = TimerSlots.COUNT / PARTS;
 
     /** Bit 0 is offset {@code base}; earlier offsets are no longer pending. */
     private static final class Slot {
@@ -25,7 +25,7 @@ final class CancelledTimers {
     private final Int2ObjectHashMap<Slot> slots = new Int2ObjectHashMap<>();
 
     static int partOf(int slot) {
-        return slot / SLOTS_A_PART;
+        return slot / SLOTS_PER_PART;
     }
 
     boolean contains(int slot, long offset) {
@@ -33,11 +33,11 @@ final class CancelledTimers {
         return known != null && offset >= known.base && known.bits.get((int) (offset - known.base));
     }
 
-    void add(int slot, long firstWaiting, long offset) {
+    void add(int slot, long firstPending, long offset) {
         Slot known = slots.get(slot);
         if (known == null) {
             known = new Slot();
-            known.base = Math.min(firstWaiting, offset);
+            known.base = Math.min(firstPending, offset);
             slots.put(slot, known);
         }
         if (offset >= known.base) {
@@ -46,7 +46,7 @@ final class CancelledTimers {
     }
 
     /** Drops the bits before the offset, which are no longer pending. */
-    void forgetBefore(int slot, long offset) {
+    void removeBefore(int slot, long offset) {
         Slot known = slots.get(slot);
         if (known == null || offset <= known.base) {
             return;
@@ -62,13 +62,13 @@ final class CancelledTimers {
     }
 
     void write(int part, RecordOutput out) {
-        int begin = part * SLOTS_A_PART;
+        int begin = part * SLOTS_PER_PART;
         int count = 0;
-        for (int slot = begin; slot < begin + SLOTS_A_PART; slot++) {
+        for (int slot = begin; slot < begin + SLOTS_PER_PART; slot++) {
             count += slots.containsKey(slot) ? 1 : 0;
         }
         out.intValue(count);
-        for (int slot = begin; slot < begin + SLOTS_A_PART; slot++) {
+        for (int slot = begin; slot < begin + SLOTS_PER_PART; slot++) {
             write(slot, slots.get(slot), out);
         }
     }

@@ -26,14 +26,14 @@ public final class HalfMessages {
     /** Returned by {@link #nextCheckMs} when nothing is pending. */
     public static final long NEVER = Long.MAX_VALUE;
 
-    private static final int GROUPS_REMEMBERED_MAX = 4_096;
+    private static final int INTERNED_GROUPS_MAX = 4_096;
 
     private final List<Long2ObjectHashMap<HalfMessage>> partitions = Stream.generate(
                     Long2ObjectHashMap<HalfMessage>::new)
             .limit(Partitions.COUNT)
             .toList();
-    private final List<DecidedHalves> decided =
-            Stream.generate(DecidedHalves::new).limit(Partitions.COUNT).toList();
+    private final List<RecentTransactionOutcomes> decided =
+            Stream.generate(RecentTransactionOutcomes::new).limit(Partitions.COUNT).toList();
     private final TreeSet<HalfMessage> byNextCheck =
             new TreeSet<>(Comparator.comparingLong(HalfMessage::nextCheckMs).thenComparingLong(HalfMessage::id));
     /** Interns group names, which many half messages share. */
@@ -45,10 +45,10 @@ public final class HalfMessages {
     }
 
     /**
-     * Returns a transaction's outcome; null if it is pending, never existed, or {@link DecidedHalves#COUNT_MAX} others
+     * Returns a transaction's outcome; null if it is pending, never existed, or {@link RecentTransactionOutcomes#COUNT_MAX} others
      * in its partition have ended since.
      */
-    public HalfDecided.@Nullable Fate fate(long id) {
+    public HalfDecided.@Nullable Fate outcome(long id) {
         return decided.get(Partitions.of(id)).get(id);
     }
 
@@ -74,7 +74,7 @@ public final class HalfMessages {
     }
 
     /** Returns the ids of half messages stored before the position. Scans all of them. */
-    public LongArrayList lyingBefore(long position) {
+    public LongArrayList idsBefore(long position) {
         LongArrayList ids = new LongArrayList();
         for (HalfMessage half : byNextCheck) {
             if (half.position() < position) {
@@ -84,20 +84,20 @@ public final class HalfMessages {
         return ids;
     }
 
-    /** @param isNews tests whether the change is not yet reflected for a given id */
-    void apply(HalfMessageChange change, LongPredicate isNews) {
+    /** @param isUnapplied tests whether the change is not yet reflected for a given id */
+    void apply(HalfMessageChange change, LongPredicate isUnapplied) {
         if (change instanceof HalfPrepared prepared) {
-            if (isNews.test(prepared.message().id())) {
+            if (isUnapplied.test(prepared.message().id())) {
                 put(withSharedName(prepared.message()));
             }
         } else if (change instanceof HalfChecked checked) {
-            checked.checks().stream().filter(row -> isNews.test(row.id())).forEach(this::apply);
+            checked.checks().stream().filter(row -> isUnapplied.test(row.id())).forEach(this::apply);
         } else if (change instanceof HalfCarried carried) {
             HalfMessage half = get(carried.id());
-            if (half != null && isNews.test(carried.id())) {
+            if (half != null && isUnapplied.test(carried.id())) {
                 put(half.movedTo(carried.position()));
             }
-        } else if (change instanceof HalfDecided decision && isNews.test(decision.id())) {
+        } else if (change instanceof HalfDecided decision && isUnapplied.test(decision.id())) {
             remove(decision.id());
             decided.get(Partitions.of(decision.id())).add(decision);
         }
@@ -142,7 +142,7 @@ public final class HalfMessages {
     }
 
     private HalfMessage withSharedName(HalfMessage half) {
-        if (groups.size() >= GROUPS_REMEMBERED_MAX) {
+        if (groups.size() >= INTERNED_GROUPS_MAX) {
             groups.clear();
         }
         String known = groups.putIfAbsent(half.producerGroup(), half.producerGroup());

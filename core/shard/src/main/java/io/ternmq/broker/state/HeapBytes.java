@@ -40,7 +40,7 @@ public final class HeapBytes {
     private HeapBytes() {}
 
     public static long ofTopic(TopicConfig config, int queueCount) {
-        int fixed = Names.isOwnTopic(config.name()) ? TOPIC : TOPIC + SUBSCRIBED_TOPIC;
+        int fixed = Names.isInternalTopic(config.name()) ? TOPIC : TOPIC + SUBSCRIBED_TOPIC;
         return fixed + 2L * config.name().length() + (long) PARTITION * queueCount + of(config.attributes());
     }
 
@@ -56,8 +56,8 @@ public final class HeapBytes {
                 ? custom.delaysMs().size()
                 : 0;
         // Internal groups are few and must be available even when the budget is exhausted.
-        boolean isOwn = Names.isSystemGroup(group.name()) || group.name().equals(SettingKey.MQTT);
-        return (isOwn ? 0 : GROUP + 4L * group.name().length()) + of(group.attributes()) + 4L * Long.BYTES * delays;
+        boolean isInternal = Names.isSystemGroup(group.name()) || group.name().equals(SettingKey.MQTT);
+        return (isInternal ? 0 : GROUP + 4L * group.name().length()) + of(group.attributes()) + 4L * Long.BYTES * delays;
     }
 
     public static long ofSetting(SettingKey key, @Nullable String value) {

@@ -7,7 +7,7 @@ import io.ternmq.broker.record.LeasesChanged;
 import io.ternmq.broker.record.LeasesForgotten;
 import io.ternmq.broker.record.LeasesNoted;
 import io.ternmq.broker.record.OffsetsDeleted;
-import io.ternmq.broker.record.QueueStanding;
+import io.ternmq.broker.record.QueueLeaseState;
 import io.ternmq.broker.record.RecordInput;
 import io.ternmq.broker.record.RecordOutput;
 import java.util.HashMap;
@@ -25,19 +25,19 @@ public final class LeaseTable {
     private record Queue(String topic, int queueId) {}
 
     private static final class Row {
-        private final OpenMessageMap open = new OpenMessageMap();
+        private final InFlightMessageMap open = new InFlightMessageMap();
         private long nextOffset;
         private long markOffset;
         private long invisibleMs;
 
         /** Takes over the offsets, and adds or replaces in-flight messages. */
-        void add(QueueStanding later) {
+        void add(QueueLeaseState later) {
             nextOffset = later.nextOffset();
-            addHandedOut(later);
+            addDelivered(later);
         }
 
         /** Like {@link #add}, but keeps the next offset. */
-        void addHandedOut(QueueStanding later) {
+        void addDelivered(QueueLeaseState later) {
             markOffset = later.markOffset();
             invisibleMs = later.invisibleMs();
             later.open().forEach(open::put);
@@ -47,24 +47,24 @@ public final class LeaseTable {
             return open.isEmpty() && markOffset <= nextOffset;
         }
 
-        QueueStanding standing(String group, Queue queue) {
-            return new QueueStanding(
+        QueueLeaseState toState(String group, Queue queue) {
+            return new QueueLeaseState(
                     group, queue.topic, queue.queueId, nextOffset, markOffset, invisibleMs, open.inOrder());
         }
     }
 
     private final List<Map<String, Map<Queue, Row>>> partitions = Partitions.maps();
 
-    public void forEach(Consumer<QueueStanding> action) {
+    public void forEach(Consumer<QueueLeaseState> action) {
         partitions.forEach(groups -> forEach(groups, action));
     }
 
-    private static void forEach(Map<String, Map<Queue, Row>> groups, Consumer<QueueStanding> action) {
-        groups.forEach((group, queues) -> queues.forEach((queue, row) -> action.accept(row.standing(group, queue))));
+    private static void forEach(Map<String, Map<Queue, Row>> groups, Consumer<QueueLeaseState> action) {
+        groups.forEach((group, queues) -> queues.forEach((queue, row) -> action.accept(row.toState(group, queue))));
     }
 
     /** Returns the number of in-flight messages of all groups. */
-    public long openCount() {
+    public long inFlightCount() {
         long count = 0;
         for (Map<String, Map<Queue, Row>> groups : partitions) {
             for (Map<Queue, Row> queues : groups.values()) {
@@ -77,8 +77,8 @@ public final class LeaseTable {
     }
 
     /** Returns the state of the matching groups' queue with the most in-flight messages, or null if none has any. */
-    public @Nullable QueueStanding largest(Predicate<String> ofGroup) {
-        QueueStanding largest = null;
+    public @Nullable QueueLeaseState largest(Predicate<String> ofGroup) {
+        QueueLeaseState largest = null;
         int mostCount = 0;
         for (Map<String, Map<Queue, Row>> groups : partitions) {
             for (Map.Entry<String, Map<Queue, Row>> group : groups.entrySet()) {
@@ -88,7 +88,7 @@ public final class LeaseTable {
                 for (Map.Entry<Queue, Row> queue : group.getValue().entrySet()) {
                     if (queue.getValue().open.size() > mostCount) {
                         mostCount = queue.getValue().open.size();
-                        largest = queue.getValue().standing(group.getKey(), queue.getKey());
+                        largest = queue.getValue().toState(group.getKey(), queue.getKey());
                     }
                 }
             }
@@ -96,7 +96,7 @@ public final class LeaseTable {
         return largest;
     }
 
-    public boolean knows(String group, String topic, int queueId) {
+    public boolean contains(String group, String topic, int queueId) {
         return ofGroup(group).containsKey(new Queue(topic, queueId));
     }
 
@@ -107,9 +107,9 @@ public final class LeaseTable {
     }
 
     void apply(LeaseRecord record) {
-        if (record instanceof LeasesNoted noted) {
-            remove(noted.group(), queue(noted.standing()));
-            change(noted.standing(), row -> row.add(noted.standing()));
+        if (record instanceof LeasesNoted snapshot) {
+            remove(snapshot.group(), queue(snapshot.standing()));
+            change(snapshot.standing(), row -> row.add(snapshot.standing()));
         } else if (record instanceof LeasesChanged changed) {
             change(changed.standing(), row -> {
                 row.add(changed.standing());
@@ -119,7 +119,7 @@ public final class LeaseTable {
             boolean isKnown = ofGroup(mark.group()).containsKey(queue(mark.handedOut()));
             change(mark.handedOut(), row -> {
                 if (isKnown) {
-                    row.addHandedOut(mark.handedOut());
+                    row.addDelivered(mark.handedOut());
                 } else {
                     row.add(mark.handedOut());
                 }
@@ -141,7 +141,7 @@ public final class LeaseTable {
         }
     }
 
-    void forgetTopic(int partition, String topic) {
+    void removeTopic(int partition, String topic) {
         Map<String, Map<Queue, Row>> groups = partitions.get(partition);
         groups.values().forEach(queues -> queues.keySet().removeIf(queue -> queue.topic.equals(topic)));
         groups.values().removeIf(Map::isEmpty);
@@ -150,7 +150,7 @@ public final class LeaseTable {
     void write(int partition, RecordOutput out) {
         Map<String, Map<Queue, Row>> groups = partitions.get(partition);
         out.intValue(groups.values().stream().mapToInt(Map::size).sum());
-        forEach(groups, standing -> new LeasesNoted(standing).encode(out));
+        forEach(groups, state -> new LeasesNoted(state).encode(out));
     }
 
     void restore(RecordInput in) {
@@ -160,7 +160,7 @@ public final class LeaseTable {
         }
     }
 
-    private void change(QueueStanding of, Consumer<Row> change) {
+    private void change(QueueLeaseState of, Consumer<Row> change) {
         Row row = partitions
                 .get(Partitions.of(of.group()))
                 .computeIfAbsent(of.group(), group -> new HashMap<>())
@@ -171,8 +171,8 @@ public final class LeaseTable {
         }
     }
 
-    private static Queue queue(QueueStanding standing) {
-        return new Queue(standing.topic(), standing.queueId());
+    private static Queue queue(QueueLeaseState state) {
+        return new Queue(state.topic(), state.queueId());
     }
 
     private void remove(String group, Queue queue) {

@@ -3,7 +3,7 @@ package io.ternmq.broker.state;
 /** A leased queue, as seen by offset tracking. Shard thread only. */
 public interface LeasedQueue {
     /** Advances to an offset committed by a pull consumer, closing any earlier leases. */
-    void passed(long offset);
+    void advanceTo(long offset);
 
     /** Returns the number of messages that consumers are processing. */
     int heldCount();

@@ -24,7 +24,7 @@ public final class PendingProgress {
     public static final int COUNT_MAX = 10_000;
 
     /** The approximate number of groups copied per page. */
-    private static final int GROUPS_AT_ONCE = 300;
+    private static final int GROUPS_PER_PAGE = 300;
 
     /** The maximum encoded size of one offset, including its names. */
     private static final int ROW_BYTES_MAX = 512;
@@ -59,19 +59,19 @@ public final class PendingProgress {
      * @param groups offsets by group, topic and queue; {@link Progress#NONE} where there is none
      * @param next the next part to read; {@link Progress#PARTS} after the last
      */
-    public record Some(Map<String, Map<String, long[]>> groups, int next) {}
+    public record Page(Map<String, Map<String, long[]>> groups, int next) {}
 
     /**
      * Copies one page of offsets, because all groups may be too many for one command.
      *
      * @param part the first part, 0 to {@link Progress#PARTS}-1
      */
-    public Some from(int part) {
+    public Page page(int part) {
         Map<String, Map<String, long[]>> all = new HashMap<>();
         int next = part;
         do {
             all.putAll(committed.part(next++));
-        } while (next < Progress.PARTS && all.size() < GROUPS_AT_ONCE);
+        } while (next < Progress.PARTS && all.size() < GROUPS_PER_PAGE);
         int end = next;
         pending.forEach((key, offset) -> {
             int partOfGroup = Partitions.of(key.group);
@@ -84,7 +84,7 @@ public final class PendingProgress {
                 topics.put(key.topic, offsets);
             }
         });
-        return new Some(all, end);
+        return new Page(all, end);
     }
 
     /** Estimates how many messages of the queue were delivered to the group and not yet acknowledged. */
@@ -116,7 +116,7 @@ public final class PendingProgress {
         Key key = new Key(offset.group(), offset.topic(), offset.queueId());
         if (committed.get(offset.group(), offset.topic(), offset.queueId()) == offset.offset()) {
             pending.remove(key);
-            forgetGrowthIfEmpty();
+            resetGrowthIfEmpty();
         } else if (pending.put(key, offset.offset()) == null) {
             long bytes = committed.growthBytes(offset.group(), offset.topic(), offset.queueId());
             if (bytes > 0) {
@@ -138,8 +138,8 @@ public final class PendingProgress {
      */
     public void report(CommittedOffset offset) {
         QueueClaim claim = claims.find(offset.group(), offset.topic(), offset.queueId());
-        if (claim == null || claim.admitsReport(offset.offset())) {
-            come(offset);
+        if (claim == null || claim.acceptsCommit(offset.offset())) {
+            advance(offset);
         }
     }
 
@@ -150,22 +150,22 @@ public final class PendingProgress {
     }
 
     /** Buffers an explicitly chosen offset. Ignored while the queue is leased. */
-    public void choose(CommittedOffset offset) {
+    public void seek(CommittedOffset offset) {
         QueueClaim claim = claims.find(offset.group(), offset.topic(), offset.queueId());
         if (claim == null || !claim.isLeased()) {
             if (claim != null) {
-                claim.forgetDone();
+                claim.clearAcknowledged();
             }
-            come(offset);
+            advance(offset);
         }
     }
 
-    private void come(CommittedOffset offset) {
+    private void advance(CommittedOffset offset) {
         LeasedQueue leases = leased.get(new Key(offset.group(), offset.topic(), offset.queueId()));
         if (leases == null) {
             commit(offset);
         } else {
-            leases.passed(offset.offset());
+            leases.advanceTo(offset.offset());
         }
     }
 
@@ -199,38 +199,38 @@ public final class PendingProgress {
     }
 
     /** Removes the buffered commits and returns them as records. */
-    public List<OffsetsCommitted> take() {
+    public List<OffsetsCommitted> drain() {
         List<CommittedOffset> rows = new ArrayList<>(pending.size());
         pending.forEach((key, offset) -> rows.add(new CommittedOffset(key.group, key.topic, key.queueId, offset)));
         pending.clear();
-        forgetGrowthIfEmpty();
+        resetGrowthIfEmpty();
         return OffsetsCommitted.inParts(rows);
     }
 
     /** Drops the queue's buffered commit after an offset reset. */
-    public void forget(CommittedOffset offset) {
+    public void discard(CommittedOffset offset) {
         pending.remove(new Key(offset.group(), offset.topic(), offset.queueId()));
-        forgetGrowthIfEmpty();
+        resetGrowthIfEmpty();
         QueueClaim claim = claims.find(offset.group(), offset.topic(), offset.queueId());
         if (claim != null) {
-            claim.forgetDone();
+            claim.clearAcknowledged();
         }
     }
 
-    public void forgetGroup(String group) {
-        forget(key -> key.group.equals(group));
+    public void discardGroup(String group) {
+        discard(key -> key.group.equals(group));
     }
 
-    public void forgetTopic(String topic) {
-        forget(key -> key.topic.equals(topic));
+    public void discardTopic(String topic) {
+        discard(key -> key.topic.equals(topic));
     }
 
-    private void forget(Predicate<Key> condition) {
+    private void discard(Predicate<Key> condition) {
         pending.keySet().removeIf(condition);
-        forgetGrowthIfEmpty();
+        resetGrowthIfEmpty();
     }
 
-    private void forgetGrowthIfEmpty() {
+    private void resetGrowthIfEmpty() {
         if (growthBytes > 0 && pending.isEmpty()) {
             growthBytes = 0;
             growthByTopic.clear();

@@ -125,7 +125,7 @@ public final class Progress {
     }
 
     /** Drops the offsets of a deleted topic, so that a recreated topic starts without any. */
-    void forgetTopic(int partition, String topic) {
+    void removeTopic(int partition, String topic) {
         partitions.get(partition).entrySet().removeIf(group -> remove(group.getKey(), group.getValue(), topic));
     }
 

@@ -55,7 +55,7 @@ public final class ShardState {
     private final HalfMessages halfMessages = new HalfMessages();
     private final LeaseTable leases = new LeaseTable();
     private final Timers timers = new Timers();
-    private final FirstSends firstSends = new FirstSends();
+    private final DeduplicationTable deduplication = new DeduplicationTable();
     private final long[] stamps = new long[SLICE_COUNT];
     private final Set<String> changedTopics = new HashSet<>();
     private final Set<String> changedGroups = new HashSet<>();
@@ -102,8 +102,8 @@ public final class ShardState {
         return timers;
     }
 
-    public FirstSends firstSends() {
-        return firstSends;
+    public DeduplicationTable deduplication() {
+        return deduplication;
     }
 
     /**
@@ -124,12 +124,12 @@ public final class ShardState {
     /** Returns the estimated heap size of pending transactions and deduplication ids. */
     public long transactionBytes() {
         return (long) HeapBytes.HALF_MESSAGE * halfMessages.count()
-                + (long) HeapBytes.DEDUPLICATION_ID * firstSends.count();
+                + (long) HeapBytes.DEDUPLICATION_ID * deduplication.count();
     }
 
     /** Drops expired deduplication ids, which cannot affect any command's result. */
-    public void expireFirstSends(long nowMs) {
-        firstSends.expire(this::deduplicationMs, nowMs);
+    public void expireDeduplicationIds(long nowMs) {
+        deduplication.expire(this::deduplicationMs, nowMs);
     }
 
     private long deduplicationMs(String topicName) {
@@ -144,32 +144,32 @@ public final class ShardState {
         } else if (record instanceof TopicDeleted deleted) {
             apply(deleted, position);
         } else if (record instanceof GroupPut put) {
-            if (isNews(GROUP_SLICES, put.config().name(), position)) {
+            if (isUnapplied(GROUP_SLICES, put.config().name(), position)) {
                 groups.apply(put);
                 changedGroups.add(put.config().name());
             }
         } else if (record instanceof GroupDeleted deleted) {
-            if (isNews(GROUP_SLICES, deleted.group(), position)) {
+            if (isUnapplied(GROUP_SLICES, deleted.group(), position)) {
                 groups.apply(deleted);
                 changedGroups.add(deleted.group());
                 deletedGroups.put(deleted.group(), position);
             }
-            if (isNews(LEASE_SLICES, deleted.group(), position)) {
+            if (isUnapplied(LEASE_SLICES, deleted.group(), position)) {
                 leases.apply(deleted);
             }
         } else if (record instanceof OffsetsCommitted committed) {
             committed.offsets().stream()
-                    .filter(row -> isNews(PROGRESS_SLICES, row.group(), position))
+                    .filter(row -> isUnapplied(PROGRESS_SLICES, row.group(), position))
                     .forEach(progress::apply);
         } else if (record instanceof OffsetsDeleted deleted) {
-            if (isNews(PROGRESS_SLICES, deleted.group(), position)) {
+            if (isUnapplied(PROGRESS_SLICES, deleted.group(), position)) {
                 progress.apply(deleted);
             }
-            if (isNews(LEASE_SLICES, deleted.group(), position)) {
+            if (isUnapplied(LEASE_SLICES, deleted.group(), position)) {
                 leases.apply(deleted);
             }
         } else if (record instanceof LeaseRecord lease) {
-            if (isNews(LEASE_SLICES, lease.group(), position)) {
+            if (isUnapplied(LEASE_SLICES, lease.group(), position)) {
                 leases.apply(lease);
             }
         } else if (record instanceof HalfMessageChange change) {
@@ -177,7 +177,7 @@ public final class ShardState {
         } else if (record instanceof TimerRecord timer) {
             timers.apply(timer, position);
         } else if (record instanceof FirstSendChange change) {
-            if (isNews(TOPIC_SLICES, change.topic(), position)) {
+            if (isUnapplied(TOPIC_SLICES, change.topic(), position)) {
                 apply(change);
             }
         } else {
@@ -187,9 +187,9 @@ public final class ShardState {
 
     private void apply(FirstSendChange change) {
         if (change instanceof FirstSendNoted noted) {
-            firstSends.add(noted.topic(), noted.first(), deduplicationMs(noted.topic()));
+            deduplication.add(noted.topic(), noted.first(), deduplicationMs(noted.topic()));
         } else if (change instanceof FirstSendForgotten forgotten) {
-            firstSends.forget(forgotten.topic(), forgotten.id());
+            deduplication.remove(forgotten.topic(), forgotten.id());
         }
     }
 
@@ -198,8 +198,8 @@ public final class ShardState {
      *
      * @param before the previous topic, or null if there was none
      */
-    public void takeBack(TopicPut put, @Nullable Topic before) {
-        topics.takeBack(put, before);
+    public void rollBack(TopicPut put, @Nullable Topic before) {
+        topics.rollBack(put, before);
     }
 
     /** Publishes the changes since the last call to the catalog. Call after they are committed. */
@@ -225,7 +225,7 @@ public final class ShardState {
     public void writeSlice(int slice, RecordOutput out) {
         if (slice < GROUP_SLICES) {
             topics.write(slice - TOPIC_SLICES, out);
-            firstSends.write(slice - TOPIC_SLICES, out);
+            deduplication.write(slice - TOPIC_SLICES, out);
         } else if (slice < PROGRESS_SLICES) {
             groups.write(slice - GROUP_SLICES, out);
         } else if (slice < CURSOR_SLICE) {
@@ -249,7 +249,7 @@ public final class ShardState {
         if (slice < GROUP_SLICES) {
             topics.restore(in);
             if (!in.isAtEnd()) {
-                firstSends.restore(in, this::deduplicationMs);
+                deduplication.restore(in, this::deduplicationMs);
             }
         } else if (slice < PROGRESS_SLICES) {
             groups.restore(in);
@@ -276,30 +276,30 @@ public final class ShardState {
     }
 
     private void apply(TopicPut put, long position) {
-        topics.noteQueueNumbers(put.queueNos());
-        if (isNews(TOPIC_SLICES, put.config().name(), position)) {
+        topics.reserveQueueNumbers(put.queueNos());
+        if (isUnapplied(TOPIC_SLICES, put.config().name(), position)) {
             topics.apply(put);
             if (deduplicationMs(put.config().name()) == 0) {
-                firstSends.forget(put.config().name());
+                deduplication.remove(put.config().name());
             }
             changedTopics.add(put.config().name());
         }
     }
 
     private void apply(TopicDeleted deleted, long position) {
-        if (isNews(TOPIC_SLICES, deleted.topic(), position)) {
+        if (isUnapplied(TOPIC_SLICES, deleted.topic(), position)) {
             topics.apply(deleted);
-            firstSends.forget(deleted.topic());
+            deduplication.remove(deleted.topic());
             changedTopics.add(deleted.topic());
             deletedTopics.put(deleted.topic(), position);
         }
         effects.dropQueues(deleted.queueNos(), position);
         for (int partition = 0; partition < Partitions.COUNT; partition++) {
             if (position >= stamps[PROGRESS_SLICES + partition]) {
-                progress.forgetTopic(partition, deleted.topic());
+                progress.removeTopic(partition, deleted.topic());
             }
             if (position >= stamps[LEASE_SLICES + partition]) {
-                leases.forgetTopic(partition, deleted.topic());
+                leases.removeTopic(partition, deleted.topic());
             }
         }
     }
@@ -322,7 +322,7 @@ public final class ShardState {
         }
     }
 
-    private boolean isNews(int firstSlice, String name, long position) {
+    private boolean isUnapplied(int firstSlice, String name, long position) {
         return position >= stamps[firstSlice + Partitions.of(name)];
     }
 }

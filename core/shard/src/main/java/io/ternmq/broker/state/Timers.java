@@ -101,7 +101,7 @@ public final class Timers {
             cursors[moved.slot()] = moved.to();
         }
         if (position >= stamps[CANCELLED_SLICES + CancelledTimers.partOf(moved.slot())]) {
-            cancelled.forgetBefore(moved.slot(), moved.to());
+            cancelled.removeBefore(moved.slot(), moved.to());
         }
     }
 

@@ -83,7 +83,7 @@ public final class TopicTable {
     void apply(TopicPut put) {
         Topic topic = new Topic(put.config(), put.queueNos());
         heapBytes += HeapBytes.of(topic) - HeapBytes.of(partition(topic.name()).put(topic.name(), topic));
-        noteQueueNumbers(put.queueNos());
+        reserveQueueNumbers(put.queueNos());
         for (int queueNo : put.queueNos()) {
             liveQueues.set(queueNo);
             compactedQueues.set(queueNo, put.config().isCompacted());
@@ -91,7 +91,7 @@ public final class TopicTable {
     }
 
     /** The queue numbers stay allocated; gaps are harmless. */
-    void takeBack(TopicPut put, @Nullable Topic before) {
+    void rollBack(TopicPut put, @Nullable Topic before) {
         apply(new TopicDeleted(put.config().name(), put.queueNos()));
         if (before != null) {
             apply(new TopicPut(before.config(), before.queueNos()));
@@ -128,7 +128,7 @@ public final class TopicTable {
     }
 
     /** Also counts deleted topics, because during replay the topic's slice may be newer than this record. */
-    void noteQueueNumbers(int[] queueNos) {
+    void reserveQueueNumbers(int[] queueNos) {
         for (int queueNo : queueNos) {
             nextQueueNo = Math.max(nextQueueNo, queueNo + 1);
         }

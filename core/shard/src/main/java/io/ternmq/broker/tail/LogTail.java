@@ -23,18 +23,18 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LogTail {
     /** The chunk size, measured from the first selected message. */
-    private static final int PART_BYTES = 1024 * 1024;
+    private static final int CHUNK_BYTES = 1024 * 1024;
 
     private static final int COUNT_MAX = 4_096;
 
-    private final WantedTopics wanted;
+    private final TopicSelection selection;
     private final IndexEntries entry = new IndexEntries(1);
     private final MessageRecord record = new MessageRecord();
     private final List<Queue> queues = new ArrayList<>();
     private @Nullable CommitLog seenLog;
     private @Nullable Catalog seenCatalog;
     private long seenTopics;
-    private long seenWanted;
+    private long seenSelection;
     private long seenTo;
 
     /** A queue and its first unread offset. */
@@ -48,12 +48,12 @@ public final class LogTail {
         }
     }
 
-    public LogTail(WantedTopics wanted) {
-        this.wanted = wanted;
+    public LogTail(TopicSelection selection) {
+        this.selection = selection;
     }
 
-    public WantedTopics wanted() {
-        return wanted;
+    public TopicSelection selection() {
+        return selection;
     }
 
     /** Returns the number of queues examined by the last read. */
@@ -65,18 +65,18 @@ public final class LogTail {
      * Reads the next chunk.
      *
      * @param from the position to resume from; at most the committed position
-     * @param taker receives each message, in order within a queue; the record is valid only during the call
+     * @param consumer receives each message, in order within a queue; the record is valid only during the call
      * @return the position to resume from next
      */
-    public long read(CommitLog log, Catalog catalog, long from, Consumer<MessageRecord> taker, ReadScratch scratch) {
+    public long read(CommitLog log, Catalog catalog, long from, Consumer<MessageRecord> consumer, ReadScratch scratch) {
         long committed =
                 log.committedPosition(); // read before the catalog, so that every committed message's topic is known
         findQueues(log, catalog, from);
         long first = Math.max(from, firstPosition(log.queues()));
-        long end = first >= committed ? committed : Math.min(committed, first + PART_BYTES);
+        long end = first >= committed ? committed : Math.min(committed, first + CHUNK_BYTES);
         if (first < committed) {
             for (Queue queue : queues) {
-                read(log, queue, end, taker, scratch);
+                read(log, queue, end, consumer, scratch);
             }
         }
         seenTo = end;
@@ -86,17 +86,17 @@ public final class LogTail {
     /** A topic may be recreated with the same queues, so the cached queues are valid only until topics change. */
     private void findQueues(CommitLog log, Catalog catalog, long from) {
         long topicsNow = catalog.version();
-        long wantedNow = wanted.version();
+        long selectionNow = selection.version();
         if (log == seenLog
                 && catalog == seenCatalog
                 && topicsNow == seenTopics
-                && wantedNow == seenWanted
+                && selectionNow == seenSelection
                 && from == seenTo) {
             return;
         }
         queues.clear();
         for (Topic topic : catalog.topics()) {
-            if (wanted.include(topic.name())
+            if (selection.include(topic.name())
                     && Permission.isReadable(topic.config().permission())) {
                 for (int number : topic.queueNos()) {
                     queues.add(new Queue(number, log.queues().endBefore(number, from)));
@@ -106,7 +106,7 @@ public final class LogTail {
         seenLog = log;
         seenCatalog = catalog;
         seenTopics = topicsNow;
-        seenWanted = wantedNow;
+        seenSelection = selectionNow;
     }
 
     /** Returns the position of the first unread message, or {@link Long#MAX_VALUE} if there is none. */
@@ -120,24 +120,24 @@ public final class LogTail {
         return first;
     }
 
-    private void read(CommitLog log, Queue queue, long end, Consumer<MessageRecord> taker, ReadScratch scratch) {
+    private void read(CommitLog log, Queue queue, long end, Consumer<MessageRecord> consumer, ReadScratch scratch) {
         RecordSink sink = (buffer, index, length, offset) -> {
             boolean isBefore = record.wrap(buffer, index, length).position() < end;
             if (isBefore) {
-                taker.accept(record);
+                consumer.accept(record);
             }
             return isBefore;
         };
         long until = log.queues().endBefore(queue.number, end);
-        boolean goesOn = true;
-        while (goesOn && queue.next < until) {
+        boolean advanced = true;
+        while (advanced && queue.next < until) {
             int count = (int) Math.min(COUNT_MAX, until - queue.next);
-            ReadLimits limits = new ReadLimits(count, 2 * PART_BYTES, count);
+            ReadLimits limits = new ReadLimits(count, 2 * CHUNK_BYTES, count);
             ReadResult result = log.reader().read(queue.number, queue.next, limits, TagFilter.ALL, sink, scratch);
             long next = result.end() == ReadResult.End.BEFORE_MIN
                     ? log.queues().minOffset(queue.number) // retention deleted the earlier messages
                     : result.nextOffset();
-            goesOn = next > queue.next;
+            advanced = next > queue.next;
             queue.next = next;
         }
     }

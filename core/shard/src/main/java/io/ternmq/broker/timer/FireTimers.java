@@ -3,7 +3,7 @@ package io.ternmq.broker.timer;
 import io.ternmq.broker.catalog.Topic;
 import io.ternmq.broker.command.Command;
 import io.ternmq.broker.command.Decision;
-import io.ternmq.broker.command.Refusal;
+import io.ternmq.broker.command.ErrorCode;
 import io.ternmq.broker.copy.MessageCopier;
 import io.ternmq.broker.record.TimersFired;
 import io.ternmq.broker.record.TimersFired.TopicCount;
@@ -47,7 +47,7 @@ final class FireTimers extends Command {
                     return true;
                 });
             }
-            order.pass();
+            order.advance();
         }
         if (offset >= 0) {
             List<TopicCount> topics = counts.entrySet().stream()
@@ -68,22 +68,22 @@ final class FireTimers extends Command {
     private void deliver(Decision decision) {
         Map<String, String> properties = MessageCopier.properties(record);
         String topicName = properties.getOrDefault(PropertyNames.REAL_TOPIC, "");
-        int queueId = (int) TimerRule.stored(properties.get(PropertyNames.REAL_QUEUE_ID), -1);
+        int queueId = (int) TimerRule.parseStored(properties.get(PropertyNames.REAL_QUEUE_ID), -1);
         Topic topic = decision.state().topics().get(topicName);
         if (topic == null || !topic.hasQueue(queueId)) {
             delivery.dropped(topicName, queueId);
             return;
         }
-        TimerRule.unnote(properties);
+        TimerRule.removeDestination(properties);
         MessageCopier.Changes changes =
                 new MessageCopier.Changes(topicName, queueId, record.reconsumeTimes(), properties);
-        decision.append(copier.copyInAnyCase(record, changes), topic.queueNo(queueId));
+        decision.append(copier.copyWithFallback(record, changes), topic.queueNo(queueId));
     }
 
     @Override
-    protected void committed() {}
+    protected void onCommitted() {}
 
     /** Nothing to undo: the timer state is unchanged. */
     @Override
-    protected void refused(Refusal reason, String detail) {}
+    protected void onRejected(ErrorCode reason, String detail) {}
 }

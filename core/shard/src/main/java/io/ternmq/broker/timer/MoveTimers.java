@@ -3,7 +3,7 @@ package io.ternmq.broker.timer;
 import io.ternmq.broker.command.Command;
 import io.ternmq.broker.command.Decision;
 import io.ternmq.broker.command.EncodedMessage;
-import io.ternmq.broker.command.Refusal;
+import io.ternmq.broker.command.ErrorCode;
 import io.ternmq.broker.record.TimerCancelled;
 import io.ternmq.broker.record.TimersMoved;
 import io.ternmq.broker.state.Timers;
@@ -31,9 +31,9 @@ final class MoveTimers extends Command {
         long from = decision.state().timers().cursor(slot);
         boolean isHand = slot == delivery.handSlot();
         long to = delivery.messages().readSome(delivery.queueNo(slot), from, (buffer, index, length, offset) -> {
-            boolean waits = !decision.state().timers().isCancelled(slot, offset)
+            boolean isPending = !decision.state().timers().isCancelled(slot, offset)
                     && !(isHand && hasFired(decision.state().timers(), offset));
-            if (waits) {
+            if (isPending) {
                 move(decision, buffer, index, length, offset);
             }
             return true;
@@ -62,9 +62,9 @@ final class MoveTimers extends Command {
     }
 
     @Override
-    protected void committed() {}
+    protected void onCommitted() {}
 
     /** Nothing to undo: the timer state is unchanged. */
     @Override
-    protected void refused(Refusal reason, String detail) {}
+    protected void onRejected(ErrorCode reason, String detail) {}
 }

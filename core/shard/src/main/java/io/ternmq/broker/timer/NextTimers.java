@@ -5,7 +5,7 @@ import io.ternmq.broker.catalog.Topic;
 import io.ternmq.broker.command.Command;
 import io.ternmq.broker.command.Decision;
 import io.ternmq.broker.command.Outcome;
-import io.ternmq.broker.command.Refusal;
+import io.ternmq.broker.command.ErrorCode;
 import io.ternmq.broker.delay.DelayLevels;
 import io.ternmq.broker.state.TimerSlots;
 import io.ternmq.broker.state.Timers;
@@ -35,21 +35,21 @@ public final class NextTimers extends Command {
     static final int READS_MAX = 50_000;
 
     /** The same limit as for a spill, because the reads may hit the disk. */
-    private static final int READS_A_ROUND = SlotMessages.COUNT_MAX;
+    private static final int READS_PER_ITERATION = SlotMessages.COUNT_MAX;
 
-    private static final int ENTRIES_A_ROUND = 16_384;
+    private static final int ENTRIES_PER_ITERATION = 16_384;
     private static final int RESTARTS_MAX = 8;
     private static final int COPIED_COUNT = 1_024;
     private static final ReadLimits ONE = new ReadLimits(1, 1, 1);
-    private static final ReadLimits SOME = new ReadLimits(READS_A_ROUND, 4 << 20, READS_A_ROUND);
+    private static final ReadLimits SOME = new ReadLimits(READS_PER_ITERATION, 4 << 20, READS_PER_ITERATION);
 
     private final LogReader reader;
     private final QueueIndex queues;
-    private final Wanted wanted;
+    private final Wanted query;
     private final Outcome<Found> outcome;
     private final IndexEntries entries = new IndexEntries(COPIED_COUNT);
     private final MessageRecord record = new MessageRecord();
-    private final TreeSet<Waiting> nearest = new TreeSet<>(Comparator.comparingLong(Waiting::dueMs)
+    private final TreeSet<PendingTimer> nearest = new TreeSet<>(Comparator.comparingLong(PendingTimer::dueMs)
             .thenComparing(timer -> timer.key().topic())
             .thenComparing(timer -> timer.key().uniqueKey())
             .thenComparing(timer -> timer.key().uniqueKey().isEmpty() ? timer.offsetId() : ""));
@@ -79,7 +79,7 @@ public final class NextTimers extends Command {
      * @param bytes the record size
      * @param isTimer false for a delay-level message, which cannot be recalled
      */
-    public record Waiting(TimerKey key, String offsetId, int bytes, boolean isTimer) {
+    public record PendingTimer(TimerKey key, String offsetId, int bytes, boolean isTimer) {
         long dueMs() {
             return key.dueMs();
         }
@@ -91,12 +91,12 @@ public final class NextTimers extends Command {
      * @param timers in due order
      * @param complete false if the scan stopped at a limit
      */
-    public record Found(List<Waiting> timers, boolean complete) {}
+    public record Found(List<PendingTimer> timers, boolean complete) {}
 
-    public NextTimers(LogReader reader, QueueIndex queues, Wanted wanted, Outcome<Found> outcome) {
+    public NextTimers(LogReader reader, QueueIndex queues, Wanted query, Outcome<Found> outcome) {
         this.reader = reader;
         this.queues = queues;
-        this.wanted = wanted;
+        this.query = query;
         this.outcome = outcome;
     }
 
@@ -108,29 +108,29 @@ public final class NextTimers extends Command {
     @Override
     public void decide(Decision decision) {
         Timers timers = decision.state().timers();
-        beginWhereNeeded(timers);
+        restartIfSpilled(timers);
         int readsBefore = reads;
         int scanned = 0;
         try (ReadScratch scratch = new ReadScratch()) {
             while (!isDone(timers)) {
-                if (reads - readsBefore >= READS_A_ROUND || scanned >= ENTRIES_A_ROUND) {
-                    decision.again(this);
+                if (reads - readsBefore >= READS_PER_ITERATION || scanned >= ENTRIES_PER_ITERATION) {
+                    decision.continueLater(this);
                     return;
                 }
-                scanned += lookOn(decision, timers, scratch);
+                scanned += scanSlot(decision, timers, scratch);
             }
             while (delayLevel <= DelayLevels.LEVEL_MAX && complete) {
-                if (reads - readsBefore >= READS_A_ROUND) {
-                    decision.again(this);
+                if (reads - readsBefore >= READS_PER_ITERATION) {
+                    decision.continueLater(this);
                     return;
                 }
-                lookAtLevel(decision, scratch);
+                scanDelayLevel(decision, scratch);
             }
         }
     }
 
     /** Restarts the scan after a spill, which could make it miss a timer or see one twice. */
-    private void beginWhereNeeded(Timers timers) {
+    private void restartIfSpilled(Timers timers) {
         long now = 0;
         for (int slot = TimerSlots.queueId(1, 0); slot < TimerSlots.COUNT; slot++) {
             now += timers.cursor(slot);
@@ -161,7 +161,7 @@ public final class NextTimers extends Command {
             complete = false;
             return true;
         }
-        boolean isFull = nearest.size() >= wanted.countMax();
+        boolean isFull = nearest.size() >= query.countMax();
         while (level < TimerSlots.LEVELS) {
             boolean isOver = slotNumber >= TimerSlots.windowEnd(level, timers.hand())
                     || (isFull
@@ -179,20 +179,20 @@ public final class NextTimers extends Command {
     }
 
     /** Scans the slot's next entries or moves to the next slot. Returns the number of entries scanned. */
-    private int lookOn(Decision decision, Timers timers, ReadScratch scratch) {
+    private int scanSlot(Decision decision, Timers timers, ReadScratch scratch) {
         int slot = TimerSlots.queueId(level, slotNumber);
         int queueNo = PlaceTimer.topic(decision).queueNo(slot);
         // a key filter avoids reading almost all messages
-        int countMax = wanted.uniqueKey().isEmpty() ? READS_A_ROUND : COPIED_COUNT;
+        int countMax = query.uniqueKey().isEmpty() ? READS_PER_ITERATION : COPIED_COUNT;
         int count = queues.copy(queueNo, offset, countMax, entries);
         if (count == 0) {
             enter(timers, slotNumber + 1);
             return 1;
         }
-        int keyTagHash = new TimerKey(wanted.topic(), wanted.uniqueKey(), 0).tagHash(0);
+        int keyTagHash = new TimerKey(query.topic(), query.uniqueKey(), 0).tagHash(0);
         for (int i = 0; i < entries.count(); i++) {
-            boolean mayBeMeant = wanted.uniqueKey().isEmpty() || TimerKey.isSameKey(entries.tagHash(i), keyTagHash);
-            if (mayBeMeant && waits(timers, slot, i)) {
+            boolean mayMatch = query.uniqueKey().isEmpty() || TimerKey.isSameKey(entries.tagHash(i), keyTagHash);
+            if (mayMatch && isPending(timers, slot, i)) {
                 read(queueNo, entries.offset(i), scratch);
             }
         }
@@ -200,7 +200,7 @@ public final class NextTimers extends Command {
         return entries.count();
     }
 
-    private boolean waits(Timers timers, int slot, int i) {
+    private boolean isPending(Timers timers, int slot, int i) {
         if (entries.isHole(i) || timers.isCancelled(slot, entries.offset(i))) {
             return false;
         }
@@ -227,7 +227,7 @@ public final class NextTimers extends Command {
     }
 
     /** A level's messages are due in store order. */
-    private void lookAtLevel(Decision decision, ReadScratch scratch) {
+    private void scanDelayLevel(Decision decision, ReadScratch scratch) {
         Topic levels = Objects.requireNonNull(decision.state().topics().get(Names.SCHEDULE_TOPIC));
         long from = Math.max(delayOffset, decision.state().delayCursors().next(delayLevel));
         long delayMs = DelayLevels.delayMs(delayLevel);
@@ -240,7 +240,7 @@ public final class NextTimers extends Command {
                 (buffer, index, length, offset) -> {
                     record.wrap(buffer, index, length);
                     TimerKey key = TimerKey.of(record).due(record.storeTimestamp() + delayMs);
-                    isLater[0] = nearest.size() >= wanted.countMax()
+                    isLater[0] = nearest.size() >= query.countMax()
                             && key.dueMs() > nearest.last().dueMs();
                     if (!isLater[0]) {
                         reads++;
@@ -258,24 +258,24 @@ public final class NextTimers extends Command {
     }
 
     private void add(MessageRecord timer, int bytes, TimerKey key, boolean isTimer) {
-        boolean isMeant = (wanted.topic().isEmpty() || wanted.topic().equals(key.topic()))
-                && (wanted.uniqueKey().isEmpty() || wanted.uniqueKey().equals(key.uniqueKey()));
-        if (isMeant) {
+        boolean matches = (query.topic().isEmpty() || query.topic().equals(key.topic()))
+                && (query.uniqueKey().isEmpty() || query.uniqueKey().equals(key.uniqueKey()));
+        if (matches) {
             String offsetId = new OffsetMessageId(timer.storeHost(), timer.position()).encode();
-            nearest.add(new Waiting(key, offsetId, bytes, isTimer));
-            if (nearest.size() > wanted.countMax()) {
+            nearest.add(new PendingTimer(key, offsetId, bytes, isTimer));
+            if (nearest.size() > query.countMax()) {
                 nearest.pollLast();
             }
         }
     }
 
     @Override
-    protected void committed() {
-        outcome.committed(new Found(List.copyOf(nearest), complete));
+    protected void onCommitted() {
+        outcome.onCommitted(new Found(List.copyOf(nearest), complete));
     }
 
     @Override
-    protected void refused(Refusal reason, String detail) {
-        outcome.refused(reason, detail);
+    protected void onRejected(ErrorCode reason, String detail) {
+        outcome.onRejected(reason, detail);
     }
 }

@@ -15,7 +15,7 @@ import java.util.Objects;
 
 /**
  * Places a timed message in its slot. The message must be addressed to {@link Names#TIMER_TOPIC} and have the
- * properties set by {@link TimerRule#note}.
+ * properties set by {@link TimerRule#addDestination}.
  */
 public record PlaceTimer(TimerKey key) implements AppendRule {
     @Override

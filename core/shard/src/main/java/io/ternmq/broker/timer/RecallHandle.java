@@ -16,23 +16,23 @@ import org.jspecify.annotations.Nullable;
 public record RecallHandle(String brokerName, TimerKey key) {
     private static final String VERSION = "v1";
     private static final String SEPARATOR = " ";
-    private static final int WORDS = 5;
+    private static final int FIELD_COUNT = 5;
 
     public String encode() {
-        String words =
+        String fields =
                 String.join(SEPARATOR, VERSION, key.topic(), brokerName, Long.toString(key.dueMs()), key.uniqueKey());
-        return Base64.getUrlEncoder().encodeToString(words.getBytes(StandardCharsets.UTF_8));
+        return Base64.getUrlEncoder().encodeToString(fields.getBytes(StandardCharsets.UTF_8));
     }
 
     /** Returns the handle, or null if the text is malformed. */
     public static @Nullable RecallHandle decode(String text) {
         try {
             byte[] bytes = Base64.getUrlDecoder().decode(text.getBytes(StandardCharsets.UTF_8));
-            String[] words = new String(bytes, StandardCharsets.UTF_8).split(SEPARATOR, WORDS);
-            if (words.length < WORDS || !words[0].equals(VERSION)) {
+            String[] fields = new String(bytes, StandardCharsets.UTF_8).split(SEPARATOR, FIELD_COUNT);
+            if (fields.length < FIELD_COUNT || !fields[0].equals(VERSION)) {
                 return null;
             }
-            return new RecallHandle(words[2], new TimerKey(words[1], words[4], Long.parseLong(words[3])));
+            return new RecallHandle(fields[2], new TimerKey(fields[1], fields[4], Long.parseLong(fields[3])));
         } catch (IllegalArgumentException e) {
             return null; // invalid Base64 or a non-numeric time
         }

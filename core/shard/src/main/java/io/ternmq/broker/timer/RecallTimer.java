@@ -4,7 +4,7 @@ import io.ternmq.broker.catalog.Topic;
 import io.ternmq.broker.command.Command;
 import io.ternmq.broker.command.Decision;
 import io.ternmq.broker.command.Outcome;
-import io.ternmq.broker.command.Refusal;
+import io.ternmq.broker.command.ErrorCode;
 import io.ternmq.broker.record.FirstSendForgotten;
 import io.ternmq.broker.record.MessageId;
 import io.ternmq.broker.record.TimerCancelled;
@@ -57,14 +57,14 @@ public final class RecallTimer extends Command {
             return;
         }
         try (ReadScratch scratch = new ReadScratch()) {
-            if (!isFound(decision, scratch)) {
-                decision.again(this);
+            if (!scan(decision, scratch)) {
+                decision.continueLater(this);
             }
         }
     }
 
     /** Returns whether the scan is complete. Scans from coarse to fine slots, the direction in which timers move. */
-    private boolean isFound(Decision decision, ReadScratch scratch) {
+    private boolean scan(Decision decision, ReadScratch scratch) {
         Timers timers = decision.state().timers();
         long second = key.dueMs() / TimerSlots.SECOND_MS;
         int left = SCAN_COUNT_MAX;
@@ -93,7 +93,7 @@ public final class RecallTimer extends Command {
         while (scanned < countMax && queues.copy(queueNo, offset, COPIED_COUNT, entries) > 0) {
             for (int i = 0; i < entries.count(); i++) {
                 if (TimerKey.isSameKey(entries.tagHash(i), keyTagHash)
-                        && waits(decision.state().timers(), slot, i)) {
+                        && isPending(decision.state().timers(), slot, i)) {
                     cancel(decision, slot, queueNo, entries.offset(i), scratch);
                 }
             }
@@ -104,7 +104,7 @@ public final class RecallTimer extends Command {
         return scanned;
     }
 
-    private boolean waits(Timers timers, int slot, int i) {
+    private boolean isPending(Timers timers, int slot, int i) {
         if (entries.isHole(i)) {
             return false;
         }
@@ -120,20 +120,20 @@ public final class RecallTimer extends Command {
                 ONE,
                 TagFilter.ALL,
                 (buffer, index, length, at) -> {
-                    boolean isMeant =
+                    boolean matches =
                             TimerKey.of(record.wrap(buffer, index, length)).equals(key);
-                    if (isMeant && !decision.state().timers().isCancelled(slot, offset)) {
+                    if (matches && !decision.state().timers().isCancelled(slot, offset)) {
                         decision.append(new TimerCancelled(slot, offset, key.topic()));
-                        forgetId(decision);
+                        removeDeduplicationEntry(decision);
                     }
-                    cancelledCount += isMeant ? 1 : 0;
+                    cancelledCount += matches ? 1 : 0;
                     return true;
                 },
                 scratch);
     }
 
     /** Removes the deduplication entry, so that a recalled message may be sent again. */
-    private void forgetId(Decision decision) {
+    private void removeDeduplicationEntry(Decision decision) {
         Topic topic = decision.state().topics().get(key.topic());
         if (topic != null && topic.deduplicationMs() > 0) {
             decision.append(new FirstSendForgotten(key.topic(), MessageId.of(key.topic(), key.uniqueKey())));
@@ -141,17 +141,17 @@ public final class RecallTimer extends Command {
     }
 
     @Override
-    protected void committed() {
-        outcome.committed(cancelledCount);
+    protected void onCommitted() {
+        outcome.onCommitted(cancelledCount);
     }
 
     @Override
-    protected void refused(Refusal reason, String detail) {
-        outcome.refused(reason, detail);
+    protected void onRejected(ErrorCode reason, String detail) {
+        outcome.onRejected(reason, detail);
     }
 
     @Override
-    protected void unknown(String detail) {
-        outcome.unknown(detail);
+    protected void onUnknown(String detail) {
+        outcome.onUnknown(detail);
     }
 }

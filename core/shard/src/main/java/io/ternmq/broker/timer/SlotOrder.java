@@ -36,7 +36,7 @@ final class SlotOrder {
      * No timer may fire until the scan reaches this offset, because earlier entries may have been uncommitted when the
      * second began.
      */
-    private long blindTo;
+    private long mustScanTo;
     /** The smallest key among later, uncommitted appends, and the offset after the last of them. */
     private long appendedKey = Long.MAX_VALUE;
 
@@ -53,7 +53,7 @@ final class SlotOrder {
             second = timers.hand();
             cursor = timers.cursor(slot);
             queueNo = handQueueNo;
-            blindTo = queues.nextOffset(queueNo);
+            mustScanTo = queues.nextOffset(queueNo);
             appendedKey = Long.MAX_VALUE;
             beginPass();
         } else if (begin == end && lastKey != Long.MAX_VALUE) {
@@ -68,7 +68,7 @@ final class SlotOrder {
     }
 
     /** Makes the next {@link #refresh} start over, because timers already passed did not fire. */
-    void forget() {
+    void reset() {
         second = -1;
     }
 
@@ -97,7 +97,7 @@ final class SlotOrder {
 
     /** Returns whether there is a next timer that no uncommitted timer could precede. */
     boolean hasNext() {
-        return begin < end && scannedTo >= blindTo && keys[begin] < appendedKey;
+        return begin < end && scannedTo >= mustScanTo && keys[begin] < appendedKey;
     }
 
     /** Returns the next timer's due time, in epoch milliseconds. */
@@ -109,7 +109,7 @@ final class SlotOrder {
         return keys[begin] & OFFSET_MASK;
     }
 
-    void pass() {
+    void advance() {
         begin++;
     }
 

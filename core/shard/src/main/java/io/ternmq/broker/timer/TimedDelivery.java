@@ -4,9 +4,9 @@ import io.ternmq.broker.catalog.Names;
 import io.ternmq.broker.catalog.Topic;
 import io.ternmq.broker.command.Command;
 import io.ternmq.broker.command.Decision;
-import io.ternmq.broker.copy.Carrier;
+import io.ternmq.broker.copy.Relocator;
 import io.ternmq.broker.copy.UndeliveredMessages;
-import io.ternmq.broker.delay.DroppedMessage;
+import io.ternmq.broker.delay.DroppedMessageListener;
 import io.ternmq.broker.record.ControlRecord;
 import io.ternmq.broker.record.TimersMoved;
 import io.ternmq.broker.state.ShardState;
@@ -24,12 +24,12 @@ import org.jspecify.annotations.Nullable;
  * spills the next coarse slot into finer ones. Its own fields can always be rebuilt from the shard state and the
  * index. Shard thread only.
  */
-public final class TimedDelivery implements Carrier {
+public final class TimedDelivery implements Relocator {
     /** No timer is pending. */
     static final long NONE = Long.MAX_VALUE;
 
     /** Retention pauses if more than this fraction of the range would have to be copied. */
-    private static final double CARRIED_SHARE_MAX = 0.75;
+    private static final double RELOCATED_SHARE_MAX = 0.75;
     /** The command limit per iteration, so that client requests are not starved. */
     private static final int COMMANDS_MAX = 16;
     /** A spill has about 15 minutes to finish, so it gets fewer commands per iteration unless it blocks the hand. */
@@ -39,7 +39,7 @@ public final class TimedDelivery implements Carrier {
 
     private final CommitLog log;
     private final ShardState state;
-    private final DroppedMessage dropped;
+    private final DroppedMessageListener dropped;
     private final UndeliveredMessages undelivered;
     private final SlotMessages messages;
     private final SlotOrder order;
@@ -53,7 +53,7 @@ public final class TimedDelivery implements Carrier {
      * @param dropped notified of messages whose topic or queue no longer exists
      * @param undelivered keeps messages whose delivery fails
      */
-    public TimedDelivery(CommitLog log, ShardState state, DroppedMessage dropped, UndeliveredMessages undelivered) {
+    public TimedDelivery(CommitLog log, ShardState state, DroppedMessageListener dropped, UndeliveredMessages undelivered) {
         this.log = log;
         this.state = state;
         this.dropped = dropped;
@@ -105,27 +105,27 @@ public final class TimedDelivery implements Carrier {
         int spills = 0;
         Command next = next(nowMs);
         while (next != null && count < COMMANDS_MAX && spills < SPILLS_MAX) {
-            if (!hasRoom()) {
+            if (!hasSpace()) {
                 dueMs = nowMs + Decision.RETRY_MS;
                 return count;
             }
             executor.accept(next);
             count++;
-            if (next.isRefused()) {
-                order.forget();
-                dueMs = undelivered.takeFailed() ? nowMs : nowMs + Decision.RETRY_MS;
+            if (next.isRejected()) {
+                order.reset();
+                dueMs = undelivered.getAndClearFailed() ? nowMs : nowMs + Decision.RETRY_MS;
                 return count;
             }
             spills += next instanceof MoveTimers && !isLate(nowMs) ? 1 : 0;
             next = next(nowMs);
         }
-        dueMs = next == null ? nextLookMs(nowMs) : nowMs;
+        dueMs = next == null ? nextCheckMs(nowMs) : nowMs;
         return count;
     }
 
     /** Returns whether there is disk space for the largest command. */
-    private boolean hasRoom() {
-        return log.hasRoom(2L * SlotMessages.BYTES_MAX + log.recordBytesMax(), true);
+    private boolean hasSpace() {
+        return log.hasSpace(2L * SlotMessages.BYTES_MAX + log.recordBytesMax(), true);
     }
 
     /** Returns the next command, or null if nothing is due. */
@@ -137,7 +137,7 @@ public final class TimedDelivery implements Carrier {
         }
         long second = nextSecond(nowMs);
         if (second > timers().hand()) {
-            return new MoveHand(second);
+            return new AdvanceTimerWheel(second);
         }
         for (int level = TimerSlots.LEVELS - 1; level > 0; level--) {
             int slot = TimerSlots.spilling(level, timers().hand());
@@ -193,7 +193,7 @@ public final class TimedDelivery implements Carrier {
         return nowMs / TimerSlots.SECOND_MS >= TimerSlots.nextPeriod(timers().hand());
     }
 
-    private long nextLookMs(long nowMs) {
+    private long nextCheckMs(long nowMs) {
         if (occupied.isEmpty()) {
             return NONE;
         }
@@ -210,11 +210,11 @@ public final class TimedDelivery implements Carrier {
     }
 
     @Override
-    public boolean carry(long before, Consumer<Command> executor) {
+    public boolean relocate(long before, Consumer<Command> executor) {
         int count = 0;
         for (int slot = occupied.nextSetBit(0); slot >= 0 && count < SPILLS_MAX; slot = occupied.nextSetBit(slot + 1)) {
             while (count < SPILLS_MAX && firstPosition(slot) < before) {
-                if (!hasRoom()) {
+                if (!hasSpace()) {
                     return false;
                 }
                 executor.accept(new MoveTimers(this, slot));
@@ -228,8 +228,8 @@ public final class TimedDelivery implements Carrier {
      * Returns whether retention should free the range; false if most of it is pending timers, which would only be
      * copied.
      */
-    public boolean isWorthCarrying(long startPosition, long position) {
-        double bytesMax = CARRIED_SHARE_MAX * (position - startPosition);
+    public boolean isWorthRelocating(long startPosition, long position) {
+        double bytesMax = RELOCATED_SHARE_MAX * (position - startPosition);
         long bytes = 0;
         for (int slot = occupied.nextSetBit(0); slot >= 0 && bytes <= bytesMax; slot = occupied.nextSetBit(slot + 1)) {
             bytes += bytesBefore(slot, position, bytesMax);

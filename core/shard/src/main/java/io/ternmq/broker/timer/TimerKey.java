@@ -26,7 +26,7 @@ public record TimerKey(String topic, String uniqueKey, long dueMs) {
         return new TimerKey(
                 Objects.requireNonNullElse(record.property(PropertyNames.REAL_TOPIC), ""),
                 Objects.requireNonNullElse(record.property(PropertyNames.UNIQUE_KEY), ""),
-                TimerRule.stored(record.property(PropertyNames.TIMER_OUT_MS), 0));
+                TimerRule.parseStored(record.property(PropertyNames.TIMER_OUT_MS), 0));
     }
 
     TimerKey due(long newDueMs) {

@@ -32,17 +32,17 @@ public final class TimerRule {
         }
         String seconds = properties.get(PropertyNames.TIMER_DELAY_SECONDS);
         if (seconds != null) {
-            long most = TimeUnit.MILLISECONDS.toSeconds(DELAY_MS_MAX);
-            return nowMs + TimeUnit.SECONDS.toMillis(number(PropertyNames.TIMER_DELAY_SECONDS, seconds, most));
+            long secondsMax = TimeUnit.MILLISECONDS.toSeconds(DELAY_MS_MAX);
+            return nowMs + TimeUnit.SECONDS.toMillis(number(PropertyNames.TIMER_DELAY_SECONDS, seconds, secondsMax));
         }
         String millis = properties.get(PropertyNames.TIMER_DELAY_MS);
         if (millis != null) {
             return nowMs + number(PropertyNames.TIMER_DELAY_MS, millis, DELAY_MS_MAX);
         }
-        String moment = properties.get(PropertyNames.TIMER_DELIVER_MS);
-        return moment == null
+        String timestamp = properties.get(PropertyNames.TIMER_DELIVER_MS);
+        return timestamp == null
                 ? NOT_TIMED
-                : timeAt.applyAsLong(number(PropertyNames.TIMER_DELIVER_MS, moment, nowMs + DELAY_MS_MAX));
+                : timeAt.applyAsLong(number(PropertyNames.TIMER_DELIVER_MS, timestamp, nowMs + DELAY_MS_MAX));
     }
 
     /** Returns the parsed value, or 0 if it is negative and so already due. */
@@ -60,27 +60,27 @@ public final class TimerRule {
     }
 
     /** Adds the due time and destination to the properties. */
-    public static void note(Map<String, String> properties, String topic, int queueId, long dueMs) {
+    public static void addDestination(Map<String, String> properties, String topic, int queueId, long dueMs) {
         properties.put(PropertyNames.TIMER_OUT_MS, Long.toString(dueMs));
         properties.put(PropertyNames.REAL_TOPIC, topic);
         properties.put(PropertyNames.REAL_QUEUE_ID, Integer.toString(queueId));
     }
 
     /** Removes the destination properties but keeps the due time. */
-    static void unnote(Map<String, String> properties) {
+    static void removeDestination(Map<String, String> properties) {
         properties.remove(PropertyNames.REAL_TOPIC);
         properties.remove(PropertyNames.REAL_QUEUE_ID);
     }
 
     /** Removes the timer properties, because a delay level takes precedence. */
-    public static void forget(Map<String, String> properties) {
+    public static void removeTimerProperties(Map<String, String> properties) {
         properties.remove(PropertyNames.TIMER_DELAY_SECONDS);
         properties.remove(PropertyNames.TIMER_DELAY_MS);
         properties.remove(PropertyNames.TIMER_DELIVER_MS);
     }
 
     /** Parses a stored numeric property; returns {@code otherwise} if it is missing or invalid. */
-    static long stored(@Nullable String text, long otherwise) {
+    static long parseStored(@Nullable String text, long otherwise) {
         try {
             return text == null ? otherwise : Long.parseLong(text);
         } catch (NumberFormatException e) {

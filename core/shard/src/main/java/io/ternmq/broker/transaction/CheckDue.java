@@ -2,7 +2,7 @@ package io.ternmq.broker.transaction;
 
 import io.ternmq.broker.command.Command;
 import io.ternmq.broker.command.Decision;
-import io.ternmq.broker.command.Refusal;
+import io.ternmq.broker.command.ErrorCode;
 import io.ternmq.broker.record.HalfCheck;
 import io.ternmq.broker.record.HalfChecked;
 import io.ternmq.broker.record.HalfMessage;
@@ -15,26 +15,26 @@ import java.util.List;
  */
 final class CheckDue extends Command {
     private final TransactionSettings settings;
-    private final GivingUp givingUp;
-    private final TransactionQuestion question;
-    private final List<HalfMessage> asked = new ArrayList<>();
+    private final HalfMessageDiscarder discarder;
+    private final TransactionCheckHook checker;
+    private final List<HalfMessage> toCheck = new ArrayList<>();
 
-    CheckDue(TransactionSettings settings, GivingUp givingUp, TransactionQuestion question) {
+    CheckDue(TransactionSettings settings, HalfMessageDiscarder discarder, TransactionCheckHook checker) {
         this.settings = settings;
-        this.givingUp = givingUp;
-        this.question = question;
+        this.discarder = discarder;
+        this.checker = checker;
     }
 
     @Override
     public void decide(Decision decision) {
         long nextCheckMs = decision.nowMs() + settings.checkIntervalMs();
         List<HalfCheck> rows = new ArrayList<>();
-        givingUp.begin();
-        for (HalfMessage half : decision.state().halfMessages().due(decision.nowMs(), CheckBacks.COUNT_MAX)) {
+        discarder.begin();
+        for (HalfMessage half : decision.state().halfMessages().due(decision.nowMs(), TransactionCheckScheduler.COUNT_MAX)) {
             if (half.checks() < settings.checksMax()) {
-                asked.add(half.checked(half.checks() + 1, nextCheckMs));
+                toCheck.add(half.checked(half.checks() + 1, nextCheckMs));
                 rows.add(new HalfCheck(half.id(), half.checks() + 1, nextCheckMs));
-            } else if (!givingUp.giveUp(half, decision)) {
+            } else if (!discarder.discard(half, decision)) {
                 rows.add(new HalfCheck(half.id(), half.checks(), nextCheckMs));
             }
         }
@@ -44,11 +44,11 @@ final class CheckDue extends Command {
     }
 
     @Override
-    protected void committed() {
-        asked.forEach(question::ask);
+    protected void onCommitted() {
+        toCheck.forEach(checker::send);
     }
 
     /** Nothing to undo: the checks remain due. */
     @Override
-    protected void refused(Refusal reason, String detail) {}
+    protected void onRejected(ErrorCode reason, String detail) {}
 }

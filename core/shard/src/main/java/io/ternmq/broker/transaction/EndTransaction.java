@@ -4,9 +4,9 @@ import io.ternmq.broker.catalog.Topic;
 import io.ternmq.broker.command.Command;
 import io.ternmq.broker.command.Decision;
 import io.ternmq.broker.command.EncodedMessage;
-import io.ternmq.broker.command.OnceRule;
+import io.ternmq.broker.command.DeduplicationRule;
 import io.ternmq.broker.command.Outcome;
-import io.ternmq.broker.command.Refusal;
+import io.ternmq.broker.command.ErrorCode;
 import io.ternmq.broker.record.HalfCheck;
 import io.ternmq.broker.record.HalfChecked;
 import io.ternmq.broker.record.HalfDecided;
@@ -43,9 +43,9 @@ final class EndTransaction extends Command {
     public void decide(Decision decision) {
         HalfMessage half = half(decision);
         if (half == null) {
-            checkDecided(decision.state().halfMessages().fate(end.id()));
+            checkDecided(decision.state().halfMessages().outcome(end.id()));
         } else if (isForbidden(half)) {
-            refuse(Refusal.NOT_PERMITTED, "transaction: the user may not send to its topic");
+            reject(ErrorCode.NOT_PERMITTED, "transaction: the user may not send to its topic");
         } else if (end.verdict() == TransactionEnd.Verdict.COMMIT) {
             commit(half, decision);
         } else if (decision.admitsRecords(this, Decision.RECORDS_BYTES)) {
@@ -70,18 +70,18 @@ final class EndTransaction extends Command {
             case WORKING -> fate; // a producer that is still working learns the outcome when it commits or rolls back
         };
         if (fate == null) {
-            refuse(
-                    Refusal.UNKNOWN_TRANSACTION,
+            reject(
+                    ErrorCode.UNKNOWN_TRANSACTION,
                     "transaction: position " + end.id() + ", offset " + end.offset() + " of group '"
                             + end.producerGroup() + "' (expected: a pending half message)");
         } else if (fate != meant) {
-            refuse(
-                    Refusal.DECIDED_OTHERWISE,
-                    "transaction: " + words(fate) + " (expected: a pending transaction)");
+            reject(
+                    ErrorCode.DECIDED_OTHERWISE,
+                    "transaction: " + describe(fate) + " (expected: a pending transaction)");
         }
     }
 
-    private static String words(HalfDecided.Fate fate) {
+    private static String describe(HalfDecided.Fate fate) {
         return switch (fate) {
             case COMMITTED -> "committed before";
             case ROLLED_BACK -> "rolled back before";
@@ -91,18 +91,18 @@ final class EndTransaction extends Command {
     }
 
     @Override
-    protected void committed() {
-        outcome.committed(end);
+    protected void onCommitted() {
+        outcome.onCommitted(end);
     }
 
     @Override
-    protected void refused(Refusal reason, String detail) {
-        outcome.refused(reason, detail);
+    protected void onRejected(ErrorCode reason, String detail) {
+        outcome.onRejected(reason, detail);
     }
 
     @Override
-    protected void unknown(String detail) {
-        outcome.unknown(detail);
+    protected void onUnknown(String detail) {
+        outcome.onUnknown(detail);
     }
 
     private @Nullable HalfMessage half(Decision decision) {
@@ -117,20 +117,20 @@ final class EndTransaction extends Command {
     private void commit(HalfMessage half, Decision decision) {
         HalfMessageCopier.Copy copy = copier.committed(half);
         if (copy == null) {
-            refuse(Refusal.BUSY, "half message: position " + half.position() + " (expected: one that can be read)");
+            reject(ErrorCode.BUSY, "half message: position " + half.position() + " (expected: one that can be read)");
             return;
         }
         Topic topic = decision.state().topics().get(copy.topic());
         EncodedMessage message = copy.message();
         if (topic == null || !topic.hasQueue(copy.queueId())) {
-            refuse(
-                    Refusal.UNKNOWN_TOPIC,
+            reject(
+                    ErrorCode.UNKNOWN_TOPIC,
                     "topic: '" + copy.topic() + "', queue " + copy.queueId() + " (expected: one that exists)");
             return;
         }
         int queueNo = topic.queueNo(copy.queueId());
         if (decision.admitsWrite(this, topic.isCompacted() ? message.logBytesIn(queueNo) : message.logBytes())) {
-            OnceRule.of(topic, copy.queueId(), message).append(message, queueNo, decision);
+            DeduplicationRule.of(topic, copy.queueId(), message).append(message, queueNo, decision);
             decision.append(new HalfDecided(half.id(), HalfDecided.Fate.COMMITTED));
         }
     }

@@ -5,10 +5,10 @@ import io.ternmq.broker.command.EncodedMessage;
 import io.ternmq.broker.copy.MessageCopier;
 import io.ternmq.broker.record.HalfMessage;
 import io.ternmq.log.LogReader;
-import io.ternmq.log.LogReader.Reading;
+import io.ternmq.log.LogReader.ReadStatus;
 import io.ternmq.log.ReadScratch;
 import io.ternmq.protocol.message.MessageRecord;
-import io.ternmq.protocol.message.MessageRecordHoles;
+import io.ternmq.protocol.message.MessageRecordPlaceholders;
 import io.ternmq.protocol.message.PropertyNames;
 import java.util.Map;
 import java.util.function.Function;
@@ -40,7 +40,7 @@ public final class HalfMessageCopier {
      * @param message the whole record
      * @param preparedBy the client id of the original producer; empty if unknown
      */
-    public record Question(MessageRecord message, String preparedBy) {
+    public record CheckRequest(MessageRecord message, String preparedBy) {
         /** Returns exactly the record's bytes. Do not modify the array. */
         public byte[] bytes() {
             return message.buffer().byteArray();
@@ -62,19 +62,19 @@ public final class HalfMessageCopier {
     /**
      * Returns the message for a transaction check, with its real topic and original id, or null if it is unreadable.
      */
-    public @Nullable Question question(HalfMessage half) {
+    public @Nullable CheckRequest checkRequest(HalfMessage half) {
         return read(half, source -> {
             Map<String, String> properties = MessageCopier.properties(source);
-            MessageCopier.Changes home = home(source, properties);
+            MessageCopier.Changes destination = destination(source, properties);
             properties.remove(PropertyNames.REAL_TOPIC);
             properties.remove(PropertyNames.REAL_QUEUE_ID);
             String preparedBy = properties.remove(PropertyNames.PREPARED_BY);
             properties.put(PropertyNames.TRANSACTION_CHECK_TIMES, Integer.toString(half.checks()));
-            EncodedMessage copy = copier.copyInAnyCase(source, home);
+            EncodedMessage copy = copier.copyWithFallback(source, destination);
             byte[] bytes = new byte[copy.length()];
             copy.buffer().getBytes(copy.index(), bytes);
-            MessageRecordHoles.fill(new UnsafeBuffer(bytes), 0, half.offset(), half.id(), source.storeTimestamp());
-            return new Question(
+            MessageRecordPlaceholders.fill(new UnsafeBuffer(bytes), 0, half.offset(), half.id(), source.storeTimestamp());
+            return new CheckRequest(
                     new MessageRecord().wrap(new UnsafeBuffer(bytes), 0, bytes.length),
                     preparedBy == null ? "" : preparedBy);
         });
@@ -85,35 +85,35 @@ public final class HalfMessageCopier {
     Copy committed(HalfMessage half) {
         return read(half, source -> {
             Map<String, String> properties = MessageCopier.properties(source);
-            MessageCopier.Changes home = home(source, properties);
+            MessageCopier.Changes destination = destination(source, properties);
             HalfRule.commit(properties);
-            return new Copy(home.topic(), home.queueId(), copier.commit(source, home, half.id()));
+            return new Copy(destination.topic(), destination.queueId(), copier.commit(source, destination, half.id()));
         });
     }
 
     /** Returns the copy for operators, with all properties, or null if the message is unreadable. */
     @Nullable
-    EncodedMessage givenUp(HalfMessage half) {
-        return as(Names.GIVEN_UP_TOPIC, half);
+    EncodedMessage discarded(HalfMessage half) {
+        return as(Names.DISCARDED_HALF_TOPIC, half);
     }
 
     /** Returns a copy for relocation, or null if the message is unreadable. */
     @Nullable
-    EncodedMessage carried(HalfMessage half) {
+    EncodedMessage relocated(HalfMessage half) {
         return as(Names.HALF_TOPIC, half);
     }
 
     private @Nullable EncodedMessage as(String topic, HalfMessage half) {
         return read(
                 half,
-                source -> copier.copyInAnyCase(
+                source -> copier.copyWithFallback(
                         source,
                         new MessageCopier.Changes(
                                 topic, 0, source.reconsumeTimes(), MessageCopier.properties(source))));
     }
 
     /** Returns the destination. The result shares the properties map. */
-    private static MessageCopier.Changes home(MessageRecord source, Map<String, String> properties) {
+    private static MessageCopier.Changes destination(MessageRecord source, Map<String, String> properties) {
         String topic = properties.getOrDefault(PropertyNames.REAL_TOPIC, "");
         return new MessageCopier.Changes(topic, HalfRule.queueId(properties), source.reconsumeTimes(), properties);
     }
@@ -125,7 +125,7 @@ public final class HalfMessageCopier {
 
     private <T> @Nullable T read(HalfMessage half, Function<MessageRecord, T> use) {
         Found<T> found = new Found<>();
-        Reading reading = reader.tryReadAt(
+        ReadStatus readStatus = reader.tryReadAt(
                 queueNo.getAsInt(),
                 half.position(),
                 (buffer, index, length, offset) -> {
@@ -133,7 +133,7 @@ public final class HalfMessageCopier {
                     return true;
                 },
                 scratch);
-        unreadable = reading == Reading.UNREADABLE;
+        unreadable = readStatus == ReadStatus.UNREADABLE;
         return found.result;
     }
 

@@ -57,8 +57,8 @@ public final class HalfRule {
     /** Returns the delay before the first check: the requested immunity time, but at least the timeout. */
     static long immunityMs(Map<String, String> properties, long timeoutMs) {
         long seconds = number(properties.get(PropertyNames.CHECK_IMMUNITY_SECONDS), 0);
-        long askedMs = seconds >= IMMUNITY_MS_MAX / 1_000 ? IMMUNITY_MS_MAX : seconds * 1_000;
-        return Math.max(timeoutMs, askedMs);
+        long requestedMs = seconds >= IMMUNITY_MS_MAX / 1_000 ? IMMUNITY_MS_MAX : seconds * 1_000;
+        return Math.max(timeoutMs, requestedMs);
     }
 
     private static long number(@Nullable String text, int otherwise) {

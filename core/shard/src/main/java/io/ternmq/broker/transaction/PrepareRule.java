@@ -4,7 +4,7 @@ import io.ternmq.broker.command.AppendRule;
 import io.ternmq.broker.command.Command;
 import io.ternmq.broker.command.Decision;
 import io.ternmq.broker.command.EncodedMessage;
-import io.ternmq.broker.command.Refusal;
+import io.ternmq.broker.command.ErrorCode;
 import io.ternmq.broker.memory.MemoryUse;
 import io.ternmq.broker.record.HalfMessage;
 import io.ternmq.broker.record.HalfPrepared;
@@ -14,23 +14,23 @@ import io.ternmq.broker.state.HeapBytes;
 final class PrepareRule implements AppendRule {
     private final String producerGroup;
     private final long immunityMs;
-    private final int undecidedMax;
+    private final int pendingMax;
 
-    PrepareRule(String producerGroup, long immunityMs, int undecidedMax) {
+    PrepareRule(String producerGroup, long immunityMs, int pendingMax) {
         this.producerGroup = producerGroup;
         this.immunityMs = immunityMs;
-        this.undecidedMax = undecidedMax;
+        this.pendingMax = pendingMax;
     }
 
     @Override
     public boolean admits(Command command, Decision decision) {
         decision.requireMemory(MemoryUse.TRANSACTIONS, HeapBytes.HALF_MESSAGE);
         int count = decision.state().halfMessages().count();
-        if (count >= undecidedMax) {
-            command.refuse(
-                    Refusal.BUSY, "transactions: " + count + " pending (expected: fewer than " + undecidedMax + ")");
+        if (count >= pendingMax) {
+            command.reject(
+                    ErrorCode.BUSY, "transactions: " + count + " pending (expected: fewer than " + pendingMax + ")");
         }
-        return count < undecidedMax;
+        return count < pendingMax;
     }
 
     @Override

@@ -5,7 +5,7 @@ import io.ternmq.broker.catalog.Topic;
 import io.ternmq.broker.command.AppendRule;
 import io.ternmq.broker.command.Command;
 import io.ternmq.broker.command.Outcome;
-import io.ternmq.broker.copy.Carrier;
+import io.ternmq.broker.copy.Relocator;
 import io.ternmq.broker.state.ShardState;
 import io.ternmq.log.CommitLog;
 import io.ternmq.log.ReadScratch;
@@ -19,21 +19,21 @@ import org.jspecify.annotations.Nullable;
 public final class Transactions {
     private final TransactionSettings settings;
     private final HalfMessageCopier copier;
-    private final CheckBacks checkBacks;
-    private final Carrier carrier;
-    private volatile TransactionQuestion question = TransactionQuestion.UNASKED;
+    private final TransactionCheckScheduler transactionCheckScheduler;
+    private final Relocator relocator;
+    private volatile TransactionCheckHook checker = TransactionCheckHook.NO_OP;
 
     /**
      * @param lost notified of half messages that are no longer readable
      * @param startedMs the startup time, in epoch milliseconds
      */
     public Transactions(
-            TransactionSettings settings, CommitLog log, ShardState state, LostHalfMessage lost, long startedMs) {
+            TransactionSettings settings, CommitLog log, ShardState state, LostHalfMessageListener lost, long startedMs) {
         this.settings = settings;
         this.copier = new HalfMessageCopier(log.reader(), () -> queueNo(state), new ReadScratch());
-        this.checkBacks =
-                new CheckBacks(settings, state, new GivingUp(log, copier), half -> question.ask(half), startedMs);
-        this.carrier = new HalfMessageCarrier(state, copier, lost);
+        this.transactionCheckScheduler =
+                new TransactionCheckScheduler(settings, state, new HalfMessageDiscarder(log, copier), half -> checker.send(half), startedMs);
+        this.relocator = new HalfMessageRelocator(state, copier, lost);
     }
 
     private static int queueNo(ShardState state) {
@@ -68,21 +68,21 @@ public final class Transactions {
     }
 
     /** Sets how checks are sent to producers. Thread-safe. */
-    public void askThrough(TransactionQuestion newQuestion) {
-        question = newQuestion;
+    public void setCheckHook(TransactionCheckHook newChecker) {
+        checker = newChecker;
     }
 
     /** Returns when the next check is due, in epoch milliseconds, or {@link Long#MAX_VALUE} if none is. */
     public long nextDueMs() {
-        return checkBacks.nextDueMs();
+        return transactionCheckScheduler.nextDueMs();
     }
 
     /** Submits a command for the checks that are due, and returns the number of commands. */
     public int check(long nowMs, Consumer<Command> executor) {
-        return checkBacks.check(nowMs, executor);
+        return transactionCheckScheduler.check(nowMs, executor);
     }
 
-    public Carrier carrier() {
-        return carrier;
+    public Relocator relocator() {
+        return relocator;
     }
 }

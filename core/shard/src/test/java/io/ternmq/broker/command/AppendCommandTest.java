@@ -113,10 +113,10 @@ class AppendCommandTest {
         }
 
         @Override
-        protected void committed() {}
+        protected void onCommitted() {}
 
         @Override
-        protected void refused(Refusal reason, String detail) {
+        protected void onRejected(ErrorCode reason, String detail) {
             throw new AssertionError(detail);
         }
     }

@@ -8,7 +8,7 @@ import io.ternmq.broker.command.Command;
 import io.ternmq.broker.command.CompactionKey;
 import io.ternmq.broker.command.Decision;
 import io.ternmq.broker.command.EncodedMessage;
-import io.ternmq.broker.command.Refusal;
+import io.ternmq.broker.command.ErrorCode;
 import io.ternmq.broker.record.TopicPut;
 import io.ternmq.broker.state.ShardState;
 import io.ternmq.broker.state.StateEffects;
@@ -75,7 +75,7 @@ class CompactionPassTest {
         LogSettings settings = LogSettings.defaults().withoutBackgroundThread(1).withKeyRunEntries(255);
         LogListener listener = new LogListener() {
             @Override
-            public void damaged(long position, long bytes, String reason) {
+            public void onCorruption(long position, long bytes, String reason) {
                 damaged.add(position + ": " + reason);
             }
         };
@@ -114,16 +114,16 @@ class CompactionPassTest {
             append(COMPACTED, "key" + key, 500);
         }
         long before = log.endPosition();
-        assertThat(compaction.surveyed(0, before)).isZero();
+        assertThat(compaction.scannedPosition(0, before)).isZero();
         survey();
-        assertThat(compaction.surveyed(0, before)).isZero();
+        assertThat(compaction.scannedPosition(0, before)).isZero();
         for (int i = 0; i < 100; i++) {
             append(OTHER, "key", 500);
         }
         long later = log.endPosition();
-        assertThat(compaction.surveyed(0, later)).isZero();
+        assertThat(compaction.scannedPosition(0, later)).isZero();
         survey();
-        assertThat(compaction.surveyed(0, later)).isEqualTo(later);
+        assertThat(compaction.scannedPosition(0, later)).isEqualTo(later);
     }
 
     @Test
@@ -131,11 +131,11 @@ class CompactionPassTest {
         append(COMPACTED, "key", 10);
         append(OTHER, "key", 500);
         long before = log.endPosition();
-        assertThat(compaction.surveyed(0, before)).isZero();
+        assertThat(compaction.scannedPosition(0, before)).isZero();
         survey();
         Map<String, String> attributes = Map.of(CleanupPolicy.ATTRIBUTE, "COMPACTION");
         state.apply(new TopicPut(new TopicConfig("other", 1, 1, 6, false, attributes), new int[] {OTHER}), 1);
-        assertThat(compaction.surveyed(0, before)).isZero();
+        assertThat(compaction.scannedPosition(0, before)).isZero();
     }
 
     @Test
@@ -147,7 +147,7 @@ class CompactionPassTest {
         append(OTHER, "key", 5_000);
         long before = log.endPosition();
         disk.failReads(SEGMENT, unread, unread + 1);
-        assertThat(compaction.surveyed(0, before)).isZero();
+        assertThat(compaction.scannedPosition(0, before)).isZero();
         survey();
         disk.failReads(SEGMENT, 0, 0);
 
@@ -185,7 +185,7 @@ class CompactionPassTest {
         log.workOnCheckpoint(clock.time());
         assertThat(log.movesSettled()).isTrue();
         disk.failReads(SEGMENT, first, log.endPosition());
-        assertThat(compaction.surveyed(0, first)).isZero();
+        assertThat(compaction.scannedPosition(0, first)).isZero();
         survey();
         disk.failReads(SEGMENT, 0, 0);
 
@@ -200,11 +200,11 @@ class CompactionPassTest {
         long position = append(COMPACTED, "tea", 10);
         append(OTHER, "key", 5_000);
         long before = log.endPosition();
-        assertThat(compaction.surveyed(0, before)).isZero();
+        assertThat(compaction.scannedPosition(0, before)).isZero();
         survey();
         disk.failReads(SEGMENT, position, position + 1);
         for (int second = 0; second < 30; second++) {
-            assertThat(compaction.carry(before, this::execute)).isFalse();
+            assertThat(compaction.relocate(before, this::execute)).isFalse();
             clock.advance(1_000);
         }
         disk.failReads(SEGMENT, 0, 0);
@@ -221,12 +221,12 @@ class CompactionPassTest {
         long second = append(COMPACTED, "cup", 10);
         append(OTHER, "key", 5_000);
         long before = log.endPosition();
-        assertThat(compaction.surveyed(0, before)).isZero();
+        assertThat(compaction.scannedPosition(0, before)).isZero();
         survey();
         for (long position : new long[] {first, second}) {
             disk.failReads(SEGMENT, position, position + 1);
             for (int seconds = 0; seconds < 40; seconds++) {
-                assertThat(compaction.carry(before, this::execute)).isFalse();
+                assertThat(compaction.relocate(before, this::execute)).isFalse();
                 clock.advance(1_000);
             }
         }
@@ -243,11 +243,11 @@ class CompactionPassTest {
         append(COMPACTED, "cup", 10);
         append(OTHER, "key", 5_000);
         long before = log.endPosition();
-        assertThat(compaction.surveyed(0, before)).isZero();
+        assertThat(compaction.scannedPosition(0, before)).isZero();
         survey();
         disk.failReads(SEGMENT, position, position + 1);
         for (int second = 0; second < 61; second++) {
-            assertThat(compaction.carry(before, this::execute)).isFalse();
+            assertThat(compaction.relocate(before, this::execute)).isFalse();
             clock.advance(1_000);
         }
 
@@ -263,7 +263,7 @@ class CompactionPassTest {
         append(COMPACTED, "cup", 10);
         append(OTHER, "key", 5_000);
         long before = log.endPosition();
-        assertThat(compaction.surveyed(0, before)).isZero();
+        assertThat(compaction.scannedPosition(0, before)).isZero();
         survey();
         disk.flipBit(
                 SEGMENT,
@@ -282,9 +282,9 @@ class CompactionPassTest {
         append(COMPACTED, "cup", 10);
         append(OTHER, "key", 5_000);
         long before = log.endPosition();
-        assertThat(compaction.surveyed(0, before)).isZero();
+        assertThat(compaction.scannedPosition(0, before)).isZero();
         survey();
-        assertThat(compaction.carry(before, this::executeAndFail)).isFalse();
+        assertThat(compaction.relocate(before, this::executeAndFail)).isFalse();
         survey();
 
         carry(before);
@@ -297,24 +297,24 @@ class CompactionPassTest {
         log.beginCommand();
         command.decide(moves());
         log.dropCommand();
-        command.refuse(Refusal.FAILED, "a fault behind the last move");
+        command.reject(ErrorCode.FAILED, "a fault behind the last move");
     }
 
     private void survey() {
-        while (compaction.survey()) {
+        while (compaction.scan()) {
             clock.advance(1);
         }
     }
 
     private void pass(long before) {
-        assertThat(compaction.surveyed(0, before)).isZero();
+        assertThat(compaction.scannedPosition(0, before)).isZero();
         survey();
         carry(before);
     }
 
     private void carry(long before) {
-        assertThat(compaction.surveyed(0, before)).isEqualTo(before);
-        for (int steps = 0; !compaction.carry(before, this::execute); steps++) {
+        assertThat(compaction.scannedPosition(0, before)).isEqualTo(before);
+        for (int steps = 0; !compaction.relocate(before, this::execute); steps++) {
             assertThat(steps).as("steps").isLessThan(1_000);
             log.workOnCheckpoint(clock.time());
             survey();
@@ -333,7 +333,7 @@ class CompactionPassTest {
 
     private void commit() {
         long end = log.write();
-        log.force();
+        log.fsync();
         log.publish(end);
     }
 

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.management.ThreadMXBean;
 import io.ternmq.broker.command.AwaitMessages;
 import io.ternmq.broker.command.Command;
-import io.ternmq.broker.command.Refusal;
+import io.ternmq.broker.command.ErrorCode;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.List;
@@ -123,9 +123,9 @@ class WaitersTest {
         }
 
         @Override
-        protected void committed() {}
+        protected void onCommitted() {}
 
         @Override
-        protected void refused(Refusal reason, String detail) {}
+        protected void onRejected(ErrorCode reason, String detail) {}
     }
 }

@@ -58,7 +58,7 @@ class MemoryBudgetTest {
     void shardsShareTheBudgetAndClosingOneReleasesItsPart() {
         MemoryAccount other = budget.open(() -> 0);
         other.charge(MemoryUse.METADATA, other.availableBytes(MemoryUse.METADATA));
-        assertThat(account.hasRoom(MemoryUse.METADATA, 1)).isFalse();
+        assertThat(account.hasCapacity(MemoryUse.METADATA, 1)).isFalse();
 
         other.close();
         other.release(MemoryUse.METADATA, 10);
@@ -72,7 +72,7 @@ class MemoryBudgetTest {
 
         assertThat(account.availableBytes(MemoryUse.CONNECTIONS))
                 .isEqualTo(budget.reservedBytes(MemoryUse.CONNECTIONS));
-        assertThat(account.hasRoom(MemoryUse.METADATA, -1)).isTrue();
+        assertThat(account.hasCapacity(MemoryUse.METADATA, -1)).isTrue();
         assertThat(account.reportRejection(MemoryUse.METADATA)).contains("memory.budget-size", "topics");
     }
 }

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ternmq.broker.record.HandOutMarked;
 import io.ternmq.broker.record.LeasesChanged;
 import io.ternmq.broker.record.LeasesNoted;
-import io.ternmq.broker.record.OpenMessage;
-import io.ternmq.broker.record.QueueStanding;
+import io.ternmq.broker.record.InFlightMessage;
+import io.ternmq.broker.record.QueueLeaseState;
 import io.ternmq.broker.record.RecordInput;
 import io.ternmq.broker.record.RecordOutput;
 import java.util.ArrayList;
@@ -23,19 +23,19 @@ class LeaseTableTest {
 
     private final LeaseTable table = new LeaseTable();
 
-    private static QueueStanding standing(long nextOffset, long markOffset, OpenMessage... open) {
-        return new QueueStanding("billing", "orders", 0, nextOffset, markOffset, 30_000, List.of(open));
+    private static QueueLeaseState standing(long nextOffset, long markOffset, InFlightMessage... open) {
+        return new QueueLeaseState("billing", "orders", 0, nextOffset, markOffset, 30_000, List.of(open));
     }
 
-    private static List<QueueStanding> all(LeaseTable table) {
-        List<QueueStanding> all = new ArrayList<>();
+    private static List<QueueLeaseState> all(LeaseTable table) {
+        List<QueueLeaseState> all = new ArrayList<>();
         table.forEach(all::add);
         return all;
     }
 
     @Test
     void aMarkLeavesWhereNewMessagesBegin() {
-        OpenMessage open = OpenMessage.held(3, 1, NOW_MS);
+        InFlightMessage open = InFlightMessage.held(3, 1, NOW_MS);
         table.apply(new LeasesNoted(standing(100, 100, open)));
         table.apply(new HandOutMarked(standing(3, 1_124)));
         assertThat(all(table)).containsExactly(standing(100, 1_124, open));
@@ -43,10 +43,10 @@ class LeaseTableTest {
 
     @Test
     void aChangeNamesOnlyWhatIsNewOrDone() {
-        OpenMessage delayed = new OpenMessage(7, 2, NOW_MS);
-        table.apply(new LeasesNoted(standing(10, 10, OpenMessage.held(3, 1, 0), delayed)));
-        table.apply(new LeasesChanged(standing(12, 12, OpenMessage.held(11, 1, NOW_MS)), List.of(3L)));
-        assertThat(all(table)).containsExactly(standing(12, 12, delayed, OpenMessage.held(11, 1, NOW_MS)));
+        InFlightMessage delayed = new InFlightMessage(7, 2, NOW_MS);
+        table.apply(new LeasesNoted(standing(10, 10, InFlightMessage.held(3, 1, 0), delayed)));
+        table.apply(new LeasesChanged(standing(12, 12, InFlightMessage.held(11, 1, NOW_MS)), List.of(3L)));
+        assertThat(all(table)).containsExactly(standing(12, 12, delayed, InFlightMessage.held(11, 1, NOW_MS)));
         table.apply(new LeasesChanged(standing(12, 12), List.of(7L, 11L)));
         assertThat(all(table)).isEmpty();
     }
@@ -56,12 +56,12 @@ class LeaseTableTest {
     void holdsWhatTheRecordsSay(@ForAll long seed) {
         Random random = new Random(seed);
         LeaseTable now = new LeaseTable();
-        Map<Long, OpenMessage> expected = new TreeMap<>();
+        Map<Long, InFlightMessage> expected = new TreeMap<>();
         for (int i = 0; i < 50; i++) {
-            OpenMessage message =
-                    new OpenMessage(random.nextInt(40), random.nextInt(70_000), (random.nextLong() >> 17) % (1L << 46));
-            OpenMessage kept = new OpenMessage(
-                    message.offset(), Math.min(message.attempts(), OpenMessageMap.ATTEMPTS_MAX), message.visibleMs());
+            InFlightMessage message =
+                    new InFlightMessage(random.nextInt(40), random.nextInt(70_000), (random.nextLong() >> 17) % (1L << 46));
+            InFlightMessage kept = new InFlightMessage(
+                    message.offset(), Math.min(message.attempts(), InFlightMessageMap.ATTEMPTS_MAX), message.visibleMs());
             long closed = random.nextInt(40);
             expected.put(message.offset(), kept);
             expected.remove(closed);
@@ -71,8 +71,8 @@ class LeaseTableTest {
             }
         }
         assertThat(all(now))
-                .containsExactly(standing(100, 200, expected.values().toArray(OpenMessage[]::new)));
-        assertThat(now.openCount()).isEqualTo(expected.size());
+                .containsExactly(standing(100, 200, expected.values().toArray(InFlightMessage[]::new)));
+        assertThat(now.inFlightCount()).isEqualTo(expected.size());
     }
 
     private static LeaseTable restored(LeaseTable table) {

@@ -4,9 +4,9 @@ import io.ternmq.UnavailableException;
 import io.ternmq.client.json.JsonObject;
 import io.ternmq.client.route.NameServers;
 import io.ternmq.client.wire.Call;
-import io.ternmq.client.wire.Connection;
+import io.ternmq.client.wire.ServerConnection;
 import io.ternmq.client.wire.Connections;
-import io.ternmq.client.wire.Failures;
+import io.ternmq.client.wire.WireErrors;
 import io.ternmq.protocol.remoting.HostPort;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.RequestCode;
@@ -36,16 +36,16 @@ public final class Brokers {
 
     /** Returns the addresses by broker name; never empty. */
     public CompletableFuture<Map<String, HostPort>> find() {
-        return nameServers.ask(() -> new Call(RequestCode.GET_BROKER_CLUSTER_INFO, WHAT, timeoutMs), answer -> {
-            if (answer.code() != ResponseCode.SUCCESS) {
-                throw Failures.refused(WHAT, answer);
+        return nameServers.request(() -> new Call(RequestCode.GET_BROKER_CLUSTER_INFO, WHAT, timeoutMs), response -> {
+            if (response.code() != ResponseCode.SUCCESS) {
+                throw WireErrors.rejected(WHAT, response);
             }
-            return masters(answer);
+            return masters(response);
         });
     }
 
-    private static Map<String, HostPort> masters(RemotingFrame answer) {
-        JsonObject table = JsonObject.read(answer.body()).object("brokerAddrTable");
+    private static Map<String, HostPort> masters(RemotingFrame response) {
+        JsonObject table = JsonObject.read(response.body()).object("brokerAddrTable");
         Map<String, HostPort> masters = table.names().stream()
                 .flatMap(name ->
                         HostPort.parse(table.object(name).object("brokerAddrs").text(MASTER, ""))
@@ -59,7 +59,7 @@ public final class Brokers {
     }
 
     /** Runs an action on all brokers concurrently. Fails if any of them fails. */
-    public <T> CompletableFuture<List<T>> each(Function<Connection, CompletableFuture<T>> action) {
+    public <T> CompletableFuture<List<T>> each(Function<ServerConnection, CompletableFuture<T>> action) {
         return find().thenCompose(masters -> {
             List<CompletableFuture<T>> results =
                     masters.values().stream().map(connections::to).map(action).toList();

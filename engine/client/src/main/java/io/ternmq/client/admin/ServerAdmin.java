@@ -6,18 +6,18 @@ import io.ternmq.Partition;
 import io.ternmq.TopicDescription;
 import io.ternmq.UnavailableException;
 import io.ternmq.client.json.JsonObject;
-import io.ternmq.client.offset.Offsets;
+import io.ternmq.client.offset.OffsetClient;
 import io.ternmq.client.route.NameServers;
-import io.ternmq.client.route.Routes;
+import io.ternmq.client.route.RouteCache;
 import io.ternmq.client.wire.Call;
 import io.ternmq.client.wire.Connections;
-import io.ternmq.client.wire.Failures;
+import io.ternmq.client.wire.WireErrors;
 import io.ternmq.engine.EngineAdmin;
 import io.ternmq.engine.OffsetRange;
 import io.ternmq.protocol.message.MessageProperties;
 import io.ternmq.protocol.remoting.RequestCode;
 import io.ternmq.protocol.remoting.ResponseCode;
-import io.ternmq.runtime.message.Moments;
+import io.ternmq.runtime.message.EpochMillis;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -39,43 +39,43 @@ public final class ServerAdmin implements EngineAdmin {
     private static final int READ_AND_WRITE = 6;
     private static final int PARTITIONS_MAX = 1_024;
     /** Name servers learn of a new topic shortly after its brokers do. */
-    private static final Duration LOOK_AGAIN = Duration.ofMillis(50);
+    private static final Duration ROUTE_POLL_INTERVAL = Duration.ofMillis(50);
 
-    private static final int LOOKS_MAX = 100;
+    private static final int ROUTE_POLLS_MAX = 100;
 
     private final NameServers nameServers;
     private final Brokers brokers;
     private final ServerHealth health;
     private final Connections connections;
-    private final Routes routes;
-    private final Offsets offsets;
+    private final RouteCache routeCache;
+    private final OffsetClient offsetClient;
     private final long timeoutMs;
 
     public ServerAdmin(
-            NameServers nameServers, Connections connections, Routes routes, Offsets offsets, long timeoutMs) {
+            NameServers nameServers, Connections connections, RouteCache routeCache, OffsetClient offsetClient, long timeoutMs) {
         this.nameServers = nameServers;
         this.brokers = new Brokers(nameServers, connections, timeoutMs);
         this.health = new ServerHealth(brokers, connections, timeoutMs);
         this.connections = connections;
-        this.routes = routes;
-        this.offsets = offsets;
+        this.routeCache = routeCache;
+        this.offsetClient = offsetClient;
         this.timeoutMs = timeoutMs;
     }
 
     @Override
     public CompletableFuture<List<String>> topics() {
         String what = "list the topics";
-        CompletableFuture<List<String>> all = nameServers.ask(
-                () -> new Call(RequestCode.GET_ALL_TOPIC_LIST_FROM_NAMESERVER, what, timeoutMs), answer -> {
-                    if (answer.code() != ResponseCode.SUCCESS) {
-                        throw Failures.refused(what, answer);
+        CompletableFuture<List<String>> all = nameServers.request(
+                () -> new Call(RequestCode.GET_ALL_TOPIC_LIST_FROM_NAMESERVER, what, timeoutMs), response -> {
+                    if (response.code() != ResponseCode.SUCCESS) {
+                        throw WireErrors.rejected(what, response);
                     }
-                    return JsonObject.read(answer.body()).texts("topicList");
+                    return JsonObject.read(response.body()).texts("topicList");
                 });
         return all.thenCombine(
                 namesOfBrokers(),
-                (topics, own) -> topics.stream()
-                        .filter(name -> !OwnNames.isTopic(name) && !own.contains(name))
+                (topics, brokerNames) -> topics.stream()
+                        .filter(name -> !SystemNames.isTopic(name) && !brokerNames.contains(name))
                         .sorted()
                         .toList());
     }
@@ -83,8 +83,8 @@ public final class ServerAdmin implements EngineAdmin {
     /** Each broker and cluster has a system topic with its name. */
     private CompletableFuture<Set<String>> namesOfBrokers() {
         String what = "list the clusters";
-        return nameServers.ask(() -> new Call(RequestCode.GET_BROKER_CLUSTER_INFO, what, timeoutMs), answer -> {
-            JsonObject body = JsonObject.read(answer.body());
+        return nameServers.request(() -> new Call(RequestCode.GET_BROKER_CLUSTER_INFO, what, timeoutMs), response -> {
+            JsonObject body = JsonObject.read(response.body());
             return Set.copyOf(Stream.concat(
                             body.object("brokerAddrTable").names().stream(),
                             body.object("clusterAddrTable").names().stream())
@@ -95,19 +95,19 @@ public final class ServerAdmin implements EngineAdmin {
 
     @Override
     public CompletableFuture<Optional<TopicDescription>> topic(String name) {
-        routes.forget(name);
-        return routes.route(name).thenCompose(route -> {
+        routeCache.invalidate(name);
+        return routeCache.route(name).thenCompose(route -> {
             if (route.brokers().isEmpty()) {
                 return CompletableFuture.completedFuture(Optional.empty());
             }
             CompletableFuture<Long> messages = route.readable().stream()
-                    .map(offsets::range)
+                    .map(offsetClient::range)
                     .map(range -> range.thenApply(ServerAdmin::count))
                     .reduce((one, other) -> one.thenCombine(other, Long::sum))
                     .orElseGet(() -> CompletableFuture.completedFuture(0L));
             return messages.thenCombine(
-                    waiting(name),
-                    (stored, late) -> Optional.of(new TopicDescription(name, route.readable(), stored, late)));
+                    countDelayed(name),
+                    (stored, delayed) -> Optional.of(new TopicDescription(name, route.readable(), stored, delayed)));
         });
     }
 
@@ -116,12 +116,12 @@ public final class ServerAdmin implements EngineAdmin {
     }
 
     /** Counts a topic's pending delayed messages. Brokers that do not support this count as zero. */
-    public CompletableFuture<Long> waiting(String topic) {
+    public CompletableFuture<Long> countDelayed(String topic) {
         return brokers.each(broker -> new Call(RequestCode.GET_TIMER_METRICS, "count delayed messages", timeoutMs)
                         .to(
                                 broker,
-                                answer -> answer.code() == ResponseCode.SUCCESS
-                                        ? JsonObject.read(answer.body())
+                                response -> response.code() == ResponseCode.SUCCESS
+                                        ? JsonObject.read(response.body())
                                                 .object("timingCount")
                                                 .object(topic)
                                                 .number("count", 0)
@@ -135,13 +135,13 @@ public final class ServerAdmin implements EngineAdmin {
             return CompletableFuture.failedFuture(new InvalidRequestException(
                     "partitions: " + partitions + " (expected: 1.." + PARTITIONS_MAX + ")"));
         }
-        return routes.route(name)
+        return routeCache.route(name)
                 .thenCompose(before -> {
                     int readable = Math.max(partitions, highest(before.readable()));
                     return brokers.each(
                             broker -> new Call(RequestCode.UPDATE_AND_CREATE_TOPIC, "create the topic " + name, timeoutMs)
                                     .field("topic", name)
-                                    .field("defaultTopic", Routes.TEMPLATE_TOPIC)
+                                    .field("defaultTopic", RouteCache.TEMPLATE_TOPIC)
                                     .field("readQueueNums", readable)
                                     .field("writeQueueNums", partitions)
                                     .field("perm", READ_AND_WRITE)
@@ -151,7 +151,7 @@ public final class ServerAdmin implements EngineAdmin {
                                     .field("attributes", changes(attributes))
                                     .expect(broker));
                 })
-                .thenCompose(made -> seen(name, partitions, LOOKS_MAX));
+                .thenCompose(created -> awaitRoute(name, partitions, ROUTE_POLLS_MAX));
     }
 
     /** Formats attribute changes in the notation of RocketMQ's tools. */
@@ -167,25 +167,25 @@ public final class ServerAdmin implements EngineAdmin {
         return partitions.stream().mapToInt(Partition::id).max().orElse(-1) + 1;
     }
 
-    private CompletableFuture<Void> seen(String name, int partitions, int looks) {
-        routes.forget(name);
-        return routes.route(name).thenCompose(route -> {
+    private CompletableFuture<Void> awaitRoute(String name, int partitions, int pollsLeft) {
+        routeCache.invalidate(name);
+        return routeCache.route(name).thenCompose(route -> {
             if (highest(route.writable()) == partitions) {
                 return CompletableFuture.completedFuture(null);
             }
-            if (looks == 0) {
+            if (pollsLeft == 0) {
                 throw new UnavailableException("topic " + name + ": created, but not yet visible on the name servers");
             }
             CompletableFuture<Void> later = new CompletableFuture<>();
-            Runnable unused = connections.schedule(LOOK_AGAIN, () -> later.complete(null));
-            return later.thenCompose(now -> seen(name, partitions, looks - 1));
+            Runnable unused = connections.schedule(ROUTE_POLL_INTERVAL, () -> later.complete(null));
+            return later.thenCompose(now -> awaitRoute(name, partitions, pollsLeft - 1));
         });
     }
 
     @Override
     public CompletableFuture<Boolean> deleteTopic(String name) {
-        routes.forget(name);
-        return routes.route(name).thenCompose(route -> {
+        routeCache.invalidate(name);
+        return routeCache.route(name).thenCompose(route -> {
             if (route.brokers().isEmpty()) {
                 return CompletableFuture.completedFuture(false);
             }
@@ -193,10 +193,10 @@ public final class ServerAdmin implements EngineAdmin {
             return brokers.each(broker -> new Call(RequestCode.DELETE_TOPIC_IN_BROKER, what, timeoutMs)
                             .field("topic", name)
                             .expect(broker))
-                    .thenCompose(gone -> everyNameServer(
+                    .thenCompose(deleted -> everyNameServer(
                             () -> new Call(RequestCode.DELETE_TOPIC_IN_NAMESRV, what, timeoutMs).field("topic", name)))
-                    .thenApply(gone -> {
-                        routes.forget(name);
+                    .thenApply(deleted -> {
+                        routeCache.invalidate(name);
                         return true;
                     });
         });
@@ -216,12 +216,12 @@ public final class ServerAdmin implements EngineAdmin {
                                 RequestCode.GET_ALL_SUBSCRIPTIONGROUP_CONFIG, "list the groups", timeoutMs)
                         .expect(
                                 broker,
-                                answer -> List.copyOf(JsonObject.read(answer.body())
+                                response -> List.copyOf(JsonObject.read(response.body())
                                         .object("subscriptionGroupTable")
                                         .names())))
                 .thenApply(all -> all.stream()
                         .flatMap(Collection::stream)
-                        .filter(name -> !OwnNames.isGroup(name))
+                        .filter(name -> !SystemNames.isGroup(name))
                         .distinct()
                         .sorted()
                         .toList());
@@ -236,13 +236,13 @@ public final class ServerAdmin implements EngineAdmin {
                                 .field("cleanOffset", true)
                                 .field("removeOffset", true)
                                 .expect(broker))
-                        .thenApply(gone -> true)
+                        .thenApply(deleted -> true)
                 : CompletableFuture.completedFuture(false));
     }
 
     @Override
     public CompletableFuture<Health> health() {
-        return health.ask();
+        return health.check();
     }
 
     /** Uses only the first broker, because a schedule on each would send duplicates. */
@@ -255,12 +255,12 @@ public final class ServerAdmin implements EngineAdmin {
                         .field("action", action)
                         .field("name", name)
                         .body(MessageProperties.format(fields))
-                        .expect(connections.to(new TreeMap<>(found).firstEntry().getValue()), answer -> {
+                        .expect(connections.to(new TreeMap<>(found).firstEntry().getValue()), response -> {
                             List<Map<String, String>> schedules = new ArrayList<>();
-                            for (JsonObject one : JsonObject.read(answer.body()).objects("schedules")) {
-                                Map<String, String> texts = new LinkedHashMap<>();
-                                one.names().forEach(field -> texts.put(field, one.text(field, "")));
-                                schedules.add(texts);
+                            for (JsonObject one : JsonObject.read(response.body()).objects("schedules")) {
+                                Map<String, String> values = new LinkedHashMap<>();
+                                one.names().forEach(field -> values.put(field, one.text(field, "")));
+                                schedules.add(values);
                             }
                             return schedules;
                         }));
@@ -269,7 +269,7 @@ public final class ServerAdmin implements EngineAdmin {
     @Override
     public CompletableFuture<Void> reset(String group, String topic, Instant time) {
         String what = "reset " + group + " in " + topic;
-        return routes.route(topic).thenCompose(route -> {
+        return routeCache.route(topic).thenCompose(route -> {
             if (route.brokers().isEmpty()) {
                 throw new InvalidRequestException("topic: '" + topic + "' (expected: one that exists)");
             }
@@ -277,15 +277,15 @@ public final class ServerAdmin implements EngineAdmin {
                     .map(broker -> new Call(RequestCode.INVOKE_BROKER_TO_RESET_OFFSET, what, timeoutMs)
                             .field("topic", topic)
                             .field("group", group)
-                            .field("timestamp", Moments.ms(time))
+                            .field("timestamp", EpochMillis.ms(time))
                             .field("isForce", true)
                             .field("queueId", -1)
-                            .to(connections.to(broker), answer -> switch (answer.code()) {
+                            .to(connections.to(broker), response -> switch (response.code()) {
                                 case ResponseCode.SUCCESS -> true;
                                 case ResponseCode.CONSUMER_NOT_ONLINE -> false;
-                                default -> throw Failures.refused(what, answer);
+                                default -> throw WireErrors.rejected(what, response);
                             })
-                            .thenCompose(done -> done ? nothing() : resetHere(group, route.readable(), time)))
+                            .thenCompose(done -> done ? completed() : commitOffsetsAt(group, route.readable(), time)))
                     .toArray(CompletableFuture<?>[]::new));
         });
     }
@@ -293,14 +293,14 @@ public final class ServerAdmin implements EngineAdmin {
     /**
      * Commits the offsets directly, because brokers that delegate a reset to consumers do nothing when none is online.
      */
-    private CompletableFuture<Void> resetHere(String group, List<Partition> partitions, Instant time) {
+    private CompletableFuture<Void> commitOffsetsAt(String group, List<Partition> partitions, Instant time) {
         return CompletableFuture.allOf(partitions.stream()
-                .map(partition -> offsets.at(partition, time)
-                        .thenCompose(offset -> offsets.commit(group, Map.of(partition, offset))))
+                .map(partition -> offsetClient.at(partition, time)
+                        .thenCompose(offset -> offsetClient.commit(group, Map.of(partition, offset))))
                 .toArray(CompletableFuture<?>[]::new));
     }
 
-    private static CompletableFuture<Void> nothing() {
+    private static CompletableFuture<Void> completed() {
         return CompletableFuture.completedFuture(null);
     }
 }

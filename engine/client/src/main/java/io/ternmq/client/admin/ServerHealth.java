@@ -3,7 +3,7 @@ package io.ternmq.client.admin;
 import io.ternmq.Health;
 import io.ternmq.client.json.JsonObject;
 import io.ternmq.client.wire.Call;
-import io.ternmq.client.wire.Connection;
+import io.ternmq.client.wire.ServerConnection;
 import io.ternmq.client.wire.Connections;
 import io.ternmq.protocol.remoting.RequestCode;
 import io.ternmq.runtime.message.Awaiting;
@@ -25,39 +25,39 @@ final class ServerHealth {
     }
 
     /** Reports down if no broker works, and degraded if only some do, since their partitions remain usable. */
-    CompletableFuture<Health> ask() {
+    CompletableFuture<Health> check() {
         return brokers.find().thenCompose(found -> {
-            List<CompletableFuture<Condition>> conditions = found.entrySet().stream()
-                    .map(broker -> condition(broker.getKey(), connections.to(broker.getValue())))
+            List<CompletableFuture<BrokerStatus>> statuses = found.entrySet().stream()
+                    .map(broker -> status(broker.getKey(), connections.to(broker.getValue())))
                     .toList();
-            return CompletableFuture.allOf(conditions.toArray(CompletableFuture<?>[]::new))
+            return CompletableFuture.allOf(statuses.toArray(CompletableFuture<?>[]::new))
                     .thenApply(all -> health(
-                            conditions.stream().map(CompletableFuture::join).toList()));
+                            statuses.stream().map(CompletableFuture::join).toList()));
         });
     }
 
     /** Whether a broker is working, and its problems. */
-    private record Condition(boolean works, List<String> reasons) {}
+    private record BrokerStatus(boolean works, List<String> reasons) {}
 
-    private static Health health(List<Condition> conditions) {
+    private static Health health(List<BrokerStatus> statuses) {
         List<String> reasons =
-                conditions.stream().flatMap(each -> each.reasons().stream()).toList();
-        return conditions.stream().anyMatch(Condition::works)
+                statuses.stream().flatMap(each -> each.reasons().stream()).toList();
+        return statuses.stream().anyMatch(BrokerStatus::works)
                 ? Health.degradedBy(reasons)
                 : new Health(Health.Status.DOWN, reasons);
     }
 
-    private CompletableFuture<Condition> condition(String name, Connection broker) {
+    private CompletableFuture<BrokerStatus> status(String name, ServerConnection broker) {
         return new Call(RequestCode.GET_BROKER_RUNTIME_INFO, "check the health of broker " + name, timeoutMs)
                 .expect(
                         broker,
-                        answer -> condition(name, JsonObject.read(answer.body()).object("table")))
-                .exceptionally(failure -> new Condition(
+                        response -> status(name, JsonObject.read(response.body()).object("table")))
+                .exceptionally(failure -> new BrokerStatus(
                         false, List.of(String.valueOf(Awaiting.cause(failure).getMessage()))));
     }
 
     /** RocketMQ servers report fewer fields; a missing field counts as healthy. */
-    private static Condition condition(String name, JsonObject table) {
+    private static BrokerStatus status(String name, JsonObject table) {
         List<String> reasons = new ArrayList<>();
         boolean works = !table.text("brokerActive", "true").equals("false");
         if (!works) {
@@ -67,11 +67,11 @@ final class ServerHealth {
         if (!readOnly.isEmpty()) {
             reasons.add("broker " + name + " is read-only: " + readOnly);
         }
-        long damage = Long.parseLong(table.text("logDamageCount", "0"));
-        if (damage > 0) {
-            reasons.add("broker " + name + ": " + damage
+        long corruptCount = Long.parseLong(table.text("logDamageCount", "0"));
+        if (corruptCount > 0) {
+            reasons.add("broker " + name + ": " + corruptCount
                     + " corrupt regions in the log; see the server log for their positions");
         }
-        return new Condition(works, reasons);
+        return new BrokerStatus(works, reasons);
     }
 }

@@ -60,7 +60,7 @@ public final class JsonObject {
      * separately.
      */
     public static JsonObject readWithObjectKeys(ByteBuf body) {
-        return body.isReadable() ? read(ObjectKeys.toTexts(body.toString(StandardCharsets.UTF_8))) : EMPTY;
+        return body.isReadable() ? read(ObjectKeys.quoteKeys(body.toString(StandardCharsets.UTF_8))) : EMPTY;
     }
 
     /**
@@ -138,13 +138,13 @@ public final class JsonObject {
     }
 
     /** Returns a member as a string; numbers are converted. */
-    public String text(String name, String missing) {
+    public String text(String name, String defaultValue) {
         Object value = members.get(name);
-        return value == null ? missing : value.toString();
+        return value == null ? defaultValue : value.toString();
     }
 
-    public long number(String name, long missing) {
-        return members.get(name) instanceof Long number ? number : missing;
+    public long number(String name, long defaultValue) {
+        return members.get(name) instanceof Long number ? number : defaultValue;
     }
 
     /** Returns a nested object, or an empty one. */

@@ -18,11 +18,11 @@ final class ObjectKeys {
         this.out = new StringBuilder(json.length() + json.length() / 4);
     }
 
-    static String toTexts(String json) {
-        return new ObjectKeys(json).toTexts();
+    static String quoteKeys(String json) {
+        return new ObjectKeys(json).quoteKeys();
     }
 
-    private String toTexts() {
+    private String quoteKeys() {
         boolean keyIsNext = false;
         while (at < json.length()) {
             char c = json.charAt(at);
@@ -36,7 +36,7 @@ final class ObjectKeys {
             }
             nest(c);
             int from = at;
-            at = c == '"' ? endOfText(at) : at + 1;
+            at = c == '"' ? endOfString(at) : at + 1;
             out.append(json, from, at);
         }
         return out.toString();
@@ -63,7 +63,7 @@ final class ObjectKeys {
         do {
             char c = json.charAt(at);
             depth += c == '{' ? 1 : c == '}' ? -1 : 0;
-            at = c == '"' ? endOfText(at) : at + 1;
+            at = c == '"' ? endOfString(at) : at + 1;
         } while (depth > 0 && at < json.length());
         return json.substring(from, at);
     }
@@ -72,7 +72,7 @@ final class ObjectKeys {
      * Returns the index after the closing quote of the string that starts at {@code from}, or the input length if it
      * is unterminated.
      */
-    private int endOfText(int from) {
+    private int endOfString(int from) {
         for (int i = from + 1; i < json.length(); i++) {
             char c = json.charAt(i);
             if (c == '"') {

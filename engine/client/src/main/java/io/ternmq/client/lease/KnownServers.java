@@ -3,7 +3,7 @@ package io.ternmq.client.lease;
 import io.ternmq.UnavailableException;
 import io.ternmq.client.json.JsonObject;
 import io.ternmq.client.wire.Call;
-import io.ternmq.client.wire.Connection;
+import io.ternmq.client.wire.ServerConnection;
 import io.ternmq.protocol.remoting.HostPort;
 import io.ternmq.protocol.remoting.RequestCode;
 import java.util.Map;
@@ -24,45 +24,45 @@ public final class KnownServers {
     }
 
     /** Probes a broker and caches the result; a failed probe is repeated. */
-    CompletableFuture<Boolean> isTern(Connection connection) {
-        CompletableFuture<Boolean> known = areTern.get(connection.address());
+    CompletableFuture<Boolean> isTern(ServerConnection serverConnection) {
+        CompletableFuture<Boolean> known = areTern.get(serverConnection.address());
         if (known != null && !known.isCompletedExceptionally()) {
             return known;
         }
         return areTern.compute(
-                connection.address(),
-                (address, now) -> now == null || now.isCompletedExceptionally() ? ask(connection) : now);
+                serverConnection.address(),
+                (address, now) -> now == null || now.isCompletedExceptionally() ? probe(serverConnection) : now);
     }
 
     /**
      * Returns the cached result without waiting. The first call starts the probe; a broker that rejects it is not
      * probed again.
      */
-    boolean isKnownAsTern(Connection connection) {
-        CompletableFuture<Boolean> known = areTern.get(connection.address());
+    boolean isKnownAsTern(ServerConnection serverConnection) {
+        CompletableFuture<Boolean> known = areTern.get(serverConnection.address());
         if (known == null) {
-            known = isTern(connection);
+            known = isTern(serverConnection);
         }
         try {
             return known.getNow(false);
         } catch (CompletionException failed) {
             if (failed.getCause() instanceof UnavailableException) {
-                areTern.remove(connection.address(), known); // the broker was unreachable, so probe again later
+                areTern.remove(serverConnection.address(), known); // the broker was unreachable, so probe again later
             }
             return false;
         }
     }
 
     /** Drops the cached result after unexpected behaviour, since the server may have been replaced. */
-    void forget(Connection connection) {
-        areTern.remove(connection.address());
+    void invalidate(ServerConnection serverConnection) {
+        areTern.remove(serverConnection.address());
     }
 
-    private CompletableFuture<Boolean> ask(Connection connection) {
-        return new Call(RequestCode.GET_BROKER_RUNTIME_INFO, "identify the server at " + connection.address(), timeoutMs)
-                .expect(connection, answer -> {
+    private CompletableFuture<Boolean> probe(ServerConnection serverConnection) {
+        return new Call(RequestCode.GET_BROKER_RUNTIME_INFO, "identify the server at " + serverConnection.address(), timeoutMs)
+                .expect(serverConnection, response -> {
                     String product =
-                            JsonObject.read(answer.body()).object("table").text("product", "");
+                            JsonObject.read(response.body()).object("table").text("product", "");
                     return product.equals(PRODUCT);
                 });
     }

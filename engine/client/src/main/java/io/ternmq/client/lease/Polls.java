@@ -1,6 +1,6 @@
 package io.ternmq.client.lease;
 
-import io.ternmq.client.wire.Failures;
+import io.ternmq.client.wire.WireErrors;
 import io.ternmq.engine.LeasedMessage;
 import java.util.List;
 import java.util.Map;
@@ -20,33 +20,33 @@ final class Polls {
     /**
      * A pending long poll.
      *
-     * @param brought completes, after buffering, with whether it returned messages
+     * @param hasMessages completes, after buffering, with whether it returned messages
      * @param isJoined whether another receive started it
      */
-    record Poll(CompletableFuture<Boolean> brought, boolean isJoined) {}
+    record Poll(CompletableFuture<Boolean> hasMessages, boolean isJoined) {}
 
     /**
      * Joins the broker's pending poll, or starts one.
      *
-     * @param begin sends the request
-     * @param keep buffers the messages
+     * @param request sends the request
+     * @param buffer buffers the messages
      */
     Poll join(
-            String broker, Supplier<CompletableFuture<List<LeasedMessage>>> begin, Consumer<List<LeasedMessage>> keep) {
-        CompletableFuture<Boolean> mine = new CompletableFuture<>();
-        CompletableFuture<Boolean> known = byBroker.putIfAbsent(broker, mine);
-        if (known != null) {
-            return new Poll(known, true);
+            String broker, Supplier<CompletableFuture<List<LeasedMessage>>> request, Consumer<List<LeasedMessage>> buffer) {
+        CompletableFuture<Boolean> created = new CompletableFuture<>();
+        CompletableFuture<Boolean> existing = byBroker.putIfAbsent(broker, created);
+        if (existing != null) {
+            return new Poll(existing, true);
         }
-        CompletableFuture<?> unused = begin.get().whenComplete((taken, failure) -> {
-            byBroker.remove(broker, mine);
+        CompletableFuture<?> unused = request.get().whenComplete((received, failure) -> {
+            byBroker.remove(broker, created);
             if (failure == null) {
-                keep.accept(taken);
-                mine.complete(!taken.isEmpty());
+                buffer.accept(received);
+                created.complete(!received.isEmpty());
             } else {
-                mine.completeExceptionally(Failures.cause(failure));
+                created.completeExceptionally(WireErrors.cause(failure));
             }
         });
-        return new Poll(mine, false);
+        return new Poll(created, false);
     }
 }

@@ -6,7 +6,7 @@
  *   ack     ──► ACK_MESSAGE, or BATCH_ACK_MESSAGE for those queued together
  *   extend, retry, release ──► CHANGE_MESSAGE_INVISIBLETIME
  * </pre>
- * Start at {@link io.ternmq.client.lease.Leasing}.
+ * Start at {@link io.ternmq.client.lease.PopClient}.
  */
 @NullMarked
 package io.ternmq.client.lease;

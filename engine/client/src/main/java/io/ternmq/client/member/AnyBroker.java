@@ -1,10 +1,10 @@
 package io.ternmq.client.member;
 
 import io.ternmq.UnavailableException;
-import io.ternmq.client.route.Routes;
-import io.ternmq.client.wire.Connection;
+import io.ternmq.client.route.RouteCache;
+import io.ternmq.client.wire.ServerConnection;
 import io.ternmq.client.wire.Connections;
-import io.ternmq.client.wire.Failures;
+import io.ternmq.client.wire.WireErrors;
 import io.ternmq.protocol.remoting.HostPort;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -14,28 +14,28 @@ import java.util.function.Function;
 final class AnyBroker {
 
     private final Connections connections;
-    private final Routes routes;
+    private final RouteCache routeCache;
 
-    AnyBroker(Connections connections, Routes routes) {
+    AnyBroker(Connections connections, RouteCache routeCache) {
         this.connections = connections;
-        this.routes = routes;
+        this.routeCache = routeCache;
     }
 
     /** Fails if no broker responds, or if one rejects the request. */
-    <T> CompletableFuture<T> ask(Function<Connection, CompletableFuture<T>> question) {
-        List<HostPort> brokers = List.copyOf(routes.brokers());
+    <T> CompletableFuture<T> request(Function<ServerConnection, CompletableFuture<T>> call) {
+        List<HostPort> brokers = List.copyOf(routeCache.brokers());
         return brokers.isEmpty()
                 ? CompletableFuture.failedFuture(new UnavailableException("no broker is known"))
-                : ask(brokers, 0, question);
+                : request(brokers, 0, call);
     }
 
-    private <T> CompletableFuture<T> ask(
-            List<HostPort> brokers, int index, Function<Connection, CompletableFuture<T>> question) {
+    private <T> CompletableFuture<T> request(
+            List<HostPort> brokers, int index, Function<ServerConnection, CompletableFuture<T>> call) {
         boolean isLast = index + 1 == brokers.size();
-        return question.apply(connections.to(brokers.get(index))).exceptionallyCompose(failure -> {
-            Throwable cause = Failures.cause(failure);
+        return call.apply(connections.to(brokers.get(index))).exceptionallyCompose(failure -> {
+            Throwable cause = WireErrors.cause(failure);
             return cause instanceof UnavailableException && !isLast
-                    ? ask(brokers, index + 1, question)
+                    ? request(brokers, index + 1, call)
                     : CompletableFuture.failedFuture(cause);
         });
     }

@@ -13,13 +13,13 @@ final class Heartbeat {
     private static final Logger LOG = LoggerFactory.getLogger(Heartbeat.class);
 
     private final Duration interval;
-    private final Later later;
-    private final BooleanSupplier hasReason;
+    private final Scheduler scheduler;
+    private final BooleanSupplier isNeeded;
     private final Runnable beat;
-    private final AtomicBoolean beating = new AtomicBoolean();
+    private final AtomicBoolean running = new AtomicBoolean();
 
     @FunctionalInterface
-    interface Later {
+    interface Scheduler {
 
         /**
          * Schedules a task and returns an action that cancels it.
@@ -29,47 +29,47 @@ final class Heartbeat {
         Runnable schedule(Duration delay, Runnable task);
     }
 
-    Heartbeat(Duration interval, Later later, BooleanSupplier hasReason, Runnable beat) {
+    Heartbeat(Duration interval, Scheduler scheduler, BooleanSupplier isNeeded, Runnable beat) {
         this.interval = interval;
-        this.later = later;
-        this.hasReason = hasReason;
+        this.scheduler = scheduler;
+        this.isNeeded = isNeeded;
         this.beat = beat;
     }
 
     /** Starts the heartbeat once the condition holds. Idempotent. */
     void start() {
-        if (beating.compareAndSet(false, true)) {
-            Runnable unused = later.schedule(interval, this::next);
+        if (running.compareAndSet(false, true)) {
+            Runnable unused = scheduler.schedule(interval, this::next);
         }
     }
 
     private void next() {
-        if (!hasReason.getAsBoolean()) {
-            beating.set(false);
-            startForWhoCameMeanwhile();
+        if (!isNeeded.getAsBoolean()) {
+            running.set(false);
+            restartIfNeeded();
             return;
         }
         try {
             beat.run();
-        } catch (RuntimeException once) {
-            LOG.warn("Heartbeat failed, retrying in {}", interval, once);
+        } catch (RuntimeException e) {
+            LOG.warn("Heartbeat failed, retrying in {}", interval, e);
         } finally {
-            again();
+            scheduleNext();
         }
     }
 
     /** A {@link #start} call may have been ignored just before the heartbeat stopped. */
-    private void startForWhoCameMeanwhile() {
-        if (hasReason.getAsBoolean() && beating.compareAndSet(false, true)) {
-            again();
+    private void restartIfNeeded() {
+        if (isNeeded.getAsBoolean() && running.compareAndSet(false, true)) {
+            scheduleNext();
         }
     }
 
-    private void again() {
+    private void scheduleNext() {
         try {
-            Runnable unused = later.schedule(interval, this::next);
-        } catch (ClosedException ended) {
-            LOG.debug("Heartbeats stopped because the client is closed", ended);
+            Runnable unused = scheduler.schedule(interval, this::next);
+        } catch (ClosedException closed) {
+            LOG.debug("Heartbeats stopped because the client is closed", closed);
         }
     }
 }

@@ -4,8 +4,8 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import io.ternmq.Filter;
 import io.ternmq.StartAt;
 import io.ternmq.client.json.JsonText;
-import io.ternmq.client.message.TagFilter;
-import io.ternmq.engine.MemberTerms;
+import io.ternmq.client.message.ExactTagFilter;
+import io.ternmq.engine.MemberOptions;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.Collection;
@@ -20,7 +20,7 @@ import java.util.Map;
  * @param version the subscription version, which increases on each change
  */
 record HeartbeatBody(
-        String clientId, Collection<String> producerGroups, Collection<MemberTerms> consumers, long version) {
+        String clientId, Collection<String> producerGroups, Collection<MemberOptions> consumers, long version) {
 
     byte[] toBytes() {
         return JsonText.of(this::write);
@@ -50,12 +50,12 @@ record HeartbeatBody(
             json.writeStringField("PROP_CONSUMER_START_TIMESTAMP", Long.toString(sinceMs));
             json.writeEndObject();
             json.writeArrayFieldStart("subscriptionSet");
-            for (MemberTerms consumer : consumers) {
+            for (MemberOptions consumer : consumers) {
                 for (Map.Entry<String, Filter> topic : consumer.topics().entrySet()) {
                     writeSubscription(json, topic.getKey(), topic.getValue());
                 }
-                if (consumer.mode() != MemberTerms.Mode.BROADCAST) {
-                    writeSubscription(json, JoinedNames.RETRY_PREFIX + consumer.group(), Filter.all());
+                if (consumer.mode() != MemberOptions.Mode.BROADCAST) {
+                    writeSubscription(json, SubscriptionNames.RETRY_PREFIX + consumer.group(), Filter.all());
                 }
             }
             json.writeEndArray();
@@ -68,7 +68,7 @@ record HeartbeatBody(
         json.writeStartObject();
         json.writeStringField("clientID", clientId);
         json.writeArrayFieldStart("consumerDataSet");
-        for (MemberTerms consumer : onePerGroup()) {
+        for (MemberOptions consumer : onePerGroup()) {
             writeConsumer(json, consumer);
         }
         json.writeEndArray();
@@ -85,30 +85,30 @@ record HeartbeatBody(
     }
 
     /** A broker keeps one subscription set per client and group, so a second entry would replace the first. */
-    private Collection<MemberTerms> onePerGroup() {
-        Map<String, MemberTerms> byGroup = new LinkedHashMap<>();
+    private Collection<MemberOptions> onePerGroup() {
+        Map<String, MemberOptions> byGroup = new LinkedHashMap<>();
         consumers.forEach(consumer -> byGroup.merge(consumer.group(), consumer, HeartbeatBody::union));
         return byGroup.values();
     }
 
-    private static MemberTerms union(MemberTerms first, MemberTerms last) {
+    private static MemberOptions union(MemberOptions first, MemberOptions last) {
         Map<String, Filter> topics = new LinkedHashMap<>(first.topics());
         topics.putAll(last.topics());
-        return new MemberTerms(last.group(), last.mode(), topics, last.ordered(), last.lane(), last.start());
+        return new MemberOptions(last.group(), last.mode(), topics, last.ordered(), last.lane(), last.start());
     }
 
-    private void writeConsumer(JsonGenerator json, MemberTerms terms) throws IOException {
+    private void writeConsumer(JsonGenerator json, MemberOptions options) throws IOException {
         json.writeStartObject();
         json.writeStringField(
                 "consumeFromWhere",
-                terms.start() == StartAt.EARLIEST ? "CONSUME_FROM_FIRST_OFFSET" : "CONSUME_FROM_LAST_OFFSET");
+                options.start() == StartAt.EARLIEST ? "CONSUME_FROM_FIRST_OFFSET" : "CONSUME_FROM_LAST_OFFSET");
         json.writeStringField(
-                "consumeType", terms.mode() == MemberTerms.Mode.LEASED ? "CONSUME_POP" : "CONSUME_PASSIVELY");
-        json.writeStringField("groupName", terms.group());
+                "consumeType", options.mode() == MemberOptions.Mode.LEASED ? "CONSUME_POP" : "CONSUME_PASSIVELY");
+        json.writeStringField("groupName", options.group());
         json.writeStringField(
-                "messageModel", terms.mode() == MemberTerms.Mode.BROADCAST ? "BROADCASTING" : "CLUSTERING");
+                "messageModel", options.mode() == MemberOptions.Mode.BROADCAST ? "BROADCASTING" : "CLUSTERING");
         json.writeArrayFieldStart("subscriptionDataSet");
-        for (Map.Entry<String, Filter> topic : terms.topics().entrySet()) {
+        for (Map.Entry<String, Filter> topic : options.topics().entrySet()) {
             writeSubscription(json, topic.getKey(), topic.getValue());
         }
         json.writeEndArray();
@@ -125,7 +125,7 @@ record HeartbeatBody(
             json.writeNumber(tag.hashCode());
         }
         json.writeEndArray();
-        json.writeStringField("expressionType", TagFilter.language(filter));
+        json.writeStringField("expressionType", ExactTagFilter.language(filter));
         json.writeStringField("subString", filter.expression());
         json.writeNumberField("subVersion", version);
         json.writeArrayFieldStart("tagsSet");

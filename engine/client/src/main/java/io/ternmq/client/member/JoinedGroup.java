@@ -2,7 +2,7 @@ package io.ternmq.client.member;
 
 import io.ternmq.Filter;
 import io.ternmq.InvalidRequestException;
-import io.ternmq.engine.MemberTerms;
+import io.ternmq.engine.MemberOptions;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -24,7 +24,7 @@ final class JoinedGroup {
     private final List<Joined> joined = new CopyOnWriteArrayList<>();
     private volatile List<String> clients;
 
-    record Joined(MemberTerms terms, Runnable events) {}
+    record Joined(MemberOptions options, Runnable events) {}
 
     JoinedGroup(String name, String clientId, long sinceMs) {
         this.name = name;
@@ -43,7 +43,7 @@ final class JoinedGroup {
 
     /** @throws InvalidRequestException if the member's filter conflicts with that of another local member */
     void add(Joined member) {
-        joined.forEach(other -> requireSameFilters(member.terms(), other.terms()));
+        joined.forEach(other -> requireSameFilters(member.options(), other.options()));
         joined.add(member);
     }
 
@@ -51,8 +51,8 @@ final class JoinedGroup {
      * A message that one member filters out counts as consumed for the whole group, so members with different filters
      * would lose messages. Members of different lanes receive different messages anyway.
      */
-    private static void requireSameFilters(MemberTerms mine, MemberTerms others) {
-        if (mine.mode() == MemberTerms.Mode.BROADCAST || !mine.lane().equals(others.lane())) {
+    private static void requireSameFilters(MemberOptions mine, MemberOptions others) {
+        if (mine.mode() == MemberOptions.Mode.BROADCAST || !mine.lane().equals(others.lane())) {
             return;
         }
         mine.topics().forEach((topic, filter) -> {
@@ -86,12 +86,12 @@ final class JoinedGroup {
      * Returns the topics for which the departed member was the last local one in its lane; empty if it had no lane.
      */
     Set<String> lastInLane(Joined left) {
-        Optional<String> lane = left.terms().lane();
+        Optional<String> lane = left.options().lane();
         Set<String> topics = new TreeSet<>();
         if (lane.isPresent()) {
-            topics.addAll(left.terms().topics().keySet());
+            topics.addAll(left.options().topics().keySet());
             joined.stream()
-                    .map(Joined::terms)
+                    .map(Joined::options)
                     .filter(other -> other.lane().equals(lane))
                     .forEach(other -> topics.removeAll(other.topics().keySet()));
         }
@@ -111,16 +111,16 @@ final class JoinedGroup {
     }
 
     /** Returns the merged subscription; empty if the last member has just left. */
-    Optional<MemberTerms> terms() {
+    Optional<MemberOptions> mergedOptions() {
         List<Joined> members = List.copyOf(joined);
         if (members.isEmpty()) {
             return Optional.empty();
         }
         Map<String, Filter> topics = new TreeMap<>();
         for (Joined member : members) {
-            topics.putAll(member.terms().topics());
+            topics.putAll(member.options().topics());
         }
-        MemberTerms first = members.get(0).terms();
-        return Optional.of(new MemberTerms(name, first.mode(), topics, first.ordered(), first.lane(), first.start()));
+        MemberOptions first = members.get(0).options();
+        return Optional.of(new MemberOptions(name, first.mode(), topics, first.ordered(), first.lane(), first.start()));
     }
 }

@@ -1,6 +1,6 @@
 /**
  * Group membership: heartbeats to brokers, and notifications of membership changes. Start at
- * {@link io.ternmq.client.member.Presence}.
+ * {@link io.ternmq.client.member.ClientRegistration}.
  */
 @NullMarked
 package io.ternmq.client.member;

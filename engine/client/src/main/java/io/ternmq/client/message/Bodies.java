@@ -31,29 +31,29 @@ public final class Bodies {
      * @param sysFlag the {@link SysFlag} bits that describe its compression
      */
     @SuppressWarnings("ArrayRecordComponent") // instances are never compared
-    public record Sent(byte[] bytes, int sysFlag) {}
+    public record Encoded(byte[] bytes, int sysFlag) {}
 
     /**
      * Compresses a body if it reaches the threshold and becomes smaller.
      *
      * @throws InvalidRequestException if it is too large
      */
-    public Sent forSending(byte[] body) {
+    public Encoded encode(byte[] body) {
         if (body.length >= thresholdBytes) {
             byte[] shorter = deflate(body);
             if (shorter.length < body.length) {
-                return checked(new Sent(shorter, SysFlag.COMPRESSED | SysFlag.COMPRESSION_ZLIB));
+                return checked(new Encoded(shorter, SysFlag.COMPRESSED | SysFlag.COMPRESSION_ZLIB));
             }
         }
-        return checked(new Sent(body, 0));
+        return checked(new Encoded(body, 0));
     }
 
-    private static Sent checked(Sent sent) {
-        if (sent.bytes().length > MessageRecordLayout.BODY_BYTES_MAX) {
-            throw new InvalidRequestException("body: " + sent.bytes().length + " bytes (expected: at most "
+    private static Encoded checked(Encoded encoded) {
+        if (encoded.bytes().length > MessageRecordLayout.BODY_BYTES_MAX) {
+            throw new InvalidRequestException("body: " + encoded.bytes().length + " bytes (expected: at most "
                     + MessageRecordLayout.BODY_BYTES_MAX + ")");
         }
-        return sent;
+        return encoded;
     }
 
     private static byte[] deflate(byte[] body) {
@@ -76,7 +76,7 @@ public final class Bodies {
      * Decompresses a body according to its flags. Returns it unchanged if it is corrupt or the codec library is
      * missing.
      */
-    public static byte[] whole(byte[] body, int sysFlag) {
+    public static byte[] decompress(byte[] body, int sysFlag) {
         return BodyDecompression.decompress(sysFlag, body, Bodies::decompressing);
     }
 

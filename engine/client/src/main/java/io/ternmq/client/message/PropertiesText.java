@@ -8,7 +8,7 @@ import io.ternmq.engine.OutgoingMessage;
 import io.ternmq.protocol.message.MessageRecordLayout;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.message.ReservedProperties;
-import io.ternmq.runtime.message.Moments;
+import io.ternmq.runtime.message.EpochMillis;
 import java.util.Map;
 
 /**
@@ -18,11 +18,11 @@ public final class PropertiesText {
 
     private static final char NAME_END = 1;
     private static final char VALUE_END = 2;
-    private static final int CHARS_USUAL = 160;
+    private static final int INITIAL_CAPACITY = 160;
     /** Leaves space for the properties that brokers add to delayed and retried messages. */
     private static final int BYTES_MAX = MessageRecordLayout.PROPERTIES_BYTES_MAX - 1024;
 
-    private final StringBuilder text = new StringBuilder(CHARS_USUAL);
+    private final StringBuilder text = new StringBuilder(INITIAL_CAPACITY);
 
     public PropertiesText() {}
 
@@ -44,14 +44,14 @@ public final class PropertiesText {
             put(PropertyNames.PRIORITY, Integer.toString(message.priority()));
         }
         message.delay().ifPresent(delay -> put(PropertyNames.TIMER_DELAY_MS, Long.toString(delay.toMillis())));
-        message.deliverAt().ifPresent(time -> put(PropertyNames.TIMER_DELIVER_MS, Long.toString(Moments.ms(time))));
+        message.deliverAt().ifPresent(time -> put(PropertyNames.TIMER_DELIVER_MS, Long.toString(EpochMillis.ms(time))));
         for (Map.Entry<String, String> property : message.properties().entrySet()) {
-            putOfApplication(property.getKey(), property.getValue());
+            putUserProperty(property.getKey(), property.getValue());
         }
         return this;
     }
 
-    private void putOfApplication(String name, String value) {
+    private void putUserProperty(String name, String value) {
         if (ReservedProperties.contains(name)) {
             throw new InvalidRequestException(
                     "property: '" + name + "' (expected: a name that is not reserved)");

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 public final class RecordReader {
 
     /** The prefix reserved for retry and dead-letter topics. */
-    private static final String GROUPS_OWN = "%";
+    private static final String GROUP_TOPIC_PREFIX = "%";
     /** The number of leading property names to cache; they usually repeat between messages. */
     private static final int REPEATED_NAMES = 8;
 
@@ -61,10 +61,10 @@ public final class RecordReader {
     /**
      * Maps all records of a body, in order.
      *
-     * @param form receives a validated flyweight, which is reused after it returns
+     * @param mapper receives a validated flyweight, which is reused after it returns
      * @throws UnavailableException if a record is corrupt
      */
-    public static <T> List<T> each(String topic, ByteBuf body, Function<MessageRecord, T> form) {
+    public static <T> List<T> each(String topic, ByteBuf body, Function<MessageRecord, T> mapper) {
         UnsafeBuffer view = new UnsafeBuffer(0, 0);
         MessageRecord record = new MessageRecord();
         FrameBody.wrap(view, body);
@@ -73,22 +73,22 @@ public final class RecordReader {
         while (at < view.capacity()) {
             int length = recordLength(topic, view, at);
             record.wrap(view, at, length);
-            String wrong = record.validate();
-            if (wrong != null) {
-                throw new UnavailableException("a message of " + topic + " is corrupt: " + wrong);
+            String error = record.validate();
+            if (error != null) {
+                throw new UnavailableException("a message of " + topic + " is corrupt: " + error);
             }
-            all.add(form.apply(record));
+            all.add(mapper.apply(record));
             at += length;
         }
         return all;
     }
 
     private static int recordLength(String topic, UnsafeBuffer view, int at) {
-        int room = view.capacity() - at;
-        int length = room < Integer.BYTES ? 0 : view.getInt(at, ByteOrder.BIG_ENDIAN);
-        if (length < MessageRecordLayout.RECORD_BYTES_MIN || length > room) {
+        int remaining = view.capacity() - at;
+        int length = remaining < Integer.BYTES ? 0 : view.getInt(at, ByteOrder.BIG_ENDIAN);
+        if (length < MessageRecordLayout.RECORD_BYTES_MIN || length > remaining) {
             throw new UnavailableException("a message of " + topic + " is corrupt: length " + length + " (expected: "
-                    + MessageRecordLayout.RECORD_BYTES_MIN + ".." + room + ")");
+                    + MessageRecordLayout.RECORD_BYTES_MIN + ".." + remaining + ")");
         }
         return length;
     }
@@ -109,11 +109,11 @@ public final class RecordReader {
         String from = recordTopic.read(record.buffer(), record.topicIndex(), record.topicLength());
         Origin origin = new Origin(broker, from, record.queueId(), record.position(), reserved);
         return new StoredMessage(
-                partition(home(reserved), record.queueId()),
+                partition(originalTopic(reserved), record.queueId()),
                 record.queueOffset(),
                 id(record, reserved),
-                Bodies.whole(record.body(), record.sysFlag()),
-                marks(reserved),
+                Bodies.decompress(record.body(), record.sysFlag()),
+                headers(reserved),
                 properties,
                 record.reconsumeTimes() + 1,
                 Instant.ofEpochMilli(record.bornTimestamp()),
@@ -128,18 +128,18 @@ public final class RecordReader {
     }
 
     /** Caches the last partition, because its messages are adjacent. */
-    private Partition partition(String home, int queueId) {
+    private Partition partition(String originalTopic, int queueId) {
         Partition last = partition;
-        if (last == null || last.id() != queueId || !last.topic().equals(home)) {
-            last = new Partition(home, broker, queueId);
+        if (last == null || last.id() != queueId || !last.topic().equals(originalTopic)) {
+            last = new Partition(originalTopic, broker, queueId);
             partition = last;
         }
         return last;
     }
 
     /** Returns the original topic, which retries and dead letters report as their topic. */
-    private String home(Map<String, String> reserved) {
-        return topic.startsWith(GROUPS_OWN) ? reserved.getOrDefault(PropertyNames.RETRY_TOPIC, topic) : topic;
+    private String originalTopic(Map<String, String> reserved) {
+        return topic.startsWith(GROUP_TOPIC_PREFIX) ? reserved.getOrDefault(PropertyNames.RETRY_TOPIC, topic) : topic;
     }
 
     private static String id(MessageRecord record, Map<String, String> reserved) {
@@ -148,9 +148,9 @@ public final class RecordReader {
     }
 
     /** Extracts the sender's standard headers from the system properties. */
-    public static StoredMessage.Marks marks(Map<String, String> reserved) {
+    public static StoredMessage.SenderHeaders headers(Map<String, String> reserved) {
         String keys = reserved.get(PropertyNames.KEYS);
-        return new StoredMessage.Marks(
+        return new StoredMessage.SenderHeaders(
                 keys == null ? List.of() : List.of(keys.trim().split(" +")),
                 Optional.ofNullable(reserved.get(PropertyNames.TAGS)),
                 Optional.ofNullable(reserved.get(PropertyNames.SHARDING_KEY)),

@@ -8,14 +8,14 @@ final class RepeatedText {
     private String text = "";
 
     String read(DirectBuffer buffer, int index, int length) {
-        if (!isThere(buffer, index, length)) {
+        if (!matches(buffer, index, length)) {
             text = buffer.getStringWithoutLengthUtf8(index, length);
         }
         return text;
     }
 
     /** Compares bytes with chars, so non-ASCII text never matches. */
-    private boolean isThere(DirectBuffer buffer, int index, int length) {
+    private boolean matches(DirectBuffer buffer, int index, int length) {
         if (length != text.length()) {
             return false;
         }

@@ -3,9 +3,9 @@ package io.ternmq.client.offset;
 import io.ternmq.Filter;
 import io.ternmq.Lag;
 import io.ternmq.Partition;
-import io.ternmq.client.route.Routes;
+import io.ternmq.client.route.RouteCache;
 import io.ternmq.client.wire.Call;
-import io.ternmq.client.wire.Failures;
+import io.ternmq.client.wire.WireErrors;
 import io.ternmq.engine.OffsetRange;
 import io.ternmq.engine.ReadRequest;
 import io.ternmq.protocol.remoting.RequestCode;
@@ -20,23 +20,23 @@ import org.agrona.concurrent.EpochClock;
 /** Computes consumer lag. Thread-safe. */
 public final class Lags {
 
-    private final Routes routes;
-    private final Offsets offsets;
-    private final Reading reading;
+    private final RouteCache routeCache;
+    private final OffsetClient offsetClient;
+    private final PullClient pullClient;
     private final EpochClock clock;
     private final long timeoutMs;
 
-    public Lags(Routes routes, Offsets offsets, Reading reading, EpochClock clock, long timeoutMs) {
-        this.routes = routes;
-        this.offsets = offsets;
-        this.reading = reading;
+    public Lags(RouteCache routeCache, OffsetClient offsetClient, PullClient pullClient, EpochClock clock, long timeoutMs) {
+        this.routeCache = routeCache;
+        this.offsetClient = offsetClient;
+        this.pullClient = pullClient;
         this.clock = clock;
         this.timeoutMs = timeoutMs;
     }
 
     /** Returns a group's lag on a topic; zero if either does not exist. */
     public CompletableFuture<Lag> find(String group, String topic) {
-        return routes.readable(topic)
+        return routeCache.readable(topic)
                 .thenCompose(partitions -> sum(partitions.stream()
                         .map(partition -> find(group, partition))
                         .toList()));
@@ -49,30 +49,30 @@ public final class Lags {
     }
 
     private CompletableFuture<Lag> find(String group, Partition partition) {
-        return offsets.committed(group, partition).thenCompose(committed -> {
+        return offsetClient.committed(group, partition).thenCompose(committed -> {
             if (committed.isPresent()) {
-                return behind(partition, committed);
+                return lag(partition, committed);
             }
             return exists(group, partition)
                     .thenCompose(exists ->
-                            exists ? behind(partition, committed) : CompletableFuture.completedFuture(Lag.NONE));
+                            exists ? lag(partition, committed) : CompletableFuture.completedFuture(Lag.NONE));
         });
     }
 
     private CompletableFuture<Boolean> exists(String group, Partition partition) {
         String what = "find the group " + group;
-        return routes.find(partition)
-                .thenCompose(connection -> new Call(RequestCode.GET_SUBSCRIPTIONGROUP_CONFIG, what, timeoutMs)
+        return routeCache.find(partition)
+                .thenCompose(serverConnection -> new Call(RequestCode.GET_SUBSCRIPTIONGROUP_CONFIG, what, timeoutMs)
                         .field("group", group)
-                        .to(connection, answer -> switch (answer.code()) {
+                        .to(serverConnection, response -> switch (response.code()) {
                             case ResponseCode.SUCCESS -> true;
                             case ResponseCode.SUBSCRIPTION_GROUP_NOT_EXIST -> false;
-                            default -> throw Failures.refused(what, answer);
+                            default -> throw WireErrors.rejected(what, response);
                         }));
     }
 
-    private CompletableFuture<Lag> behind(Partition partition, OptionalLong committed) {
-        return offsets.range(partition).thenCompose(range -> {
+    private CompletableFuture<Lag> lag(Partition partition, OptionalLong committed) {
+        return offsetClient.range(partition).thenCompose(range -> {
             long next = range.clamp(committed.orElse(range.begin()));
             return next >= range.end()
                     ? CompletableFuture.completedFuture(Lag.NONE)
@@ -87,11 +87,11 @@ public final class Lags {
     private CompletableFuture<Duration> age(Partition partition, long offset) {
         ReadRequest oldest =
                 new ReadRequest(ReadRequest.TOOLS_GROUP, partition, offset, Filter.all(), 1, Duration.ZERO);
-        return reading.read(oldest)
-                .thenApply(answer -> answer.messages().isEmpty()
+        return pullClient.read(oldest)
+                .thenApply(response -> response.messages().isEmpty()
                         ? Duration.ZERO
                         : positive(Duration.between(
-                                answer.messages().get(0).storedAt(), Instant.ofEpochMilli(clock.time()))));
+                                response.messages().get(0).storedAt(), Instant.ofEpochMilli(clock.time()))));
     }
 
     private static Duration positive(Duration age) {

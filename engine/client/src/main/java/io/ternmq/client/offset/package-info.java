@@ -1,6 +1,6 @@
 /**
- * Reads by offset, and committed offsets. Start at {@link io.ternmq.client.offset.Reading} and
- * {@link io.ternmq.client.offset.Offsets}.
+ * Reads by offset, and committed offsets. Start at {@link io.ternmq.client.offset.PullClient} and
+ * {@link io.ternmq.client.offset.OffsetClient}.
  */
 @NullMarked
 package io.ternmq.client.offset;

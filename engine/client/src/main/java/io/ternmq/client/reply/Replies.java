@@ -7,18 +7,18 @@ import io.ternmq.OutcomeUnknownException;
 import io.ternmq.Partition;
 import io.ternmq.RequestFailedException;
 import io.ternmq.UnavailableException;
-import io.ternmq.client.member.Presence;
+import io.ternmq.client.member.ClientRegistration;
 import io.ternmq.client.message.Bodies;
 import io.ternmq.client.message.Origin;
 import io.ternmq.client.message.PropertiesText;
 import io.ternmq.client.message.RecordReader;
-import io.ternmq.client.route.Routes;
-import io.ternmq.client.send.Sender;
+import io.ternmq.client.route.RouteCache;
+import io.ternmq.client.send.SendClient;
 import io.ternmq.client.wire.Call;
-import io.ternmq.client.wire.Connection;
+import io.ternmq.client.wire.ServerConnection;
 import io.ternmq.client.wire.Connections;
-import io.ternmq.client.wire.Failures;
-import io.ternmq.client.wire.PushAnswer;
+import io.ternmq.client.wire.WireErrors;
+import io.ternmq.client.wire.PushResponse;
 import io.ternmq.engine.OutgoingMessage;
 import io.ternmq.engine.RequestState;
 import io.ternmq.engine.StoredMessage;
@@ -54,11 +54,11 @@ public final class Replies {
     /** The property that marks a response whose body is a failure reason. */
     private static final String FAILED = "TERN_REQUEST_FAILED";
 
-    private final Map<String, CompletableFuture<StoredMessage>> waiting = new ConcurrentHashMap<>();
-    private final Sender sender;
-    private final Presence presence;
+    private final Map<String, CompletableFuture<StoredMessage>> pending = new ConcurrentHashMap<>();
+    private final SendClient sendClient;
+    private final ClientRegistration clientRegistration;
     private final Connections connections;
-    private final Routes routes;
+    private final RouteCache routeCache;
     private final EpochClock clock;
     private final String producerGroup;
     private final long timeoutMs;
@@ -70,57 +70,57 @@ public final class Replies {
      * @param timeoutMs the timeout of a request to a broker
      */
     public record Parts(
-            Sender sender,
-            Presence presence,
+            SendClient sender,
+            ClientRegistration presence,
             Connections connections,
-            Routes routes,
+            RouteCache routes,
             EpochClock clock,
             String producerGroup,
             long timeoutMs) {}
 
     public Replies(Parts parts) {
-        this.sender = parts.sender();
-        this.presence = parts.presence();
+        this.sendClient = parts.sender();
+        this.clientRegistration = parts.presence();
         this.connections = parts.connections();
-        this.routes = parts.routes();
+        this.routeCache = parts.routes();
         this.clock = parts.clock();
         this.producerGroup = parts.producerGroup();
         this.timeoutMs = parts.timeoutMs();
-        connections.on(RequestCode.PUSH_REPLY_MESSAGE_TO_CLIENT, this::arrived);
+        connections.on(RequestCode.PUSH_REPLY_MESSAGE_TO_CLIENT, this::onReply);
     }
 
     /** Sends a request. The future completes with the reply. */
     public CompletableFuture<StoredMessage> request(Partition partition, OutgoingMessage message, Duration timeout) {
         String correlationId = ACCEPTS_FAILURES + UUID.randomUUID();
-        CompletableFuture<StoredMessage> answer = new CompletableFuture<>();
-        waiting.put(correlationId, answer);
+        CompletableFuture<StoredMessage> future = new CompletableFuture<>();
+        pending.put(correlationId, future);
         Runnable cancelTimeout = connections.schedule(
                 timeout,
-                () -> answer.completeExceptionally(new OutcomeUnknownException(
+                () -> future.completeExceptionally(new OutcomeUnknownException(
                         "request to " + partition + ": no response within " + timeout.toMillis() + " ms")));
-        whenDone(answer, () -> {
-            waiting.remove(correlationId);
+        whenDone(future, () -> {
+            pending.remove(correlationId);
             cancelTimeout.run();
         });
         Map<String, String> reserved = Map.of(
                 PropertyNames.CORRELATION_ID,
                 correlationId,
                 PropertyNames.REPLY_TO_CLIENT,
-                presence.clientId(),
+                clientRegistration.clientId(),
                 PropertyNames.TTL,
                 Long.toString(timeout.toMillis()));
-        CompletableFuture<?> unused = presence.joinProducers(producerGroup)
-                .thenCompose(known -> sender.send(partition, message, reserved))
+        CompletableFuture<?> unused = clientRegistration.joinProducers(producerGroup)
+                .thenCompose(known -> sendClient.send(partition, message, reserved))
                 .whenComplete((receipt, failure) -> {
                     if (failure != null) {
-                        answer.completeExceptionally(Failures.cause(failure));
+                        future.completeExceptionally(WireErrors.cause(failure));
                     }
                 });
-        return answer;
+        return future;
     }
 
-    private static void whenDone(CompletableFuture<?> answer, Runnable action) {
-        CompletableFuture<?> unused = answer.whenComplete((reply, failure) -> action.run());
+    private static void whenDone(CompletableFuture<?> future, Runnable action) {
+        CompletableFuture<?> unused = future.whenComplete((reply, failure) -> action.run());
     }
 
     /** Replies to a request. The future completes when the caller has received the reply. */
@@ -160,18 +160,18 @@ public final class Replies {
                 .put(PropertyNames.TTL, origin.reserved().getOrDefault(PropertyNames.TTL, Long.toString(timeoutMs)))
                 .put(PropertyNames.UNIQUE_KEY, UUID.randomUUID().toString())
                 .toBytes();
-        Connection broker;
+        ServerConnection broker;
         try {
-            broker = routes.connection(origin.broker());
+            broker = routeCache.connection(origin.broker());
         } catch (UnavailableException unknown) {
             return CompletableFuture.failedFuture(unknown);
         }
         return new Call(RequestCode.SEND_REPLY_MESSAGE_V2, "reply to the request " + request.id(), timeoutMs)
-                .once()
+                .notIdempotent()
                 .field("a", producerGroup)
                 .field("b", cluster + REPLY_TOPIC_SUFFIX)
-                .field("c", Routes.TEMPLATE_TOPIC)
-                .field("d", Routes.NEW_TOPIC_PARTITIONS)
+                .field("c", RouteCache.TEMPLATE_TOPIC)
+                .field("d", RouteCache.NEW_TOPIC_PARTITIONS)
                 .field("e", 0)
                 .field("f", 0)
                 .field("g", clock.time())
@@ -184,27 +184,27 @@ public final class Replies {
                 .expect(broker);
     }
 
-    private PushAnswer arrived(Connection from, RemotingFrame reply) {
+    private PushResponse onReply(ServerConnection from, RemotingFrame reply) {
         byte[] text = utf8(reply.get("properties"));
         Map<String, String> properties = MessageProperties.parse(new UnsafeBuffer(text), 0, text.length);
         String correlationId = properties.get(PropertyNames.CORRELATION_ID);
-        CompletableFuture<StoredMessage> answer = correlationId == null ? null : waiting.get(correlationId);
-        if (answer == null) {
-            return PushAnswer.DONE;
+        CompletableFuture<StoredMessage> future = correlationId == null ? null : pending.get(correlationId);
+        if (future == null) {
+            return PushResponse.OK;
         }
         try {
             StoredMessage response = message(reply, properties);
             if (properties.containsKey(FAILED)) {
-                answer.completeExceptionally(
+                future.completeExceptionally(
                         new RequestFailedException(new String(response.body(), StandardCharsets.UTF_8)));
             } else {
-                answer.complete(response);
+                future.complete(response);
             }
-            return PushAnswer.DONE;
+            return PushResponse.OK;
         } catch (BadFieldException unreadable) {
-            answer.completeExceptionally(
+            future.completeExceptionally(
                     new OutcomeUnknownException("malformed reply to a request", unreadable));
-            return PushAnswer.refused(
+            return PushResponse.rejected(
                     ResponseCode.SYSTEM_ERROR, "malformed reply: " + unreadable.getMessage());
         }
     }
@@ -215,13 +215,13 @@ public final class Replies {
         properties.forEach((name, value) -> (ReservedProperties.contains(name) ? reserved : visible).put(name, value));
         String topic = reply.getRequired("topic");
         int queueId = Math.max(0, reply.getInt("queueId", 0));
-        byte[] body = Bodies.whole(ByteBufUtil.getBytes(reply.body()), reply.getInt("sysFlag", 0));
+        byte[] body = Bodies.decompress(ByteBufUtil.getBytes(reply.body()), reply.getInt("sysFlag", 0));
         return new StoredMessage(
                 new Partition(topic, "", queueId),
                 0,
                 reserved.getOrDefault(PropertyNames.UNIQUE_KEY, ""),
                 body,
-                RecordReader.marks(reserved),
+                RecordReader.headers(reserved),
                 visible,
                 1,
                 Instant.ofEpochMilli(reply.getLong("bornTimestamp", 0)),
@@ -235,6 +235,6 @@ public final class Replies {
 
     /** Fails all pending requests. */
     public void close() {
-        waiting.values().forEach(answer -> answer.completeExceptionally(new ClosedException("the queue is closed")));
+        pending.values().forEach(future -> future.completeExceptionally(new ClosedException("the queue is closed")));
     }
 }

@@ -3,9 +3,9 @@ package io.ternmq.client.route;
 import io.ternmq.ClosedException;
 import io.ternmq.UnavailableException;
 import io.ternmq.client.wire.Call;
-import io.ternmq.client.wire.Connection;
+import io.ternmq.client.wire.ServerConnection;
 import io.ternmq.client.wire.Connections;
-import io.ternmq.client.wire.Failures;
+import io.ternmq.client.wire.WireErrors;
 import io.ternmq.protocol.remoting.HostPort;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -36,51 +36,51 @@ public final class NameServers {
      * @param newCall creates the request, once per server tried
      * @param reader decodes any response, including errors
      */
-    public <T> CompletableFuture<T> ask(Supplier<Call> newCall, Call.AnswerReader<T> reader) {
+    public <T> CompletableFuture<T> request(Supplier<Call> newCall, Call.ResponseDecoder<T> reader) {
         CompletableFuture<T> result = new CompletableFuture<>();
         CompletableFuture<?> unused = servers.addresses().whenComplete((addresses, failure) -> {
             if (failure == null) {
-                passOverSilentOnes(addresses);
-                ask(newCall, reader, addresses, addresses.size(), result);
+                skipUnresponsive(addresses);
+                request(newCall, reader, addresses, addresses.size(), result);
             } else {
-                result.completeExceptionally(Failures.cause(failure));
+                result.completeExceptionally(WireErrors.cause(failure));
             }
         });
         return result;
     }
 
     /** Skips unresponsive servers, each of which would cost a timeout. If all are unresponsive, all are tried. */
-    private void passOverSilentOnes(List<HostPort> addresses) {
+    private void skipUnresponsive(List<HostPort> addresses) {
         int first = current;
         for (int i = 0; i < addresses.size(); i++) {
             int next = (first + i) % addresses.size();
-            if (!connections.isSilent(addresses.get(next))) {
+            if (!connections.isUnresponsive(addresses.get(next))) {
                 current = next;
                 return;
             }
         }
     }
 
-    private <T> void ask(
+    private <T> void request(
             Supplier<Call> newCall,
-            Call.AnswerReader<T> reader,
+            Call.ResponseDecoder<T> reader,
             List<HostPort> addresses,
             int tries,
             CompletableFuture<T> result) {
-        int asked = current % addresses.size(); // the list may have shrunk
-        Connection connection;
+        int index = current % addresses.size(); // the list may have shrunk
+        ServerConnection serverConnection;
         try {
-            connection = connections.to(addresses.get(asked));
+            serverConnection = connections.to(addresses.get(index));
         } catch (ClosedException closed) {
             result.completeExceptionally(closed);
             return;
         }
-        CompletableFuture<?> unused = newCall.get().to(connection, reader).whenComplete((answer, failure) -> {
+        CompletableFuture<?> unused = newCall.get().to(serverConnection, reader).whenComplete((response, failure) -> {
             if (failure == null) {
-                result.complete(answer);
+                result.complete(response);
             } else if (failure instanceof UnavailableException && tries > 1) {
-                current = (asked + 1) % addresses.size();
-                ask(newCall, reader, addresses, tries - 1, result);
+                current = (index + 1) % addresses.size();
+                request(newCall, reader, addresses, tries - 1, result);
             } else {
                 result.completeExceptionally(failure);
             }

@@ -1,7 +1,7 @@
 package io.ternmq.client.route;
 
 import io.ternmq.UnavailableException;
-import io.ternmq.client.wire.Failures;
+import io.ternmq.client.wire.WireErrors;
 import io.ternmq.protocol.remoting.HostPort;
 import io.ternmq.registry.Discovery;
 import io.ternmq.registry.RegistryAccess;
@@ -35,7 +35,7 @@ public final class RegisteredServers implements ServerList {
         return discovery.servers().handle((servers, failure) -> {
             if (failure != null) {
                 throw new UnavailableException(
-                        String.valueOf(Failures.cause(failure).getMessage()));
+                        String.valueOf(WireErrors.cause(failure).getMessage()));
             }
             return servers.stream()
                     .map(server -> new HostPort(server.host(), server.port()))

@@ -29,7 +29,7 @@ public record TopicRoute(
     private static final int WRITABLE = 2;
     private static final String PROXY_SUFFIX = "-2";
     /** The maximum number of partitions per broker of an auto-created topic. */
-    private static final int ASSUMED_PARTITIONS_MAX = Routes.NEW_TOPIC_PARTITIONS;
+    private static final int ASSUMED_PARTITIONS_MAX = RouteCache.NEW_TOPIC_PARTITIONS;
     /** RocketMQ's broker id of a master; replicas are numbered from 1. */
     private static final String MASTER = "0";
 

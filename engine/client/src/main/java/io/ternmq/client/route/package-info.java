@@ -1,4 +1,4 @@
-/** Topic routes: fetched from name servers, cached and refreshed. Start at {@link io.ternmq.client.route.Routes}. */
+/** Topic routes: fetched from name servers, cached and refreshed. Start at {@link io.ternmq.client.route.RouteCache}. */
 @NullMarked
 package io.ternmq.client.route;
 

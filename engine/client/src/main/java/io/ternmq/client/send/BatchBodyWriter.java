@@ -9,10 +9,10 @@ import java.util.function.Function;
 final class BatchBodyWriter<T> implements RequestWriter.Body {
 
     private final List<T> all;
-    private final Function<T, Draft> draftOf;
+    private final Function<T, WireMessage> draftOf;
     private final int length;
 
-    BatchBodyWriter(List<T> all, Function<T, Draft> draftOf, int length) {
+    BatchBodyWriter(List<T> all, Function<T, WireMessage> draftOf, int length) {
         this.all = all;
         this.draftOf = draftOf;
         this.length = length;
@@ -26,15 +26,15 @@ final class BatchBodyWriter<T> implements RequestWriter.Body {
     @Override
     public void writeTo(ByteBuf out) {
         for (int i = 0; i < all.size(); i++) {
-            Draft draft = draftOf.apply(all.get(i));
-            out.writeInt(draft.batchedBytes());
+            WireMessage encoded = draftOf.apply(all.get(i));
+            out.writeInt(encoded.batchedBytes());
             out.writeInt(0); // magic
             out.writeInt(0); // checksum: computed by the broker
             out.writeInt(0); // flag
-            out.writeInt(draft.body().length);
-            out.writeBytes(draft.body());
-            out.writeShort(draft.properties().length);
-            out.writeBytes(draft.properties());
+            out.writeInt(encoded.body().length);
+            out.writeBytes(encoded.body());
+            out.writeShort(encoded.properties().length);
+            out.writeBytes(encoded.properties());
         }
     }
 }

@@ -7,26 +7,26 @@ import io.ternmq.client.wire.RequestWriter;
 import io.ternmq.protocol.remoting.BadFieldException;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.RequestCode;
-import io.ternmq.protocol.remoting.StoredPlace;
+import io.ternmq.protocol.remoting.StoredOffset;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Several sends to one partition, merged into one request. Each gets its own receipt; a failure applies to all. */
 final class BatchSend extends Request {
 
-    private final List<PlainSend> all;
-    private final PlainSend first;
+    private final List<SingleSend> all;
+    private final SingleSend first;
     private final int bytes;
 
-    BatchSend(List<PlainSend> all, int bytes) {
+    BatchSend(List<SingleSend> all, int bytes) {
         this.all = all;
         this.first = all.get(0);
         this.bytes = bytes;
     }
 
     @Override
-    protected String what() {
-        return "send " + all.size() + " messages to " + first.draft().partition();
+    protected String description() {
+        return "send " + all.size() + " messages to " + first.encoded().partition();
     }
 
     @Override
@@ -49,31 +49,31 @@ final class BatchSend extends Request {
     }
 
     @Override
-    protected boolean isRepeatable() {
+    protected boolean isIdempotent() {
         return false;
     }
 
     @Override
     protected void write(RequestWriter out) {
-        SendFields.writeBatch(out, RequestCode.SEND_BATCH_MESSAGE, first.terms(), first.draft())
-                .end(new BatchBodyWriter<>(all, PlainSend::draft, bytes));
+        SendFields.writeBatch(out, RequestCode.SEND_BATCH_MESSAGE, first.context(), first.encoded())
+                .end(new BatchBodyWriter<>(all, SingleSend::encoded, bytes));
     }
 
     @Override
-    protected void answered(@Nullable RemotingFrame answer) {
-        if (answer == null) {
+    protected void onResponse(@Nullable RemotingFrame response) {
+        if (response == null) {
             return;
         }
-        TernMQException refusal = Send.refusal(what(), answer, first.terms(), first.draft());
-        if (refusal != null) {
-            failed(refusal);
+        TernMQException rejection = Send.toException(description(), response, first.context(), first.encoded());
+        if (rejection != null) {
+            fail(rejection);
             return;
         }
-        List<StoredPlace> places;
+        List<StoredOffset> places;
         try {
-            places = StoredPlace.of(answer, all.size());
+            places = StoredOffset.of(response, all.size());
         } catch (BadFieldException unreadable) {
-            failed(new OutcomeUnknownException("cannot " + what() + ": malformed response", unreadable));
+            fail(new OutcomeUnknownException("cannot " + description() + ": malformed response", unreadable));
             return;
         }
         for (int i = 0; i < all.size(); i++) {
@@ -82,9 +82,9 @@ final class BatchSend extends Request {
     }
 
     @Override
-    protected void failed(TernMQException failure) {
+    protected void fail(TernMQException failure) {
         for (int i = 0; i < all.size(); i++) {
-            all.get(i).failed(failure);
+            all.get(i).fail(failure);
         }
     }
 }

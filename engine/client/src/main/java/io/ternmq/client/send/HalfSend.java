@@ -15,8 +15,8 @@ final class HalfSend extends Send {
 
     private final CompletableFuture<PreparedMessage> result = new CompletableFuture<>();
 
-    HalfSend(SendTerms terms, Draft draft) {
-        super(terms, draft.withSysFlag(SysFlag.TRANSACTION_PREPARED));
+    HalfSend(SendContext context, WireMessage encoded) {
+        super(context, encoded.withSysFlag(SysFlag.TRANSACTION_PREPARED));
     }
 
     CompletableFuture<PreparedMessage> result() {
@@ -24,19 +24,19 @@ final class HalfSend extends Send {
     }
 
     @Override
-    void stored(SendReceipt receipt, RemotingFrame answer) {
+    void onStored(SendReceipt receipt, RemotingFrame response) {
         try {
-            long position = OffsetMessageId.decode(answer.getRequired("msgId")).position();
-            String transactionId = answer.get("transactionId");
+            long position = OffsetMessageId.decode(response.getRequired("msgId")).position();
+            String transactionId = response.get("transactionId");
             result.complete(new PreparedMessage(
-                    receipt, terms().producerGroup(), position, transactionId == null ? "" : transactionId));
+                    receipt, context().producerGroup(), position, transactionId == null ? "" : transactionId));
         } catch (MalformedMessageException | BadFieldException unreadable) {
-            failed(new OutcomeUnknownException("cannot " + what() + ": malformed response", unreadable));
+            fail(new OutcomeUnknownException("cannot " + description() + ": malformed response", unreadable));
         }
     }
 
     @Override
-    void lost(TernMQException failure) {
+    void onFailure(TernMQException failure) {
         result.completeExceptionally(failure);
     }
 }

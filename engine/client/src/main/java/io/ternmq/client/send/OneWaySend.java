@@ -11,8 +11,8 @@ final class OneWaySend extends Send {
 
     private static final Logger LOG = LoggerFactory.getLogger(OneWaySend.class);
 
-    OneWaySend(SendTerms terms, Draft draft) {
-        super(terms, draft);
+    OneWaySend(SendContext context, WireMessage encoded) {
+        super(context, encoded);
     }
 
     @Override
@@ -21,12 +21,12 @@ final class OneWaySend extends Send {
     }
 
     @Override
-    void stored(SendReceipt receipt, RemotingFrame answer) {
+    void onStored(SendReceipt receipt, RemotingFrame response) {
         // Nobody asked.
     }
 
     @Override
-    void lost(TernMQException failure) {
+    void onFailure(TernMQException failure) {
         LOG.debug("Dropped a one-way message", failure);
     }
 }

@@ -4,7 +4,7 @@ import io.ternmq.OutcomeUnknownException;
 import io.ternmq.Partition;
 import io.ternmq.SendReceipt;
 import io.ternmq.TernMQException;
-import io.ternmq.client.wire.Failures;
+import io.ternmq.client.wire.WireErrors;
 import io.ternmq.client.wire.Request;
 import io.ternmq.client.wire.RequestWriter;
 import io.ternmq.protocol.remoting.BadFieldException;
@@ -19,109 +19,109 @@ abstract class Send extends Request {
 
     private static final int HELD_FIXED_BYTES = 256;
 
-    private final SendTerms terms;
-    private final Draft draft;
+    private final SendContext context;
+    private final WireMessage encoded;
 
-    Send(SendTerms terms, Draft draft) {
-        this.terms = terms;
-        this.draft = draft;
+    Send(SendContext context, WireMessage encoded) {
+        this.context = context;
+        this.encoded = encoded;
     }
 
     /** Called when the server has stored the message. */
-    abstract void stored(SendReceipt receipt, RemotingFrame answer);
+    abstract void onStored(SendReceipt receipt, RemotingFrame response);
 
     /** Called when the send has failed or its outcome is unknown. */
-    abstract void lost(TernMQException failure);
+    abstract void onFailure(TernMQException failure);
 
-    final SendTerms terms() {
-        return terms;
+    final SendContext context() {
+        return context;
     }
 
-    final Draft draft() {
-        return draft;
+    final WireMessage encoded() {
+        return encoded;
     }
 
     @Override
-    protected final String what() {
-        return "send to " + draft.partition();
+    protected final String description() {
+        return "send to " + encoded.partition();
     }
 
     @Override
     protected final int heldBytes() {
-        return HELD_FIXED_BYTES + draft.bytes();
+        return HELD_FIXED_BYTES + encoded.bytes();
     }
 
     @Override
     protected final long timeoutMs() {
-        return terms.timeoutMs();
+        return context.timeoutMs();
     }
 
     @Override
-    protected final boolean isRepeatable() {
+    protected final boolean isIdempotent() {
         return false;
     }
 
     @Override
-    protected final Object comesBehind() {
-        return draft.partition();
+    protected final Object orderedAfterKey() {
+        return encoded.partition();
     }
 
     @Override
     protected void write(RequestWriter out) {
-        SendFields.write(out, RequestCode.SEND_MESSAGE_V2, terms, draft).end(draft.body());
+        SendFields.write(out, RequestCode.SEND_MESSAGE_V2, context, encoded).end(encoded.body());
     }
 
     @Override
-    protected final void answered(@Nullable RemotingFrame answer) {
-        if (answer != null) {
-            TernMQException refusal = refusal(what(), answer, terms, draft);
-            if (refusal == null) {
-                accepted(answer);
+    protected final void onResponse(@Nullable RemotingFrame response) {
+        if (response != null) {
+            TernMQException rejection = toException(description(), response, context, encoded);
+            if (rejection == null) {
+                accepted(response);
             } else {
-                failed(refusal);
+                fail(rejection);
             }
         }
     }
 
-    private void accepted(RemotingFrame answer) {
+    private void accepted(RemotingFrame response) {
         SendReceipt receipt;
         try {
-            receipt = receipt(answer.getInt("queueId"), answer.getLong("queueOffset"), answer.get("recallHandle"));
+            receipt = receipt(response.getInt("queueId"), response.getLong("queueOffset"), response.get("recallHandle"));
         } catch (BadFieldException unreadable) {
-            failed(new OutcomeUnknownException("cannot " + what() + ": malformed response", unreadable));
+            fail(new OutcomeUnknownException("cannot " + description() + ": malformed response", unreadable));
             return;
         }
-        stored(receipt, answer);
+        onStored(receipt, response);
     }
 
     final SendReceipt receipt(int queueId, long offset, @Nullable String recallHandle) {
-        Partition asked = draft.partition();
-        Partition partition = queueId == asked.id() ? asked : new Partition(asked.topic(), asked.broker(), queueId);
-        return new SendReceipt(draft.id(), partition, offset, Optional.ofNullable(recallHandle));
+        Partition requested = encoded.partition();
+        Partition partition = queueId == requested.id() ? requested : new Partition(requested.topic(), requested.broker(), queueId);
+        return new SendReceipt(encoded.id(), partition, offset, Optional.ofNullable(recallHandle));
     }
 
     @Override
-    protected final void failed(TernMQException failure) {
-        terms.doubtRoute(draft.partition(), failure);
-        lost(failure);
+    protected final void fail(TernMQException failure) {
+        context.invalidateIfUnreachable(encoded.partition(), failure);
+        onFailure(failure);
     }
 
     /**
      * Maps a response to an exception, or to null on success. Invalidates the route if the error suggests that it is
      * stale.
      */
-    static @Nullable TernMQException refusal(String what, RemotingFrame answer, SendTerms terms, Draft draft) {
-        return switch (answer.code()) {
+    static @Nullable TernMQException toException(String what, RemotingFrame response, SendContext context, WireMessage encoded) {
+        return switch (response.code()) {
             case ResponseCode.SUCCESS -> null;
             case ResponseCode.TOPIC_NOT_EXIST,
                     ResponseCode.NO_PERMISSION,
                     ResponseCode.INVALID_PARAMETER,
                     ResponseCode.SYSTEM_ERROR,
                     ResponseCode.SERVICE_NOT_AVAILABLE -> {
-                terms.routes().forget(draft.partition().topic());
-                yield Failures.refused(what, answer);
+                context.routes().invalidate(encoded.partition().topic());
+                yield WireErrors.rejected(what, response);
             }
-            default -> Failures.refused(what, answer);
+            default -> WireErrors.rejected(what, response);
         };
     }
 }

@@ -1,6 +1,6 @@
 package io.ternmq.client.send;
 
-import io.ternmq.client.route.Routes;
+import io.ternmq.client.route.RouteCache;
 import io.ternmq.client.wire.RequestWriter;
 
 /** Writes the header of a send request: single-letter fields in RocketMQ's order. */
@@ -10,28 +10,28 @@ final class SendFields {
 
     private SendFields() {}
 
-    static RequestWriter write(RequestWriter out, int code, SendTerms terms, Draft draft) {
-        return write(out, code, terms, draft, draft.properties());
+    static RequestWriter write(RequestWriter out, int code, SendContext context, WireMessage encoded) {
+        return write(out, code, context, encoded, encoded.properties());
     }
 
     /** The header of a batch carries no properties. */
-    static RequestWriter writeBatch(RequestWriter out, int code, SendTerms terms, Draft first) {
-        return write(out, code, terms, first, NONE).field("m", "true");
+    static RequestWriter writeBatch(RequestWriter out, int code, SendContext context, WireMessage first) {
+        return write(out, code, context, first, NONE).field("m", "true");
     }
 
-    private static RequestWriter write(RequestWriter out, int code, SendTerms terms, Draft draft, byte[] properties) {
+    private static RequestWriter write(RequestWriter out, int code, SendContext context, WireMessage encoded, byte[] properties) {
         return out.begin(code)
-                .field("a", terms.producerGroup())
-                .field("b", draft.partition().topic())
-                .field("c", Routes.TEMPLATE_TOPIC)
-                .field("d", Routes.NEW_TOPIC_PARTITIONS)
-                .field("e", draft.partition().id())
-                .field("f", draft.sysFlag())
-                .field("g", draft.bornMs())
-                .field("h", draft.flag())
+                .field("a", context.producerGroup())
+                .field("b", encoded.partition().topic())
+                .field("c", RouteCache.TEMPLATE_TOPIC)
+                .field("d", RouteCache.NEW_TOPIC_PARTITIONS)
+                .field("e", encoded.partition().id())
+                .field("f", encoded.sysFlag())
+                .field("g", encoded.bornMs())
+                .field("h", encoded.flag())
                 .field("i", properties)
                 .field("j", 0)
                 .field("k", "false")
-                .field("n", draft.partition().broker());
+                .field("n", encoded.partition().broker());
     }
 }

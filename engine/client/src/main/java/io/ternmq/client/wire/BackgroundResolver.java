@@ -70,24 +70,24 @@ final class BackgroundResolver extends AddressResolverGroup<InetSocketAddress> {
 
         @Override
         protected void doResolve(String host, Promise<InetAddress> promise) {
-            look(host, promise, addresses -> addresses[0]);
+            resolveAsync(host, promise, addresses -> addresses[0]);
         }
 
         @Override
         protected void doResolveAll(String host, Promise<List<InetAddress>> promise) {
-            look(host, promise, List::of);
+            resolveAsync(host, promise, List::of);
         }
 
-        private <T> void look(String host, Promise<T> promise, Function<InetAddress[], T> result) {
+        private <T> void resolveAsync(String host, Promise<T> promise, Function<InetAddress[], T> result) {
             try {
-                threads.execute(() -> tell(found(host, promise, result)));
+                threads.execute(() -> runOnEventLoop(lookUp(host, promise, result)));
             } catch (RejectedExecutionException tooManyOrClosed) {
                 promise.tryFailure(tooManyOrClosed);
             }
         }
 
         /** Resolves the host and returns the action that completes the promise. */
-        private <T> Runnable found(String host, Promise<T> promise, Function<InetAddress[], T> result) {
+        private <T> Runnable lookUp(String host, Promise<T> promise, Function<InetAddress[], T> result) {
             try {
                 T addresses = result.apply(lookup.addresses(host));
                 return () -> promise.trySuccess(addresses);
@@ -96,7 +96,7 @@ final class BackgroundResolver extends AddressResolverGroup<InetSocketAddress> {
             }
         }
 
-        private void tell(Runnable what) {
+        private void runOnEventLoop(Runnable what) {
             try {
                 executor().execute(what);
             } catch (RejectedExecutionException closed) {

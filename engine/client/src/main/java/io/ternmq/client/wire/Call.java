@@ -22,8 +22,8 @@ public final class Call {
     private final Map<String, String> fields = new LinkedHashMap<>();
     private long timeoutMs;
     private byte[] body = NO_BODY;
-    private boolean repeatable = true;
-    private boolean waiting;
+    private boolean idempotent = true;
+    private boolean isLongPoll;
 
     /**
      * Creates a request.
@@ -38,15 +38,15 @@ public final class Call {
     }
 
     @FunctionalInterface
-    public interface AnswerReader<T> {
+    public interface ResponseDecoder<T> {
 
         /**
          * Decodes a response on the event loop.
          *
-         * @param answer may have any code; valid only during the call
+         * @param response may have any code; valid only during the call
          * @throws TernMQException if the server rejected the request
          */
-        T read(RemotingFrame answer);
+        T read(RemotingFrame response);
     }
 
     public Call field(String name, String value) {
@@ -71,53 +71,53 @@ public final class Call {
     }
 
     /** Marks the request as not idempotent, so that a lost response means an unknown outcome. */
-    public Call once() {
-        repeatable = false;
+    public Call notIdempotent() {
+        idempotent = false;
         return this;
     }
 
     /** Marks the request as a long poll and adds its wait to the timeout. */
-    public Call waiting(long ms) {
+    public Call longPoll(long ms) {
         timeoutMs += ms;
-        waiting = ms > 0;
+        isLongPoll = ms > 0;
         return this;
     }
 
     /** Submits the request and decodes any response, including errors. The future completes on the event loop. */
-    public <T> CompletableFuture<T> to(Connection connection, AnswerReader<T> reader) {
+    public <T> CompletableFuture<T> to(ServerConnection serverConnection, ResponseDecoder<T> reader) {
         CompletableFuture<T> result = new CompletableFuture<>();
-        connection.submit(new Submitted<>(reader, result));
+        serverConnection.submit(new Submitted<>(reader, result));
         return result;
     }
 
     /** Submits the request and decodes a successful response; any other fails the future. */
-    public <T> CompletableFuture<T> expect(Connection connection, AnswerReader<T> reader) {
-        return to(connection, answer -> {
-            if (answer.code() != 0) {
-                throw Failures.refused(what, answer);
+    public <T> CompletableFuture<T> expect(ServerConnection serverConnection, ResponseDecoder<T> reader) {
+        return to(serverConnection, response -> {
+            if (response.code() != 0) {
+                throw WireErrors.rejected(what, response);
             }
-            return reader.read(answer);
+            return reader.read(response);
         });
     }
 
     /** Submits the request and only checks for success. */
     @SuppressWarnings("NullAway") // null is the only value of Void
-    public CompletableFuture<Void> expect(Connection connection) {
-        return expect(connection, answer -> null);
+    public CompletableFuture<Void> expect(ServerConnection serverConnection) {
+        return expect(serverConnection, response -> null);
     }
 
     private final class Submitted<T> extends Request {
 
-        private final AnswerReader<T> reader;
+        private final ResponseDecoder<T> reader;
         private final CompletableFuture<T> result;
 
-        Submitted(AnswerReader<T> reader, CompletableFuture<T> result) {
+        Submitted(ResponseDecoder<T> reader, CompletableFuture<T> result) {
             this.reader = reader;
             this.result = result;
         }
 
         @Override
-        protected String what() {
+        protected String description() {
             return what;
         }
 
@@ -132,13 +132,13 @@ public final class Call {
         }
 
         @Override
-        protected boolean isRepeatable() {
-            return repeatable;
+        protected boolean isIdempotent() {
+            return idempotent;
         }
 
         @Override
-        protected boolean isWaiting() {
-            return waiting;
+        protected boolean isLongPoll() {
+            return isLongPoll;
         }
 
         @Override
@@ -149,15 +149,15 @@ public final class Call {
         }
 
         @Override
-        protected void answered(@Nullable RemotingFrame answer) {
-            if (answer == null) {
+        protected void onResponse(@Nullable RemotingFrame response) {
+            if (response == null) {
                 return;
             }
             T read;
             try {
-                read = reader.read(answer);
-            } catch (TernMQException refusal) {
-                result.completeExceptionally(refusal);
+                read = reader.read(response);
+            } catch (TernMQException rejection) {
+                result.completeExceptionally(rejection);
                 return;
             } catch (Throwable unreadable) { // catch everything, or the future would never complete
                 result.completeExceptionally(
@@ -168,7 +168,7 @@ public final class Call {
         }
 
         @Override
-        protected void failed(TernMQException failure) {
+        protected void fail(TernMQException failure) {
             result.completeExceptionally(failure);
         }
     }

@@ -27,15 +27,15 @@ import org.jspecify.annotations.Nullable;
 final class ConnectionContext {
 
     /** Limits the channel's buffer; further requests wait in the outbox, where they count towards the limits. */
-    private static final WriteBufferWaterMark WRITTEN_BYTES = new WriteBufferWaterMark(512 * 1024, 1024 * 1024);
+    private static final WriteBufferWaterMark WATER_MARK = new WriteBufferWaterMark(512 * 1024, 1024 * 1024);
 
     private final Transport transport;
     private final ConnectionSettings settings;
     private final Optional<ClientTls> tls;
     private final NanoClock clock;
     private final long startNs;
-    private final BackgroundResolver names = new BackgroundResolver(InetAddress::getAllByName);
-    private final Pushes pushes = new Pushes();
+    private final BackgroundResolver resolver = new BackgroundResolver(InetAddress::getAllByName);
+    private final PushDispatcher pushDispatcher = new PushDispatcher();
     private final Wakeups wakeups = new Wakeups();
     private final List<ConnectionListener> listeners = new CopyOnWriteArrayList<>();
 
@@ -64,8 +64,8 @@ final class ConnectionContext {
         return wakeups;
     }
 
-    Pushes pushes() {
-        return pushes;
+    PushDispatcher pushes() {
+        return pushDispatcher;
     }
 
     List<ConnectionListener> listeners() {
@@ -82,9 +82,9 @@ final class ConnectionContext {
         return new Bootstrap()
                 .group(loop)
                 .channel(transport.channelType())
-                .resolver(names)
+                .resolver(resolver)
                 .option(ChannelOption.ALLOCATOR, transport.allocator())
-                .option(ChannelOption.WRITE_BUFFER_WATER_MARK, WRITTEN_BYTES)
+                .option(ChannelOption.WRITE_BUFFER_WATER_MARK, WATER_MARK)
                 .option(ChannelOption.TCP_NODELAY, true)
                 .option(ChannelOption.SO_KEEPALIVE, true)
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, limits().connectTimeoutMs())
@@ -98,16 +98,16 @@ final class ConnectionContext {
                 });
     }
 
-    ByteBuf answer(RemotingFrame request, PushAnswer answer) {
+    ByteBuf encodeResponse(RemotingFrame request, PushResponse response) {
         ByteBuf out = transport.allocator().buffer();
         new RemotingFrameEncoder()
-                .beginResponse(request.format(), request.opaque(), answer.code(), answer.remark())
-                .end(out, answer.body().length);
-        return out.writeBytes(answer.body());
+                .beginResponse(request.format(), request.opaque(), response.code(), response.remark())
+                .end(out, response.body().length);
+        return out.writeBytes(response.body());
     }
 
     void close() {
-        names.close();
+        resolver.close();
     }
 
     /** Runs a task on the event loop, or runs the fallback if the loop has shut down. */

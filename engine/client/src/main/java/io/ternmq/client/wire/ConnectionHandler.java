@@ -16,17 +16,17 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
 
     private static final Logger LOG = LoggerFactory.getLogger(ConnectionHandler.class);
 
-    private final Connection connection;
+    private final ServerConnection serverConnection;
     private @Nullable Throwable cause;
 
-    ConnectionHandler(Connection connection) {
-        this.connection = connection;
+    ConnectionHandler(ServerConnection serverConnection) {
+        this.serverConnection = serverConnection;
     }
 
     @Override
     public void channelActive(ChannelHandlerContext ctx) {
         if (ctx.pipeline().get(SslHandler.class) == null) {
-            connection.connected(ctx.channel());
+            serverConnection.connected(ctx.channel());
         }
     }
 
@@ -34,38 +34,38 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
         if (event instanceof SslHandshakeCompletionEvent handshake) {
             if (handshake.isSuccess()) {
-                connection.connected(ctx.channel());
+                serverConnection.connected(ctx.channel());
             } else {
-                cause = refusal(handshake.cause());
+                cause = handshakeFailure(handshake.cause());
                 ChannelFuture unused = ctx.close();
             }
         }
     }
 
     /** A plaintext server just closes the connection, without a TLS alert. */
-    private static SSLException refusal(Throwable cause) {
-        return cause instanceof SSLException told ? told : new SSLException("connection closed during the TLS handshake", cause);
+    private static SSLException handshakeFailure(Throwable cause) {
+        return cause instanceof SSLException ssl ? ssl : new SSLException("connection closed during the TLS handshake", cause);
     }
 
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object message) {
-        connection.received((RemotingFrame) message);
+        serverConnection.received((RemotingFrame) message);
     }
 
     /** Also fires after a partial frame. */
     @Override
     public void channelReadComplete(ChannelHandlerContext ctx) {
-        connection.readSome();
+        serverConnection.onReadComplete();
     }
 
     @Override
     public void channelWritabilityChanged(ChannelHandlerContext ctx) {
-        connection.writabilityChanged(ctx.channel());
+        serverConnection.writabilityChanged(ctx.channel());
     }
 
     @Override
     public void channelInactive(ChannelHandlerContext ctx) {
-        connection.disconnected(ctx.channel(), cause);
+        serverConnection.disconnected(ctx.channel(), cause);
     }
 
     @Override
@@ -73,7 +73,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
         if (cause == null) {
             cause = failure;
         }
-        LOG.debug("Error on the {}", connection, failure);
+        LOG.debug("Error on the {}", serverConnection, failure);
         ChannelFuture unused = ctx.close();
     }
 }

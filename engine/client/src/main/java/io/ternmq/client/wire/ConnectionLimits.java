@@ -20,7 +20,7 @@ public record ConnectionLimits(
         long backOffMsMax) {
 
     /** A response may contain 32 messages of 4 MiB. */
-    private static final int ANSWER_BYTES_MAX = 136 * 1024 * 1024;
+    private static final int RESPONSE_BYTES_MAX = 136 * 1024 * 1024;
 
     private static final int HEADER_BYTES_MAX = 1024 * 1024;
     private static final int FIELDS_MAX = 256;
@@ -28,7 +28,7 @@ public record ConnectionLimits(
     public static final ConnectionLimits DEFAULT = new ConnectionLimits(
             32_768,
             64L * 1024 * 1024,
-            new WireLimits(ANSWER_BYTES_MAX, HEADER_BYTES_MAX, FIELDS_MAX),
+            new WireLimits(RESPONSE_BYTES_MAX, HEADER_BYTES_MAX, FIELDS_MAX),
             3_000,
             100,
             1_000);

@@ -4,8 +4,8 @@ package io.ternmq.client.wire;
 public interface ConnectionListener {
 
     /** Called after each connect or reconnect. The server has no state for this client yet. */
-    void opened(Connection connection);
+    void opened(ServerConnection serverConnection);
 
     /** Called when the connection is lost. The next request reopens it. */
-    void lost(Connection connection);
+    void lost(ServerConnection serverConnection);
 }

@@ -26,11 +26,11 @@ public final class Connections implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(Connections.class);
     private static final long QUIET_MS = 0;
-    private static final long END_MS_MAX = 5_000;
+    private static final long CLOSE_TIMEOUT_MS = 5_000;
 
     private final Transport transport;
     private final ConnectionContext context;
-    private final Map<HostPort, Connection> byAddress = new ConcurrentHashMap<>();
+    private final Map<HostPort, ServerConnection> byAddress = new ConcurrentHashMap<>();
     private volatile boolean closed;
 
     /**
@@ -63,28 +63,28 @@ public final class Connections implements AutoCloseable {
      *
      * @throws ClosedException if the client is closed
      */
-    public Connection to(HostPort address) {
-        Connection known = byAddress.get(address);
-        return known != null ? known : byAddress.computeIfAbsent(address, this::make);
+    public ServerConnection to(HostPort address) {
+        ServerConnection known = byAddress.get(address);
+        return known != null ? known : byAddress.computeIfAbsent(address, this::create);
     }
 
     /**
      * Returns whether the server's connection was closed as unresponsive and nothing has been received since. False
      * for a server that was never contacted.
      */
-    public boolean isSilent(HostPort address) {
-        Connection known = byAddress.get(address);
-        return known != null && known.isSilent();
+    public boolean isUnresponsive(HostPort address) {
+        ServerConnection known = byAddress.get(address);
+        return known != null && known.isUnresponsive();
     }
 
-    private Connection make(HostPort address) {
+    private ServerConnection create(HostPort address) {
         if (closed) {
             throw new ClosedException("no connection to " + address + ": the queue is closed");
         }
-        return new Connection(context, address, transport.group().next());
+        return new ServerConnection(context, address, transport.group().next());
     }
 
-    public Collection<Connection> all() {
+    public Collection<ServerConnection> all() {
         return List.copyOf(byAddress.values());
     }
 
@@ -111,28 +111,28 @@ public final class Connections implements AutoCloseable {
     public void close() {
         closed = true;
         CompletableFuture<Void> ended = CompletableFuture.allOf(
-                byAddress.values().stream().map(Connection::close).toArray(CompletableFuture<?>[]::new));
-        if (isOwnThread()) {
-            CompletableFuture<?> unused = ended.thenApply(nothing -> endLoops().isDone());
+                byAddress.values().stream().map(ServerConnection::close).toArray(CompletableFuture<?>[]::new));
+        if (inEventLoop()) {
+            CompletableFuture<?> unused = ended.thenApply(nothing -> shutdownLoops().isDone());
             return;
         }
         try {
-            ended.get(END_MS_MAX, TimeUnit.MILLISECONDS);
+            ended.get(CLOSE_TIMEOUT_MS, TimeUnit.MILLISECONDS);
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException | TimeoutException late) {
-            LOG.warn("Not all connections closed within {} ms", END_MS_MAX, late);
+            LOG.warn("Not all connections closed within {} ms", CLOSE_TIMEOUT_MS, late);
         }
-        byAddress.values().forEach(Connection::giveUp);
-        endLoops().awaitUninterruptibly(END_MS_MAX);
+        byAddress.values().forEach(ServerConnection::abort);
+        shutdownLoops().awaitUninterruptibly(CLOSE_TIMEOUT_MS);
     }
 
-    private Future<?> endLoops() {
+    private Future<?> shutdownLoops() {
         context.close();
-        return transport.group().shutdownGracefully(QUIET_MS, END_MS_MAX, TimeUnit.MILLISECONDS);
+        return transport.group().shutdownGracefully(QUIET_MS, CLOSE_TIMEOUT_MS, TimeUnit.MILLISECONDS);
     }
 
-    private boolean isOwnThread() {
+    private boolean inEventLoop() {
         for (EventExecutor loop : transport.group()) {
             if (loop.inEventLoop()) {
                 return true;

@@ -12,5 +12,5 @@ public interface PushHandler {
      * @param request valid only during the call
      * @return the response, which is discarded for a one-way request
      */
-    PushAnswer handle(Connection from, RemotingFrame request);
+    PushResponse handle(ServerConnection from, RemotingFrame request);
 }

@@ -5,8 +5,8 @@ import io.ternmq.protocol.remoting.RemotingFrame;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request to a server. Exactly one of {@link #answered} and {@link #failed} is called, once; neither may block. All
- * methods except the getters run on the connection's event loop; {@link #failed} may also run on the submitting
+ * A request to a server. Exactly one of {@link #onResponse} and {@link #fail} is called, once; neither may block. All
+ * methods except the getters run on the connection's event loop; {@link #fail} may also run on the submitting
  * thread.
  */
 public abstract class Request {
@@ -14,10 +14,10 @@ public abstract class Request {
     private int opaque;
     private long deadlineMs;
     private long readsBefore;
-    private @Nullable Bundle gatheredIn;
+    private @Nullable RequestBatcher sourceBatch;
 
     /** Describes the operation, completing "cannot …" in error messages. */
-    protected abstract String what();
+    protected abstract String description();
 
     /** Returns the approximate size, which counts towards the connection's limit. */
     protected abstract int heldBytes();
@@ -26,16 +26,16 @@ public abstract class Request {
     protected abstract long timeoutMs();
 
     /** Returns whether the request is idempotent. If not, a lost response means an unknown outcome. */
-    protected boolean isRepeatable() {
+    protected boolean isIdempotent() {
         return true;
     }
 
     /** Returns whether the request is a long poll. */
-    protected boolean isWaiting() {
+    protected boolean isLongPoll() {
         return false;
     }
 
-    /** Returns whether the request has no response. {@link #answered} is then called with null once it is written. */
+    /** Returns whether the request has no response. {@link #onResponse} is then called with null once it is written. */
     protected boolean isOneWay() {
         return false;
     }
@@ -46,12 +46,12 @@ public abstract class Request {
     /**
      * Handles the response.
      *
-     * @param answer valid only during the call; null for a one-way request
+     * @param response valid only during the call; null for a one-way request
      */
-    protected abstract void answered(@Nullable RemotingFrame answer);
+    protected abstract void onResponse(@Nullable RemotingFrame response);
 
     /** Handles a failure to obtain a response. */
-    protected abstract void failed(TernMQException failure);
+    protected abstract void fail(TernMQException failure);
 
     /** Returns the number of original requests: 1 unless this is a batch. */
     protected int count() {
@@ -59,21 +59,21 @@ public abstract class Request {
     }
 
     /** Returns the key under which requests may be merged, or null if this one is never batched. */
-    protected @Nullable Object bundleKey() {
+    protected @Nullable Object batchKey() {
         return null;
     }
 
     /**
-     * Returns the {@link #bundleKey} of a pending batch that must be written before this unbatched request, or null if
+     * Returns the {@link #batchKey} of a pending batch that must be written before this unbatched request, or null if
      * order does not matter.
      */
-    protected @Nullable Object comesBehind() {
+    protected @Nullable Object orderedAfterKey() {
         return null;
     }
 
-    /** Starts a batch with this request, which must have a {@link #bundleKey}. */
-    protected Bundle bundle() {
-        throw new IllegalStateException(what() + ": cannot be batched");
+    /** Starts a batch with this request, which must have a {@link #batchKey}. */
+    protected RequestBatcher newBatch() {
+        throw new IllegalStateException(description() + ": cannot be batched");
     }
 
     final int opaque() {
@@ -103,11 +103,11 @@ public abstract class Request {
     }
 
     /** Returns the batch that this request carries, for counting batches in flight; null if none. */
-    final @Nullable Bundle gatheredIn() {
-        return gatheredIn;
+    final @Nullable RequestBatcher sourceBatch() {
+        return sourceBatch;
     }
 
-    final void gatheredIn(@Nullable Bundle bundle) {
-        gatheredIn = bundle;
+    final void sourceBatch(@Nullable RequestBatcher requestBatcher) {
+        sourceBatch = requestBatcher;
     }
 }

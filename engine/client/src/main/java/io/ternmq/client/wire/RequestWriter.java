@@ -108,7 +108,7 @@ public final class RequestWriter {
         if (signer != null) {
             sign(signer, body);
         }
-        ByteBuf out = room();
+        ByteBuf out = ensureBuffer();
         encoder.end(out, body.length);
         out.writeBytes(body);
     }
@@ -122,7 +122,7 @@ public final class RequestWriter {
             end(bytes);
             return;
         }
-        ByteBuf out = room();
+        ByteBuf out = ensureBuffer();
         int length = body.length();
         encoder.end(out, length);
         out.ensureWritable(length);
@@ -135,14 +135,14 @@ public final class RequestWriter {
 
     /** Transfers ownership of the buffered bytes to the caller; null if there are none. */
     @Nullable
-    ByteBuf take() {
+    ByteBuf detach() {
         ByteBuf taken = buffer;
         buffer = null;
         return taken;
     }
 
     void release() {
-        ByteBuf rest = take();
+        ByteBuf rest = detach();
         if (rest != null) {
             rest.release();
         }
@@ -154,7 +154,7 @@ public final class RequestWriter {
         encoder.field(RequestSigner.SIGNATURE, by.signature(signed.values(), body));
     }
 
-    private ByteBuf room() {
+    private ByteBuf ensureBuffer() {
         ByteBuf out = buffer;
         if (out == null) {
             out = allocator.directBuffer(BUFFER_BYTES);

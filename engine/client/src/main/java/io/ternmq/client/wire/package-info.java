@@ -7,7 +7,7 @@
  *   response or failure  ◄───── ConnectionHandler ◄── RemotingFrame ◄── bytes
  *   PushHandler          ◄───── (requests from the server)
  * </pre>
- * Start at {@link io.ternmq.client.wire.Connection}.
+ * Start at {@link io.ternmq.client.wire.ServerConnection}.
  */
 @NullMarked
 package io.ternmq.client.wire;

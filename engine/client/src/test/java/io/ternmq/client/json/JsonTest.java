@@ -52,7 +52,7 @@ class JsonTest {
     @Property(tries = 200)
     void keysThatAreObjectsAreReadWhateverTheyHold(@ForAll String name, @ForAll long value) {
         String key = JsonText.line(Map.of("topic", name));
-        JsonObject table = JsonObject.read(ObjectKeys.toTexts("{\"t\":{" + key + ":" + value + "}}"))
+        JsonObject table = JsonObject.read(ObjectKeys.quoteKeys("{\"t\":{" + key + ":" + value + "}}"))
                 .object("t");
         assertThat(table.names()).containsExactly(key);
         assertThat(JsonObject.read(key).text("topic", "none")).isEqualTo(name);
@@ -62,12 +62,12 @@ class JsonTest {
     @Property(tries = 200)
     void textsWithoutSuchKeysStayAsTheyAre(@ForAll String text) {
         String json = JsonText.line(Map.of("a", List.of(Map.of(), Map.of("b", text)), "c", Map.of()));
-        assertThat(ObjectKeys.toTexts(json)).isEqualTo(json);
+        assertThat(ObjectKeys.quoteKeys(json)).isEqualTo(json);
     }
 
     @Property(tries = 200)
     void whatIsNoJsonIsLeftToTheParser(@ForAll String text) {
-        assertThat(ObjectKeys.toTexts("{" + text)).isNotEmpty();
+        assertThat(ObjectKeys.quoteKeys("{" + text)).isNotEmpty();
     }
 
     @Test

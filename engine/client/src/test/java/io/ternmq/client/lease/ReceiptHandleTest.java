@@ -59,9 +59,9 @@ class ReceiptHandleTest {
 
     @Test
     void theShortestClassicDelayThatIsLongEnoughIsTaken() {
-        assertThat(DelayLevels.of(Duration.ZERO)).isEqualTo(1);
-        assertThat(DelayLevels.of(Duration.ofSeconds(10))).isEqualTo(3);
-        assertThat(DelayLevels.of(Duration.ofSeconds(11))).isEqualTo(4);
-        assertThat(DelayLevels.of(Duration.ofDays(1))).isEqualTo(18);
+        assertThat(RetryDelayLevels.of(Duration.ZERO)).isEqualTo(1);
+        assertThat(RetryDelayLevels.of(Duration.ofSeconds(10))).isEqualTo(3);
+        assertThat(RetryDelayLevels.of(Duration.ofSeconds(11))).isEqualTo(4);
+        assertThat(RetryDelayLevels.of(Duration.ofDays(1))).isEqualTo(18);
     }
 }

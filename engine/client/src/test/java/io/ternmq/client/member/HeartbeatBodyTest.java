@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import io.ternmq.Filter;
 import io.ternmq.StartAt;
-import io.ternmq.engine.MemberTerms;
+import io.ternmq.engine.MemberOptions;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -22,9 +22,9 @@ class HeartbeatBodyTest {
 
     @Test
     void rocketMqReadsWhoWeAre() {
-        MemberTerms terms = new MemberTerms(
+        MemberOptions terms = new MemberOptions(
                 "billing",
-                MemberTerms.Mode.LEASED,
+                MemberOptions.Mode.LEASED,
                 Map.of("orders", Filter.tags("paid", "open")),
                 false,
                 Optional.empty(),
@@ -51,9 +51,9 @@ class HeartbeatBodyTest {
 
     @Test
     void operatorsAreShownTheSubscriptionsOfARunningConsumer() {
-        MemberTerms terms = new MemberTerms(
+        MemberOptions terms = new MemberOptions(
                 "billing",
-                MemberTerms.Mode.LEASED,
+                MemberOptions.Mode.LEASED,
                 Map.of("orders", Filter.tags("paid")),
                 false,
                 Optional.empty(),

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ternmq.Filter;
 import io.ternmq.InvalidRequestException;
 import io.ternmq.StartAt;
-import io.ternmq.engine.MemberTerms;
+import io.ternmq.engine.MemberOptions;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.Optional;
@@ -23,11 +23,11 @@ class JoinedGroupTest {
         JoinedGroup.Joined refunds = member("refunds");
         group.add(orders);
         group.add(refunds);
-        assertThat(group.terms().orElseThrow().topics()).containsOnlyKeys("orders", "refunds");
+        assertThat(group.mergedOptions().orElseThrow().topics()).containsOnlyKeys("orders", "refunds");
         assertThat(group.removeLast(orders)).isFalse();
-        assertThat(group.terms().orElseThrow().topics()).containsOnlyKeys("refunds");
+        assertThat(group.mergedOptions().orElseThrow().topics()).containsOnlyKeys("refunds");
         assertThat(group.removeLast(refunds)).isTrue();
-        assertThat(group.terms()).isEmpty();
+        assertThat(group.mergedOptions()).isEmpty();
     }
 
     @Test
@@ -70,7 +70,7 @@ class JoinedGroupTest {
     }
 
     private static JoinedGroup.Joined member(Optional<String> lane, Map<String, Filter> topics) {
-        MemberTerms terms = new MemberTerms("billing", MemberTerms.Mode.LEASED, topics, false, lane, StartAt.EARLIEST);
+        MemberOptions terms = new MemberOptions("billing", MemberOptions.Mode.LEASED, topics, false, lane, StartAt.EARLIEST);
         return new JoinedGroup.Joined(terms, () -> {});
     }
 }

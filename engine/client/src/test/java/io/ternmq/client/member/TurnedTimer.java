@@ -6,7 +6,7 @@ import java.util.Comparator;
 import java.util.List;
 
 /** Does things later, when the test says that it is later. */
-final class TurnedTimer implements Heartbeat.Later {
+final class TurnedTimer implements Heartbeat.Scheduler {
 
     private final List<Due> waiting = new ArrayList<>();
     private Duration now = Duration.ZERO;

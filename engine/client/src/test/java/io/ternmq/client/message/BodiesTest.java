@@ -25,18 +25,18 @@ class BodiesTest {
 
     @Test
     void longBodiesAreCompressedSoThatRocketMqsClientReadsThem() throws Exception {
-        Bodies.Sent sent = new Bodies(4_096).forSending(LONG);
-        assertThat(sent.bytes().length).isLessThan(LONG.length / 10);
-        assertThat(sent.sysFlag() & SysFlag.COMPRESSED).isNotZero();
-        Compressor theirs = CompressorFactory.getCompressor(CompressionType.findByValue((sent.sysFlag() >> 8) & 7));
-        assertThat(theirs.decompress(sent.bytes())).isEqualTo(LONG);
+        Bodies.Encoded encoded = new Bodies(4_096).encode(LONG);
+        assertThat(encoded.bytes().length).isLessThan(LONG.length / 10);
+        assertThat(encoded.sysFlag() & SysFlag.COMPRESSED).isNotZero();
+        Compressor theirs = CompressorFactory.getCompressor(CompressionType.findByValue((encoded.sysFlag() >> 8) & 7));
+        assertThat(theirs.decompress(encoded.bytes())).isEqualTo(LONG);
     }
 
     @Property(tries = 50)
     void whatRocketMqsClientCompressesIsMadeWhole(@ForAll CompressionType type, @ForAll byte[] body) throws Exception {
         byte[] compressed = CompressorFactory.getCompressor(type).compress(body, 5);
         int sysFlag = SysFlag.COMPRESSED | type.getCompressionFlag();
-        assertThat(Bodies.whole(compressed, sysFlag)).isEqualTo(body);
+        assertThat(Bodies.decompress(compressed, sysFlag)).isEqualTo(body);
     }
 
     @Test
@@ -44,16 +44,16 @@ class BodiesTest {
         byte[] noise = new byte[8_192];
         new Random(1).nextBytes(noise);
         Bodies bodies = new Bodies(4_096);
-        assertThat(bodies.forSending(noise)).isEqualTo(new Bodies.Sent(noise, 0));
+        assertThat(bodies.encode(noise)).isEqualTo(new Bodies.Encoded(noise, 0));
         byte[] brief = {1, 2, 3};
-        assertThat(bodies.forSending(brief)).isEqualTo(new Bodies.Sent(brief, 0));
+        assertThat(bodies.encode(brief)).isEqualTo(new Bodies.Encoded(brief, 0));
     }
 
     @Test
     void bodiesThatAreTooLargeAreRefused() {
         byte[] noise = new byte[5 * 1024 * 1024];
         new Random(1).nextBytes(noise);
-        assertThatThrownBy(() -> new Bodies(4_096).forSending(noise))
+        assertThatThrownBy(() -> new Bodies(4_096).encode(noise))
                 .isInstanceOf(InvalidRequestException.class)
                 .hasMessageContaining("4194304");
     }
@@ -62,7 +62,7 @@ class BodiesTest {
     void aBodyThatCannotBeReadIsHandedOverAsItCame(@ForAll CompressionType type, @ForAll @Size(max = 40) byte[] noise) {
         byte[] body = Arrays.copyOf(new byte[] {(byte) 0xFF, (byte) 0xFF, (byte) 0xFF, (byte) 0xFF}, 4 + noise.length);
         System.arraycopy(noise, 0, body, 4, noise.length);
-        assertThat(Bodies.whole(body, SysFlag.COMPRESSED | type.getCompressionFlag()))
+        assertThat(Bodies.decompress(body, SysFlag.COMPRESSED | type.getCompressionFlag()))
                 .isSameAs(body);
     }
 

@@ -35,9 +35,9 @@ class RecordReaderTest {
         assertThat(two.offset()).isEqualTo(5);
         assertThat(two.attempt()).isEqualTo(3);
         assertThat(two.id()).isEqualTo("unique");
-        assertThat(two.marks().keys()).containsExactly("a", "b");
-        assertThat(two.marks().tag()).contains("paid");
-        assertThat(two.marks().lane()).contains("blue");
+        assertThat(two.headers().keys()).containsExactly("a", "b");
+        assertThat(two.headers().tag()).contains("paid");
+        assertThat(two.headers().lane()).contains("blue");
         assertThat(two.properties()).containsOnlyKeys("mine");
         assertThat(two.sentAt().toEpochMilli()).isEqualTo(1_000);
         assertThat(two.storedAt().toEpochMilli()).isEqualTo(2_000);

@@ -7,12 +7,12 @@ import static org.awaitility.Awaitility.await;
 import io.ternmq.Message;
 import io.ternmq.OutcomeUnknownException;
 import io.ternmq.Partition;
-import io.ternmq.client.member.Presence;
+import io.ternmq.client.member.ClientRegistration;
 import io.ternmq.client.message.Bodies;
 import io.ternmq.client.route.NameServers;
-import io.ternmq.client.route.Routes;
-import io.ternmq.client.send.SendTerms;
-import io.ternmq.client.send.Sender;
+import io.ternmq.client.route.RouteCache;
+import io.ternmq.client.send.SendContext;
+import io.ternmq.client.send.SendClient;
 import io.ternmq.client.wire.ConnectionLimits;
 import io.ternmq.client.wire.ConnectionSettings;
 import io.ternmq.client.wire.Connections;
@@ -41,13 +41,13 @@ class RepliesTest {
     private final LocalServer server = new LocalServer(asked -> null);
     private final Connections connections = new Connections(
             new ConnectionSettings(1, ConnectionLimits.DEFAULT, Optional.empty(), Optional.empty()), System::nanoTime);
-    private final Routes routes =
-            new Routes(new NameServers(connections, List.of(server.address())), connections, System::nanoTime, 5_000);
+    private final RouteCache routeCache =
+            new RouteCache(new NameServers(connections, List.of(server.address())), connections, System::nanoTime, 5_000);
     private final Replies replies = new Replies(new Replies.Parts(
-            new Sender(new SendTerms("producers", 5_000, routes), new Bodies(4_096), clock),
-            new Presence(new Presence.Parts("me", connections, routes, clock, 5_000)),
+            new SendClient(new SendContext("producers", 5_000, routeCache), new Bodies(4_096), clock),
+            new ClientRegistration(new ClientRegistration.Parts("me", connections, routeCache, clock, 5_000)),
             connections,
-            routes,
+            routeCache,
             clock,
             "producers",
             5_000));
@@ -62,7 +62,7 @@ class RepliesTest {
     void anAnswerThatCannotBeReadFailsItsRequestAtOnceAndLeavesTheConnection() {
         server.behave(LocalBroker.routes(
                 Map.of("a", server.address()), asked -> Answer.ok(Map.of("queueId", "0", "queueOffset", "0"))));
-        Partition partition = routes.writable("prices").join().get(0);
+        Partition partition = routeCache.writable("prices").join().get(0);
         CompletableFuture<StoredMessage> answer = replies.request(
                 partition, new OutgoingMessage("id", Message.to("prices"), new byte[] {1}), Duration.ofSeconds(60));
         await().until(() ->

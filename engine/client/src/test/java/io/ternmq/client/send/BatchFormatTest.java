@@ -8,7 +8,7 @@ import io.netty.buffer.Unpooled;
 import io.ternmq.Partition;
 import io.ternmq.client.wire.Request;
 import io.ternmq.protocol.message.SysFlag;
-import io.ternmq.protocol.remoting.StoredPlace;
+import io.ternmq.protocol.remoting.StoredOffset;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,13 +25,13 @@ class BatchFormatTest {
 
     @Property(tries = 200)
     void rocketMqReadsOurBatches(@ForAll @Size(min = 1, max = 20) List<byte[]> bodies) throws Exception {
-        List<Draft> drafts = new ArrayList<>();
+        List<WireMessage> drafts = new ArrayList<>();
         for (int i = 0; i < bodies.size(); i++) {
             drafts.add(draft(i, bodies.get(i), 0));
         }
-        int length = drafts.stream().mapToInt(Draft::batchedBytes).sum();
+        int length = drafts.stream().mapToInt(WireMessage::batchedBytes).sum();
         ByteBuf out = Unpooled.buffer();
-        new BatchBodyWriter<>(drafts, draft -> draft, length).writeTo(out);
+        new BatchBodyWriter<>(drafts, wireMessage -> wireMessage, length).writeTo(out);
         assertThat(out.readableBytes()).isEqualTo(length);
 
         List<Message> read = MessageDecoder.decodeMessages(ByteBuffer.wrap(out.array(), 0, length));
@@ -44,8 +44,8 @@ class BatchFormatTest {
 
     @Test
     void sendsOfOneKindShareABundleAndASingleOneStaysAsItIs() {
-        PlainSend first = send(0, new byte[10], 0);
-        SendBundle bundle = new SendBundle(first);
+        SingleSend first = send(0, new byte[10], 0);
+        SendBatcher bundle = new SendBatcher(first);
         assertThat(bundle.close()).isSameAs(first);
         assertThat(bundle.add(send(1, new byte[10], 0))).isTrue();
         assertThat(bundle.add(send(2, new byte[10], SysFlag.COMPRESSED))).isFalse();
@@ -55,28 +55,28 @@ class BatchFormatTest {
 
     @Test
     void aBundleTakesNoMoreThanItsLimit() {
-        SendBundle bundle = new SendBundle(send(0, new byte[200 * 1024], 0));
+        SendBatcher bundle = new SendBatcher(send(0, new byte[200 * 1024], 0));
         assertThat(bundle.add(send(1, new byte[100 * 1024], 0))).isFalse();
         assertThat(bundle.add(send(2, new byte[10 * 1024], 0))).isTrue();
     }
 
     @Test
     void eachOfABatchGetsItsOwnOffset() {
-        PlainSend first = send(0, new byte[1], 0);
-        PlainSend second = send(1, new byte[1], 0);
-        first.stored(new StoredPlace(0, 7));
-        second.stored(new StoredPlace(0, 8));
+        SingleSend first = send(0, new byte[1], 0);
+        SingleSend second = send(1, new byte[1], 0);
+        first.stored(new StoredOffset(0, 7));
+        second.stored(new StoredOffset(0, 8));
         assertThat(first.result().join().offset()).isEqualTo(7);
         assertThat(second.result().join().id()).isEqualTo("id1");
         assertThat(second.result().join().offset()).isEqualTo(8);
     }
 
-    private static PlainSend send(int number, byte[] body, int sysFlag) {
-        return new PlainSend(null, draft(number, body, sysFlag), true);
+    private static SingleSend send(int number, byte[] body, int sysFlag) {
+        return new SingleSend(null, draft(number, body, sysFlag), true);
     }
 
-    private static Draft draft(int number, byte[] body, int sysFlag) {
+    private static WireMessage draft(int number, byte[] body, int sysFlag) {
         byte[] properties = ("UNIQ_KEY\u0001id" + number + "\u0002").getBytes(UTF_8);
-        return new Draft(PARTITION, "id" + number, properties, body, 0, sysFlag, 1);
+        return new WireMessage(PARTITION, "id" + number, properties, body, 0, sysFlag, 1);
     }
 }

@@ -37,7 +37,7 @@ class RequestSignerTest {
                 .field("z", "zürich".getBytes(UTF_8))
                 .field("empty", "")
                 .end(body);
-        RemotingCommand command = decodedByTheirs(writer.take());
+        RemotingCommand command = decodedByTheirs(writer.detach());
 
         SortedMap<String, String> signed = new TreeMap<>(command.getExtFields());
         signed.remove("Signature");
@@ -73,10 +73,10 @@ class RequestSignerTest {
                 out.writeBytes(body);
             }
         });
-        RemotingFrame inPlace = decoded(writer.take());
+        RemotingFrame inPlace = decoded(writer.detach());
         writer.next(1, false);
         writer.begin(320).field("a", 1).end(body);
-        RemotingFrame copied = decoded(writer.take());
+        RemotingFrame copied = decoded(writer.detach());
         assertThat(inPlace.get("Signature")).isEqualTo(copied.get("Signature"));
         inPlace.release();
         copied.release();

@@ -16,7 +16,7 @@ abstract class StandInRequest extends Request {
     }
 
     @Override
-    protected String what() {
+    protected String description() {
         return "stand in";
     }
 
@@ -36,12 +36,12 @@ abstract class StandInRequest extends Request {
     }
 
     @Override
-    protected void answered(@Nullable RemotingFrame answer) {
+    protected void onResponse(@Nullable RemotingFrame answer) {
         // Nothing comes of it.
     }
 
     @Override
-    protected void failed(TernMQException failure) {
+    protected void fail(TernMQException failure) {
         // Nothing comes of it.
     }
 }

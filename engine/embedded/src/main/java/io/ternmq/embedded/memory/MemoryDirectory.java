@@ -17,9 +17,9 @@ public final class MemoryDirectory implements LogDirectory {
     private final ConcurrentSkipListMap<String, MemoryFile> files = new ConcurrentSkipListMap<>();
     private final ConcurrentSkipListMap<String, MemoryDirectory> children = new ConcurrentSkipListMap<>();
     private final ConcurrentSkipListSet<String> locks = new ConcurrentSkipListSet<>();
-    private final MemoryBudget budget;
+    private final MemoryFileQuota budget;
 
-    private MemoryDirectory(MemoryBudget budget) {
+    private MemoryDirectory(MemoryFileQuota budget) {
         this.budget = budget;
     }
 
@@ -29,7 +29,7 @@ public final class MemoryDirectory implements LogDirectory {
      * @param bytesMax the maximum total size of its files, including subdirectories
      */
     public static MemoryDirectory of(long bytesMax) {
-        return new MemoryDirectory(new MemoryBudget(bytesMax));
+        return new MemoryDirectory(new MemoryFileQuota(bytesMax));
     }
 
     @Override
@@ -80,23 +80,23 @@ public final class MemoryDirectory implements LogDirectory {
     }
 
     @Override
-    public void force() {
+    public void fsync() {
         // nothing to fsync
     }
 
     @Override
     public long usableBytes() {
-        return budget.leftBytes();
+        return budget.remainingBytes();
     }
 
     /** Returns the name of the setting that limits the space. */
     @Override
-    public String space() {
+    public String storageName() {
         return "memory";
     }
 
     @Override
-    public boolean isLasting() {
+    public boolean isPersistent() {
         return false;
     }
 

@@ -16,8 +16,8 @@ final class MemoryFile implements StorageFile {
 
     private static final int PAGE_BYTES = 64 * 1024;
 
-    private final MemoryBudget budget;
-    private final IntFunction<ByteBuffer> memory;
+    private final MemoryFileQuota budget;
+    private final IntFunction<ByteBuffer> allocator;
     private volatile Content content = new Content(new ByteBuffer[0], 0);
     private boolean released;
 
@@ -34,14 +34,14 @@ final class MemoryFile implements StorageFile {
         }
     }
 
-    MemoryFile(MemoryBudget budget) {
+    MemoryFile(MemoryFileQuota budget) {
         this(budget, ByteBuffer::allocateDirect);
     }
 
-    /** @param memory allocates a zeroed buffer of the given size */
-    MemoryFile(MemoryBudget budget, IntFunction<ByteBuffer> memory) {
+    /** @param allocator allocates a zeroed buffer of the given size */
+    MemoryFile(MemoryFileQuota budget, IntFunction<ByteBuffer> allocator) {
         this.budget = budget;
-        this.memory = memory;
+        this.allocator = allocator;
     }
 
     @Override
@@ -65,7 +65,7 @@ final class MemoryFile implements StorageFile {
             return; // as on disk, an empty write does not extend the file
         }
         long next = at;
-        Content now = grown(at + src.remaining());
+        Content now = ensureSize(at + src.remaining());
         while (src.hasRemaining()) {
             int offset = (int) (next % PAGE_BYTES);
             int count = Math.min(src.remaining(), PAGE_BYTES - offset);
@@ -76,7 +76,7 @@ final class MemoryFile implements StorageFile {
     }
 
     @Override
-    public void force() {
+    public void fsync() {
         // nothing to fsync
     }
 
@@ -93,7 +93,7 @@ final class MemoryFile implements StorageFile {
         }
         int kept = pagesOf(size);
         content = new Content(Arrays.copyOf(now.pages(), kept), size);
-        giveBack(now.pages().length - kept);
+        releasePages(now.pages().length - kept);
         if (size % PAGE_BYTES != 0) {
             clear(now.pages()[kept - 1], (int) (size % PAGE_BYTES));
         }
@@ -102,10 +102,10 @@ final class MemoryFile implements StorageFile {
     /** A region must be contiguous, so the mapped pages are replaced by slices of one buffer. */
     @Override
     public synchronized MappedRegion map(long at, int length) throws IOException {
-        Content now = grown(at + length);
+        Content now = ensureSize(at + length);
         int first = (int) (at / PAGE_BYTES);
         int end = pagesOf(at + length);
-        ByteBuffer whole = allocated((end - first) * PAGE_BYTES);
+        ByteBuffer whole = allocate((end - first) * PAGE_BYTES);
         ByteBuffer[] mapped = now.pages().clone();
         for (int i = first; i < end; i++) {
             whole.put((i - first) * PAGE_BYTES, mapped[i], 0, PAGE_BYTES);
@@ -122,45 +122,45 @@ final class MemoryFile implements StorageFile {
 
     /** Called on deletion. Open handles can still use the pages, which no longer count against the quota. */
     synchronized void release() {
-        giveBack(content.pages().length);
+        releasePages(content.pages().length);
         released = true;
     }
 
-    private synchronized Content grown(long size) throws IOException {
+    private synchronized Content ensureSize(long size) throws IOException {
         Content now = content;
         if (size > now.sizeBytes()) {
             int count = pagesOf(size);
-            content = count > now.pages().length ? new Content(more(now.pages(), count), size) : now.withSize(size);
+            content = count > now.pages().length ? new Content(addPages(now.pages(), count), size) : now.withSize(size);
         }
         return content;
     }
 
-    private ByteBuffer[] more(ByteBuffer[] pages, int count) throws IOException {
+    private ByteBuffer[] addPages(ByteBuffer[] pages, int count) throws IOException {
         int added = count - pages.length;
         if (!released) {
-            budget.take((long) added * PAGE_BYTES);
+            budget.acquire((long) added * PAGE_BYTES);
         }
         try {
             ByteBuffer[] more = Arrays.copyOf(pages, count);
             for (int i = pages.length; i < count; i++) {
-                more[i] = allocated(PAGE_BYTES);
+                more[i] = allocate(PAGE_BYTES);
             }
             return more;
         } catch (IOException e) {
-            giveBack(added);
+            releasePages(added);
             throw e;
         }
     }
 
-    private void giveBack(int pageCount) {
+    private void releasePages(int pageCount) {
         if (!released) {
-            budget.giveBack((long) pageCount * PAGE_BYTES);
+            budget.release((long) pageCount * PAGE_BYTES);
         }
     }
 
-    private ByteBuffer allocated(int bytes) throws IOException {
+    private ByteBuffer allocate(int bytes) throws IOException {
         try {
-            return memory.apply(bytes);
+            return allocator.apply(bytes);
         } catch (OutOfMemoryError e) {
             throw new IOException(
                     "memory: the process cannot allocate " + bytes + " bytes (expected: free memory; see the setting 'memory' and the JVM's " + "-XX:MaxDirectMemorySize)",
@@ -180,7 +180,7 @@ final class MemoryFile implements StorageFile {
 
     private record MemoryRegion(UnsafeBuffer buffer) implements MappedRegion {
         @Override
-        public void force() {
+        public void fsync() {
             // nothing to fsync
         }
 

@@ -134,7 +134,7 @@ class MemoryFileTest {
 
     @Test
     void aProcessWithoutMemoryIsLikeAFullDisk() throws IOException {
-        MemoryBudget budget = new MemoryBudget(16 << 20);
+        MemoryFileQuota budget = new MemoryFileQuota(16 << 20);
         AtomicInteger left = new AtomicInteger(2);
         try (StorageFile file = new MemoryFile(budget, bytes -> {
             if (left.getAndDecrement() <= 0) {
@@ -144,7 +144,7 @@ class MemoryFileTest {
         })) {
             file.write(bytes("x"), 0);
             assertThatThrownBy(() -> file.write(bytes("x"), 5 * PAGE_BYTES)).isInstanceOf(IOException.class);
-            assertThat(budget.leftBytes()).isEqualTo((16 << 20) - PAGE_BYTES);
+            assertThat(budget.remainingBytes()).isEqualTo((16 << 20) - PAGE_BYTES);
             assertThat(file.size()).isEqualTo(1);
         }
     }

@@ -1,9 +1,9 @@
 package io.ternmq.jdbc.consume;
 
 import io.ternmq.Partition;
-import io.ternmq.jdbc.sql.ClaimNote;
+import io.ternmq.jdbc.sql.ClaimCheckpoint;
 import io.ternmq.jdbc.sql.Dialect;
-import io.ternmq.jdbc.topic.Topics;
+import io.ternmq.jdbc.topic.JdbcTopics;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -54,10 +54,10 @@ final class ClaimRows {
     /**
      * A group's state at the time its partition was claimed.
      *
-     * @param note the last checkpoint
-     * @param notedMs when it was written
+     * @param checkpoint the last checkpoint
+     * @param checkpointMs when it was written
      */
-    record Claimed(ClaimNote note, long notedMs) {}
+    record Claimed(ClaimCheckpoint checkpoint, long checkpointMs) {}
 
     /**
      * Claims a partition that has no owner or whose owner's heartbeat has expired.
@@ -67,7 +67,7 @@ final class ClaimRows {
     @Nullable
     Claimed claim(Connection connection, int group, int part, long begin, String process) throws SQLException {
         put(connection, group, part, begin);
-        dialect.gather(connection, group, part);
+        dialect.mergeCheckpoint(connection, group, part);
         String update = dialect.sql("UPDATE tern_claim SET owner = ?, epoch = epoch + 1 WHERE grp = ? AND part = ?"
                 + " AND (owner IS NULL OR owner = ? OR NOT EXISTS (SELECT 1 FROM $present p WHERE p.id = owner"
                 + " AND p.until > $now))");
@@ -89,7 +89,7 @@ final class ClaimRows {
             try (ResultSet row = statement.executeQuery()) {
                 return row.next()
                         ? new Claimed(
-                                new ClaimNote(
+                                new ClaimCheckpoint(
                                         group, part, row.getLong(1), row.getLong(2), row.getLong(3), row.getString(4)),
                                 row.getLong(5))
                         : null;
@@ -98,7 +98,7 @@ final class ClaimRows {
     }
 
     private void put(Connection connection, int group, int part, long done) throws SQLException {
-        String insert = dialect.insertNew("INSERT INTO tern_claim (grp, part, epoch, done, mark, open, noted)"
+        String insert = dialect.insertIgnore("INSERT INTO tern_claim (grp, part, epoch, done, mark, open, noted)"
                 + " VALUES (?, ?, 0, ?, ?, '', $now)");
         try (PreparedStatement statement = connection.prepareStatement(insert)) {
             statement.setInt(1, group);
@@ -111,7 +111,7 @@ final class ClaimRows {
 
     /** Releases a partition, unless its epoch has changed. */
     void release(Connection connection, int group, int part, long epoch) throws SQLException {
-        dialect.gather(connection, group, part);
+        dialect.mergeCheckpoint(connection, group, part);
         String update = dialect.sql(
                 "UPDATE tern_claim SET owner = NULL, epoch = epoch + 1 WHERE grp = ? AND part = ? AND epoch = ?");
         try (PreparedStatement statement = connection.prepareStatement(update)) {
@@ -137,7 +137,7 @@ final class ClaimRows {
     }
 
     /** Returns the committed offsets by partition. */
-    Map<Partition, Long> done(Connection connection, int group) throws SQLException {
+    Map<Partition, Long> committedOffsets(Connection connection, int group) throws SQLException {
         Map<Partition, Long> done = new HashMap<>();
         String select = dialect.sql("SELECT t.name, p.no, c.done FROM $progress c JOIN tern_part p ON p.id = c.part"
                 + " JOIN tern_topic t ON t.id = p.topic WHERE c.grp = ?");
@@ -145,7 +145,7 @@ final class ClaimRows {
             statement.setInt(1, group);
             try (ResultSet rows = statement.executeQuery()) {
                 while (rows.next()) {
-                    done.put(new Partition(rows.getString(1), Topics.BROKER, rows.getInt(2)), rows.getLong(3));
+                    done.put(new Partition(rows.getString(1), JdbcTopics.BROKER, rows.getInt(2)), rows.getLong(3));
                 }
             }
         }
@@ -160,9 +160,9 @@ final class ClaimRows {
             statement.setInt(1, group);
             try (ResultSet rows = statement.executeQuery()) {
                 while (rows.next()) {
-                    OpenText text = OpenText.read(rows.getString(4), rows.getLong(3));
+                    UnackedText text = UnackedText.read(rows.getString(4), rows.getLong(3));
                     positions.put(
-                            new Partition(rows.getString(1), Topics.BROKER, rows.getInt(2)),
+                            new Partition(rows.getString(1), JdbcTopics.BROKER, rows.getInt(2)),
                             new GroupPosition(
                                     text.next(),
                                     text.open().stream().map(each -> each.pos).toList()));
@@ -173,7 +173,7 @@ final class ClaimRows {
     }
 
     /** Clears the deduplication rows from an offset on, so that {@code once} processes those messages again. */
-    void forgetEffects(Connection connection, int group, int part, long from) throws SQLException {
+    void clearDeduplication(Connection connection, int group, int part, long from) throws SQLException {
         dialect.deleteUnlocked(
                 connection,
                 "tern_once",

@@ -11,29 +11,29 @@ import java.util.function.BiFunction;
 final class ConsumeTime {
 
     /** A process loses its partitions after this many missed heartbeats. */
-    private static final int BEATS_MISSED_MAX = 4;
+    private static final int MISSED_HEARTBEATS_MAX = 4;
 
     /** The delay before retrying after a failure. */
-    static final Duration REST = Duration.ofSeconds(1);
+    static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
     /** A message whose retry is delayed for longer is evicted from memory. */
-    static final Duration KEPT = Duration.ofSeconds(10);
+    static final Duration CACHE_DELAY_MAX = Duration.ofSeconds(10);
 
     private final DatabaseClock clock;
-    private final InstantSource process;
+    private final InstantSource localClock;
     private final BiFunction<Duration, Runnable, Scheduled> schedule;
-    private final Duration beat;
+    private final Duration heartbeat;
 
-    /** @param beat the heartbeat interval */
+    /** @param heartbeat the heartbeat interval */
     ConsumeTime(
             DatabaseClock clock,
-            InstantSource process,
+            InstantSource localClock,
             BiFunction<Duration, Runnable, Scheduled> schedule,
-            Duration beat) {
+            Duration heartbeat) {
         this.clock = clock;
-        this.process = process;
+        this.localClock = localClock;
         this.schedule = schedule;
-        this.beat = beat;
+        this.heartbeat = heartbeat;
     }
 
     long nowMs() {
@@ -41,17 +41,17 @@ final class ConsumeTime {
     }
 
     Instant instant() {
-        return process.instant();
+        return localClock.instant();
     }
 
     /** Returns how long a process counts as alive after a heartbeat. */
     Duration lease() {
-        return beat.multipliedBy(BEATS_MISSED_MAX);
+        return heartbeat.multipliedBy(MISSED_HEARTBEATS_MAX);
     }
 
     /** Returns whether the last heartbeat is recent enough that this process still owns its partitions. */
-    boolean isSure() {
-        return clock.silentMs() < beat.multipliedBy(BEATS_MISSED_MAX - 1).toMillis();
+    boolean holdsLease() {
+        return clock.sampleAgeMs() < heartbeat.multipliedBy(MISSED_HEARTBEATS_MAX - 1).toMillis();
     }
 
     void later(Duration delay, Runnable task) {

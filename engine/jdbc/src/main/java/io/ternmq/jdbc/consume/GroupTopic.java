@@ -4,19 +4,19 @@ import io.ternmq.Filter;
 import io.ternmq.InvalidRequestException;
 import io.ternmq.LeaseLostException;
 import io.ternmq.TernMQException;
-import io.ternmq.engine.GroupMember.TakeRequest;
+import io.ternmq.engine.GroupMember.LeaseRequest;
 import io.ternmq.engine.LeasedMessage;
 import io.ternmq.engine.StoredMessage;
 import io.ternmq.jdbc.message.MessageRow;
-import io.ternmq.jdbc.read.LogReader;
-import io.ternmq.jdbc.read.LogTail;
-import io.ternmq.jdbc.read.Want;
-import io.ternmq.jdbc.sql.ClaimNote;
+import io.ternmq.jdbc.read.LogTableReader;
+import io.ternmq.jdbc.read.LogPoller;
+import io.ternmq.jdbc.read.FetchRange;
+import io.ternmq.jdbc.sql.ClaimCheckpoint;
 import io.ternmq.jdbc.sql.Session;
 import io.ternmq.jdbc.topic.Group;
-import io.ternmq.jdbc.topic.Part;
-import io.ternmq.jdbc.topic.Topic;
-import io.ternmq.jdbc.topic.Topics;
+import io.ternmq.jdbc.topic.JdbcPartition;
+import io.ternmq.jdbc.topic.JdbcTopic;
+import io.ternmq.jdbc.topic.JdbcTopics;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -42,99 +42,99 @@ final class GroupTopic {
     private static final Logger LOG = LoggerFactory.getLogger(GroupTopic.class);
 
     private static final int READ_COUNT = 256;
-    private static final int AHEAD_COUNT_MAX = 512;
+    private static final int PREFETCH_COUNT_MAX = 512;
 
     /** The prefetch limit for all partitions together; a partition with an empty buffer may still read once. */
-    private static final long AHEAD_BYTES_MAX = 16 << 20;
+    private static final long PREFETCH_BYTES_MAX = 16 << 20;
 
     private static final int LOOKED_UP_MAX = 64;
 
     /** Prefetching continues for this long after a receive, since another one is likely to follow. */
-    private static final long TAKES_ON_MS = 500;
+    private static final long PREFETCH_LINGER_MS = 500;
 
     private final Group group;
     private final Filter filter;
     private final String topic;
-    private final Parts parts;
-    private final Map<Integer, Owned> owned = new LinkedHashMap<>();
-    private final Deque<Taking> takings = new ArrayDeque<>();
+    private final Context context;
+    private final Map<Integer, OwnedPartition> owned = new LinkedHashMap<>();
+    private final Deque<PendingReceive> pendingReceives = new ArrayDeque<>();
     private int members;
     private int turn;
-    private long takenMs;
+    private long lastReceiveMs;
     private long wakesAtMs = Long.MAX_VALUE;
 
     /**
      * The components shared by all instances.
      *
      * @param reading the session for single-message lookups
-     * @param answers late acknowledgements from other processes
-     * @param notes requests a checkpoint when a delivery limit is reached
+     * @param lateAcks late acknowledgements from other processes
+     * @param checkpointRequest requests a checkpoint when a delivery limit is reached
      */
-    record Parts(
-            Topics topics,
-            LogTail tail,
+    record Context(
+            JdbcTopics topics,
+            LogPoller tail,
             Session reading,
-            LogReader log,
-            Answers answers,
+            LogTableReader log,
+            LateAcks lateAcks,
             ConsumeTime time,
-            Runnable notes) {}
+            Runnable checkpointRequest) {}
 
     /** A pending receive. */
-    private record Taking(
-            TakeRequest request,
+    private record PendingReceive(
+            LeaseRequest request,
             Predicate<MessageRow> wanted,
             boolean ordered,
             CompletableFuture<List<LeasedMessage>> result) {}
 
     /** A partition owned by this process. */
-    private final class Owned implements LogTail.Reading {
-        final Progress progress;
-        boolean isGivenAway;
+    private final class OwnedPartition implements LogPoller.Subscriber {
+        final PartitionCursor partitionCursor;
+        boolean isRevoked;
         boolean isLookingUp;
-        private Part part;
+        private JdbcPartition jdbcPartition;
 
-        Owned(Progress progress, Part part) {
-            this.progress = progress;
-            this.part = part;
+        OwnedPartition(PartitionCursor partitionCursor, JdbcPartition jdbcPartition) {
+            this.partitionCursor = partitionCursor;
+            this.jdbcPartition = jdbcPartition;
         }
 
         /** Returns the current partition metadata, or the last known one if the topic was deleted. */
-        Part part() {
-            Topic known = parts.topics().remembered(topic);
-            int no = part.partition().id();
+        JdbcPartition part() {
+            JdbcTopic known = context.topics().cached(topic);
+            int no = jdbcPartition.partition().id();
             if (known != null
                     && no < known.parts().size()
-                    && known.parts().get(no).id() == part.id()) {
-                part = known.parts().get(no);
+                    && known.parts().get(no).id() == jdbcPartition.id()) {
+                jdbcPartition = known.parts().get(no);
             }
-            return part;
+            return jdbcPartition;
         }
 
         @Override
-        public @Nullable Want want() {
+        public @Nullable FetchRange nextRange() {
             synchronized (GroupTopic.this) {
-                boolean isEnough = aheadBytes() > AHEAD_BYTES_MAX && progress.aheadBytes() > 0;
-                boolean isWanted = !takings.isEmpty() || parts.time().nowMs() - takenMs < TAKES_ON_MS;
-                long from = isGivenAway || isEnough || !isWanted ? -1 : progress.wanted(AHEAD_COUNT_MAX);
-                return from < 0 ? null : new Want(part(), from, READ_COUNT);
+                boolean isEnough = aheadBytes() > PREFETCH_BYTES_MAX && partitionCursor.prefetchedBytes() > 0;
+                boolean isWanted = !pendingReceives.isEmpty() || context.time().nowMs() - lastReceiveMs < PREFETCH_LINGER_MS;
+                long from = isRevoked || isEnough || !isWanted ? -1 : partitionCursor.prefetchOffset(PREFETCH_COUNT_MAX);
+                return from < 0 ? null : new FetchRange(part(), from, READ_COUNT);
             }
         }
 
         @Override
-        public void found(Want want, List<MessageRow> rows) {
+        public void onRows(FetchRange fetchRange, List<MessageRow> rows) {
             synchronized (GroupTopic.this) {
-                progress.read(want.from(), rows);
+                partitionCursor.read(fetchRange.from(), rows);
             }
             serve();
         }
     }
 
     /** @param filter the filter shared by the local members */
-    GroupTopic(Group group, String topic, Filter filter, Parts parts) {
+    GroupTopic(Group group, String topic, Filter filter, Context context) {
         this.group = group;
         this.topic = topic;
         this.filter = filter;
-        this.parts = parts;
+        this.context = context;
     }
 
     Group group() {
@@ -153,11 +153,11 @@ final class GroupTopic {
      */
     void requireSameFilter(Filter other) {
         if (!FilterText.of(filter).equals(FilterText.of(other))) {
-            throw otherFilter(group.name(), topic, FilterText.of(other), FilterText.of(filter));
+            throw filterMismatch(group.name(), topic, FilterText.of(other), FilterText.of(filter));
         }
     }
 
-    static InvalidRequestException otherFilter(String group, String topic, String wanted, String theirs) {
+    static InvalidRequestException filterMismatch(String group, String topic, String wanted, String theirs) {
         return new InvalidRequestException("filter of topic '" + topic + "' in group '" + group + "': " + wanted
                 + " (expected: " + theirs
                 + ", as its other consumers; use a group for each filter, or one consumer that takes both)");
@@ -179,8 +179,8 @@ final class GroupTopic {
 
     private long aheadBytes() {
         long bytes = 0;
-        for (Owned each : owned.values()) {
-            bytes += each.progress.aheadBytes();
+        for (OwnedPartition each : owned.values()) {
+            bytes += each.partitionCursor.prefetchedBytes();
         }
         return bytes;
     }
@@ -191,8 +191,8 @@ final class GroupTopic {
     synchronized Map<Integer, Long> epochs() {
         Map<Integer, Long> epochs = new LinkedHashMap<>();
         owned.forEach((part, each) -> {
-            if (!each.isGivenAway) {
-                epochs.put(part, each.progress.epoch());
+            if (!each.isRevoked) {
+                epochs.put(part, each.partitionCursor.epoch());
             }
         });
         return epochs;
@@ -202,189 +202,189 @@ final class GroupTopic {
         return owned.containsKey(part);
     }
 
-    void claimed(Part part, Progress progress) {
-        Owned mine = new Owned(progress, part);
+    void claimed(JdbcPartition jdbcPartition, PartitionCursor partitionCursor) {
+        OwnedPartition partition = new OwnedPartition(partitionCursor, jdbcPartition);
         synchronized (this) {
-            owned.put(part.id(), mine);
+            owned.put(jdbcPartition.id(), partition);
         }
-        parts.tail().add(mine);
+        context.tail().add(partition);
         serve();
     }
 
     /** The partition has a new owner; its in-flight messages are now acknowledged through the database. */
     synchronized void lost(int part) {
-        Owned mine = owned.remove(part);
-        if (mine != null) {
-            parts.tail().remove(mine);
+        OwnedPartition partition = owned.remove(part);
+        if (partition != null) {
+            context.tail().remove(partition);
         }
     }
 
     /** Stops delivering from a partition, so that it can move to another process. */
-    synchronized void giveAway(int part) {
-        Owned mine = owned.get(part);
-        if (mine != null) {
-            mine.isGivenAway = true;
+    synchronized void revoke(int part) {
+        OwnedPartition partition = owned.get(part);
+        if (partition != null) {
+            partition.isRevoked = true;
         }
     }
 
     /** Returns the revoked partitions, each with whether it still has in-flight messages. */
-    synchronized Map<Integer, Boolean> givenAway() {
-        Map<Integer, Boolean> given = new HashMap<>();
-        long nowMs = parts.time().nowMs();
+    synchronized Map<Integer, Boolean> revoked() {
+        Map<Integer, Boolean> revoked = new HashMap<>();
+        long nowMs = context.time().nowMs();
         owned.forEach((part, each) -> {
-            if (each.isGivenAway) {
-                given.put(part, each.progress.isInHand(nowMs));
+            if (each.isRevoked) {
+                revoked.put(part, each.partitionCursor.hasInFlight(nowMs));
             }
         });
-        return given;
+        return revoked;
     }
 
     /** Returns the final checkpoint of a partition; null if it is no longer owned. */
-    synchronized @Nullable ClaimNote lastNote(int part) {
-        Owned mine = owned.get(part);
-        return mine == null ? null : mine.progress.last().note();
+    synchronized @Nullable ClaimCheckpoint finalCheckpoint(int part) {
+        OwnedPartition partition = owned.get(part);
+        return partition == null ? null : partition.partitionCursor.finalCheckpoint().checkpoint();
     }
 
     /**
      * Returns the checkpoints of the partitions that have changed.
      *
-     * @param aheadMs see {@link Progress#toNote}
+     * @param aheadMs see {@link PartitionCursor#nextCheckpoint}
      */
-    synchronized List<Progress.Noting> toNote(long aheadMs) {
-        long nowMs = parts.time().nowMs();
-        List<Progress.Noting> notes = new ArrayList<>();
-        for (Owned each : owned.values()) {
-            Progress.Noting noting = each.isGivenAway ? null : each.progress.toNote(nowMs, aheadMs);
-            if (noting != null) {
-                notes.add(noting);
+    synchronized List<PartitionCursor.PendingCheckpoint> pendingCheckpoints(long aheadMs) {
+        long nowMs = context.time().nowMs();
+        List<PartitionCursor.PendingCheckpoint> checkpoints = new ArrayList<>();
+        for (OwnedPartition each : owned.values()) {
+            PartitionCursor.PendingCheckpoint checkpoint = each.isRevoked ? null : each.partitionCursor.nextCheckpoint(nowMs, aheadMs);
+            if (checkpoint != null) {
+                checkpoints.add(checkpoint);
             }
         }
-        return notes;
+        return checkpoints;
     }
 
     /** @param isOurs false if another process has taken over the claim */
-    synchronized void noted(Progress.Noting noting, boolean isOurs) {
-        Progress progress = noting.progress();
-        progress.noted(noting);
-        Owned mine = owned.get(progress.part());
-        if (!isOurs && mine != null && mine.progress == progress) {
-            lost(progress.part());
+    synchronized void onCheckpointed(PartitionCursor.PendingCheckpoint checkpoint, boolean isOurs) {
+        PartitionCursor partitionCursor = checkpoint.progress();
+        partitionCursor.onCheckpointed(checkpoint);
+        OwnedPartition partition = owned.get(partitionCursor.part());
+        if (!isOurs && partition != null && partition.partitionCursor == partitionCursor) {
+            lost(partitionCursor.part());
         }
     }
 
-    synchronized void notNoted(List<Progress.Noting> notes) {
-        notes.forEach(noting -> noting.progress().notNoted());
+    synchronized void onCheckpointFailed(List<PartitionCursor.PendingCheckpoint> checkpoints) {
+        checkpoints.forEach(checkpoint -> checkpoint.progress().onCheckpointFailed());
     }
 
     // ---- receiving
 
-    CompletableFuture<List<LeasedMessage>> take(TakeRequest request, Predicate<MessageRow> wanted, boolean ordered) {
-        Taking taking = new Taking(request, wanted, ordered, new CompletableFuture<>());
+    CompletableFuture<List<LeasedMessage>> receive(LeaseRequest request, Predicate<MessageRow> wanted, boolean ordered) {
+        PendingReceive receive = new PendingReceive(request, wanted, ordered, new CompletableFuture<>());
         boolean isFirst;
         synchronized (this) {
-            isFirst = takings.isEmpty();
-            takings.add(taking);
+            isFirst = pendingReceives.isEmpty();
+            pendingReceives.add(receive);
         }
         serve();
-        if (taking.result().isDone()) {
-            readOn();
+        if (receive.result().isDone()) {
+            prefetch();
         } else {
-            parts.time().later(request.waitAtMost(), () -> {
-                if (taking.result().complete(List.of())) {
-                    forget(taking);
+            context.time().later(request.waitAtMost(), () -> {
+                if (receive.result().complete(List.of())) {
+                    removePending(receive);
                 }
             });
             if (isFirst) {
-                parts.tail().wake();
+                context.tail().wake();
             }
         }
-        return taking.result();
+        return receive.result();
     }
 
     /** Prefetches messages and advances the delivery limit before a receive has to wait for them. */
-    private void readOn() {
+    private void prefetch() {
         boolean isLow = false;
         boolean isNearMark = false;
         synchronized (this) {
-            for (Owned each : owned.values()) {
-                isLow |= each.progress.wanted(READ_COUNT) >= 0;
-                isNearMark |= each.progress.isNearMark();
+            for (OwnedPartition each : owned.values()) {
+                isLow |= each.partitionCursor.prefetchOffset(READ_COUNT) >= 0;
+                isNearMark |= each.partitionCursor.isNearLimit();
             }
         }
         if (isLow) {
-            parts.tail().wake();
+            context.tail().wake();
         }
         if (isNearMark) {
-            parts.notes().run();
+            context.checkpointRequest().run();
         }
     }
 
-    private synchronized void forget(Taking taking) {
-        takings.remove(taking);
+    private synchronized void removePending(PendingReceive receive) {
+        pendingReceives.remove(receive);
     }
 
     /** Delivers available messages to the pending receives in FIFO order. */
     void serve() {
-        boolean goesOn = true;
-        while (goesOn) {
-            Taking first;
+        boolean hasMore = true;
+        while (hasMore) {
+            PendingReceive first;
             List<LeasedMessage> messages;
             synchronized (this) {
-                takings.removeIf(each -> each.result().isDone());
-                first = takings.peek();
+                pendingReceives.removeIf(each -> each.result().isDone());
+                first = pendingReceives.peek();
                 if (first == null) {
                     return;
                 }
                 messages = messages(first);
                 if (messages.isEmpty()) {
-                    seeToMore(first.ordered());
+                    requestMore(first.ordered());
                     return;
                 }
-                takings.remove(first);
-                goesOn = !takings.isEmpty();
+                pendingReceives.remove(first);
+                hasMore = !pendingReceives.isEmpty();
             }
             if (!first.result().complete(messages)) { // the receive has timed out or was cancelled
                 messages.forEach(each -> {
-                    CompletableFuture<Void> unused = putBack(each);
+                    CompletableFuture<Void> unused = release(each);
                 });
             }
         }
     }
 
-    private List<LeasedMessage> messages(Taking taking) {
+    private List<LeasedMessage> messages(PendingReceive receive) {
         List<LeasedMessage> messages = new ArrayList<>();
-        if (!parts.time().isSure()) {
+        if (!context.time().holdsLease()) {
             return messages;
         }
-        long nowMs = parts.time().nowMs();
-        Duration invisible = taking.request().invisible();
-        List<Owned> order = new ArrayList<>(owned.values());
-        for (int i = 0; i < order.size() && messages.size() < taking.request().countMax(); i++) {
-            Owned each = order.get((turn + i) % order.size());
-            if (each.isGivenAway) {
+        long nowMs = context.time().nowMs();
+        Duration invisible = receive.request().invisible();
+        List<OwnedPartition> order = new ArrayList<>(owned.values());
+        for (int i = 0; i < order.size() && messages.size() < receive.request().countMax(); i++) {
+            OwnedPartition each = order.get((turn + i) % order.size());
+            if (each.isRevoked) {
                 continue;
             }
-            int left = taking.request().countMax() - messages.size();
-            Part part = each.part();
-            for (Progress.Taken taken :
-                    each.progress.take(left, nowMs, invisible.toMillis(), taking.wanted(), taking.ordered())) {
-                StoredMessage message = taken.row().message(part, taken.attempt(), group.id());
-                Held held = new Held(
+            int left = receive.request().countMax() - messages.size();
+            JdbcPartition jdbcPartition = each.part();
+            for (PartitionCursor.Delivery delivery :
+                    each.partitionCursor.receive(left, nowMs, invisible.toMillis(), receive.wanted(), receive.ordered())) {
+                StoredMessage message = delivery.row().message(jdbcPartition, delivery.attempt(), group.id());
+                JdbcLeaseHandle jdbcLeaseHandle = new JdbcLeaseHandle(
                         this,
-                        each.progress,
-                        taken.row().pos(),
-                        taken.lease(),
+                        each.partitionCursor,
+                        delivery.row().pos(),
+                        delivery.lease(),
                         nowMs + invisible.toMillis(),
-                        taken.attempt());
-                messages.add(new LeasedMessage(message, parts.time().instant().plus(invisible), held));
+                        delivery.attempt());
+                messages.add(new LeasedMessage(message, context.time().instant().plus(invisible), jdbcLeaseHandle));
             }
-            if (taking.ordered() && !messages.isEmpty()) { // one ordering group at a time
+            if (receive.ordered() && !messages.isEmpty()) { // one ordering group at a time
                 break;
             }
         }
         turn++;
         if (!messages.isEmpty()) {
-            takenMs = nowMs;
+            lastReceiveMs = nowMs;
         }
         return messages;
     }
@@ -393,23 +393,23 @@ final class GroupTopic {
      * Called when nothing can be delivered: triggers any needed lookup or checkpoint, and schedules a wake-up for the
      * next due message.
      */
-    private void seeToMore(boolean ordered) {
-        long nowMs = parts.time().nowMs();
+    private void requestMore(boolean ordered) {
+        long nowMs = context.time().nowMs();
         long nextMs = Long.MAX_VALUE;
-        for (Owned each : owned.values()) {
-            if (each.isGivenAway) {
+        for (OwnedPartition each : owned.values()) {
+            if (each.isRevoked) {
                 continue;
             }
-            if (each.progress.isAtMark()) {
-                parts.notes().run();
+            if (each.partitionCursor.isAtLimit()) {
+                context.checkpointRequest().run();
             }
-            List<OpenMessage> missing =
-                    each.isLookingUp ? List.of() : each.progress.missing(nowMs, LOOKED_UP_MAX, ordered);
+            List<UnackedMessage> missing =
+                    each.isLookingUp ? List.of() : each.partitionCursor.missing(nowMs, LOOKED_UP_MAX, ordered);
             if (!missing.isEmpty()) {
                 each.isLookingUp = true;
                 lookUp(each, missing.stream().map(message -> message.pos).toList());
             }
-            long dueMs = each.progress.nextDueMs(nowMs);
+            long dueMs = each.partitionCursor.nextDueMs(nowMs);
             if (dueMs > nowMs) {
                 nextMs = Math.min(nextMs, dueMs);
             }
@@ -417,57 +417,57 @@ final class GroupTopic {
         if (nextMs < wakesAtMs || wakesAtMs <= nowMs) {
             wakesAtMs = nextMs;
             if (nextMs != Long.MAX_VALUE) {
-                parts.time().later(Duration.ofMillis(nextMs - nowMs + 1), this::serve);
+                context.time().later(Duration.ofMillis(nextMs - nowMs + 1), this::serve);
             }
         }
     }
 
-    private void lookUp(Owned mine, List<Long> positions) {
-        Part part = mine.part();
+    private void lookUp(OwnedPartition partition, List<Long> positions) {
+        JdbcPartition jdbcPartition = partition.part();
         Map<Long, @Nullable MessageRow> rows = new HashMap<>();
-        CompletableFuture<Boolean> unused = parts.reading()
-                .ask("looking up messages of '" + topic + "'", connection -> {
+        CompletableFuture<Boolean> unused = context.reading()
+                .submit("looking up messages of '" + topic + "'", connection -> {
                     for (long pos : positions) {
-                        rows.put(pos, parts.log().one(connection, part, pos));
+                        rows.put(pos, context.log().one(connection, jdbcPartition, pos));
                     }
-                    return parts.answers()
+                    return context.lateAcks()
                             .find(
                                     connection,
                                     group.id(),
-                                    part.id(),
+                                    jdbcPartition.id(),
                                     positions.get(0),
                                     positions.get(positions.size() - 1));
                 })
-                .handle((answers, failure) -> {
+                .handle((lateAcks, failure) -> {
                     synchronized (this) {
-                        mine.isLookingUp = false;
-                        if (answers != null) {
-                            positions.forEach(pos -> lookedUp(mine.progress, pos, rows.get(pos), answers.get(pos)));
+                        partition.isLookingUp = false;
+                        if (lateAcks != null) {
+                            positions.forEach(pos -> lookedUp(partition.partitionCursor, pos, rows.get(pos), lateAcks.get(pos)));
                         }
                     }
-                    if (answers != null) {
+                    if (lateAcks != null) {
                         serve();
                     } else {
                         LOG.warn("Failed to look up messages of '{}', retrying", topic, failure);
-                        parts.time().later(ConsumeTime.REST, this::serve);
+                        context.time().later(ConsumeTime.RETRY_DELAY, this::serve);
                     }
                     return true;
                 });
     }
 
-    private void lookedUp(Progress progress, long pos, @Nullable MessageRow row, Answers.@Nullable Answer answer) {
-        OpenMessage message = progress.open(pos);
+    private void lookedUp(PartitionCursor partitionCursor, long pos, @Nullable MessageRow row, LateAcks.@Nullable LateAck lateAck) {
+        UnackedMessage message = partitionCursor.open(pos);
         if (message == null) {
             return;
         }
-        if (row == null || (message.isForeign && answer != null && answer.untilMs() == Answers.DONE)) {
-            progress.done(pos); // deleted by retention, or acknowledged by another process
+        if (row == null || (message.isForeign && lateAck != null && lateAck.untilMs() == LateAcks.ACKED)) {
+            partitionCursor.done(pos); // deleted by retention, or acknowledged by another process
             return;
         }
         message.row = row;
-        if (message.isForeign && message.dueMs <= parts.time().nowMs()) {
-            if (answer != null && answer.untilMs() > parts.time().nowMs()) {
-                progress.putBack(message, answer.untilMs(), answer.attempt());
+        if (message.isForeign && message.dueMs <= context.time().nowMs()) {
+            if (lateAck != null && lateAck.untilMs() > context.time().nowMs()) {
+                partitionCursor.release(message, lateAck.untilMs(), lateAck.attempt());
             } else {
                 message.isForeign = false;
             }
@@ -477,117 +477,117 @@ final class GroupTopic {
     // ---- acknowledging
 
     /** Applies an outcome to an in-flight message. */
-    private interface Settling {
-        void of(Progress progress, OpenMessage message);
+    private interface Settlement {
+        void apply(PartitionCursor partitionCursor, UnackedMessage message);
     }
 
-    CompletableFuture<Void> done(LeasedMessage lease) {
-        return settle(lease, new Answers.Answer(Answers.DONE, 0), (progress, message) -> progress.done(message.pos));
+    CompletableFuture<Void> ack(LeasedMessage lease) {
+        return settle(lease, new LateAcks.LateAck(LateAcks.ACKED, 0), (partitionCursor, message) -> partitionCursor.done(message.pos));
     }
 
-    CompletableFuture<Void> putBack(LeasedMessage lease) {
-        int before = ((Held) lease.handle()).attempt() - 1;
+    CompletableFuture<Void> release(LeasedMessage lease) {
+        int before = ((JdbcLeaseHandle) lease.handle()).attempt() - 1;
         return settle(
-                lease, new Answers.Answer(0, before), (progress, message) -> progress.putBack(message, 0, before));
+                lease, new LateAcks.LateAck(0, before), (partitionCursor, message) -> partitionCursor.release(message, 0, before));
     }
 
-    CompletableFuture<Void> tryAgain(LeasedMessage lease, Duration delay) {
-        long dueMs = parts.time().nowMs() + delay.toMillis();
-        int attempt = ((Held) lease.handle()).attempt();
-        return settle(lease, new Answers.Answer(dueMs, attempt), (progress, message) -> {
-            progress.putBack(message, dueMs, attempt);
-            if (delay.compareTo(ConsumeTime.KEPT) > 0) {
+    CompletableFuture<Void> retry(LeasedMessage lease, Duration delay) {
+        long dueMs = context.time().nowMs() + delay.toMillis();
+        int attempt = ((JdbcLeaseHandle) lease.handle()).attempt();
+        return settle(lease, new LateAcks.LateAck(dueMs, attempt), (partitionCursor, message) -> {
+            partitionCursor.release(message, dueMs, attempt);
+            if (delay.compareTo(ConsumeTime.CACHE_DELAY_MAX) > 0) {
                 message.row = null; // evicted; reloaded when due
             }
         });
     }
 
     CompletableFuture<LeasedMessage> extend(LeasedMessage lease, Duration invisible) {
-        Held old = (Held) lease.handle();
-        long dueMs = parts.time().nowMs() + invisible.toMillis();
-        Held held = new Held(this, old.progress(), old.pos(), old.lease(), dueMs, old.attempt());
+        JdbcLeaseHandle old = (JdbcLeaseHandle) lease.handle();
+        long dueMs = context.time().nowMs() + invisible.toMillis();
+        JdbcLeaseHandle jdbcLeaseHandle = new JdbcLeaseHandle(this, old.progress(), old.pos(), old.lease(), dueMs, old.attempt());
         LeasedMessage kept =
-                new LeasedMessage(lease.message(), parts.time().instant().plus(invisible), held);
+                new LeasedMessage(lease.message(), context.time().instant().plus(invisible), jdbcLeaseHandle);
         return settle(
                         lease,
-                        new Answers.Answer(dueMs, old.attempt()),
-                        (progress, message) -> progress.extend(message, dueMs))
+                        new LateAcks.LateAck(dueMs, old.attempt()),
+                        (partitionCursor, message) -> partitionCursor.extend(message, dueMs))
                 .thenApply(done -> kept);
     }
 
     /** The future fails if the lease is no longer valid. */
     CompletableFuture<Void> check(LeasedMessage lease) {
-        Held held = (Held) lease.handle();
+        JdbcLeaseHandle jdbcLeaseHandle = (JdbcLeaseHandle) lease.handle();
         synchronized (this) {
-            boolean isOurs = isOurs(held);
-            if (isOurs ? held.progress().held(held.pos(), held.lease()) == null : isOver(held)) {
-                return CompletableFuture.failedFuture(tooLate(lease));
+            boolean isOurs = isOurs(jdbcLeaseHandle);
+            if (isOurs ? jdbcLeaseHandle.progress().held(jdbcLeaseHandle.pos(), jdbcLeaseHandle.lease()) == null : isExpired(jdbcLeaseHandle)) {
+                return CompletableFuture.failedFuture(leaseLost(lease));
             }
         }
         return CompletableFuture.allOf();
     }
 
-    private CompletableFuture<Void> settle(LeasedMessage lease, Answers.Answer answer, Settling settling) {
-        Held held = (Held) lease.handle();
+    private CompletableFuture<Void> settle(LeasedMessage lease, LateAcks.LateAck lateAck, Settlement settlement) {
+        JdbcLeaseHandle jdbcLeaseHandle = (JdbcLeaseHandle) lease.handle();
         boolean mayFree;
         synchronized (this) {
             // An ack unblocks other messages only if the in-flight window was full or an ordered receive is pending.
-            mayFree = answer.untilMs() != Answers.DONE
-                    || held.progress().isFull()
-                    || takings.stream().anyMatch(Taking::ordered);
-            if (isOurs(held)) {
-                OpenMessage message = held.progress().held(held.pos(), held.lease());
+            mayFree = lateAck.untilMs() != LateAcks.ACKED
+                    || jdbcLeaseHandle.progress().isFull()
+                    || pendingReceives.stream().anyMatch(PendingReceive::ordered);
+            if (isOurs(jdbcLeaseHandle)) {
+                UnackedMessage message = jdbcLeaseHandle.progress().held(jdbcLeaseHandle.pos(), jdbcLeaseHandle.lease());
                 if (message == null) {
-                    return CompletableFuture.failedFuture(tooLate(lease));
+                    return CompletableFuture.failedFuture(leaseLost(lease));
                 }
-                settling.of(held.progress(), message);
-            } else if (isOver(held)) {
-                return CompletableFuture.failedFuture(tooLate(lease));
+                settlement.apply(jdbcLeaseHandle.progress(), message);
+            } else if (isExpired(jdbcLeaseHandle)) {
+                return CompletableFuture.failedFuture(leaseLost(lease));
             } else {
-                return answerElsewhere(held, answer);
+                return storeLateAck(jdbcLeaseHandle, lateAck);
             }
         }
-        if (mayFree && hasTakings()) {
+        if (mayFree && hasPendingReceives()) {
             serve();
         }
         return CompletableFuture.allOf();
     }
 
-    private synchronized boolean hasTakings() {
-        return !takings.isEmpty();
+    private synchronized boolean hasPendingReceives() {
+        return !pendingReceives.isEmpty();
     }
 
-    private boolean isOurs(Held held) {
-        Owned mine = owned.get(held.progress().part());
-        return mine != null && mine.progress == held.progress();
+    private boolean isOurs(JdbcLeaseHandle jdbcLeaseHandle) {
+        OwnedPartition partition = owned.get(jdbcLeaseHandle.progress().part());
+        return partition != null && partition.partitionCursor == jdbcLeaseHandle.progress();
     }
 
-    private boolean isOver(Held held) {
-        return held.dueMs() < parts.time().nowMs();
+    private boolean isExpired(JdbcLeaseHandle jdbcLeaseHandle) {
+        return jdbcLeaseHandle.dueMs() < context.time().nowMs();
     }
 
-    private CompletableFuture<Void> answerElsewhere(Held held, Answers.Answer answer) {
-        return parts.reading()
-                .ask("acknowledging a message of '" + topic + "'", connection -> {
-                    parts.answers().put(connection, group.id(), held.progress().part(), held.pos(), answer);
+    private CompletableFuture<Void> storeLateAck(JdbcLeaseHandle jdbcLeaseHandle, LateAcks.LateAck lateAck) {
+        return context.reading()
+                .submit("acknowledging a message of '" + topic + "'", connection -> {
+                    context.lateAcks().put(connection, group.id(), jdbcLeaseHandle.progress().part(), jdbcLeaseHandle.pos(), lateAck);
                     return true;
                 })
                 .thenAccept(done -> {});
     }
 
-    private static TernMQException tooLate(LeasedMessage lease) {
+    private static TernMQException leaseLost(LeasedMessage lease) {
         return new LeaseLostException(
                 "message " + lease.message().id() + ": its lease has expired, or it was already acknowledged or redelivered");
     }
 
     /** Completes all pending receives with no messages. */
     void close() {
-        List<Taking> waiting;
+        List<PendingReceive> waiting;
         synchronized (this) {
-            waiting = new ArrayList<>(takings);
-            takings.clear();
-            for (Iterator<Owned> each = owned.values().iterator(); each.hasNext(); ) {
-                parts.tail().remove(each.next());
+            waiting = new ArrayList<>(pendingReceives);
+            pendingReceives.clear();
+            for (Iterator<OwnedPartition> each = owned.values().iterator(); each.hasNext(); ) {
+                context.tail().remove(each.next());
                 each.remove();
             }
         }
@@ -595,8 +595,8 @@ final class GroupTopic {
     }
 
     /** Returns all partitions of the topic. */
-    List<Part> all() {
-        Topic known = parts.topics().remembered(topic);
+    List<JdbcPartition> all() {
+        JdbcTopic known = context.topics().cached(topic);
         return known == null ? List.of() : known.parts();
     }
 }

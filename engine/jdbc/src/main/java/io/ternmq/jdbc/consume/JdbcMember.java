@@ -4,7 +4,7 @@ import io.ternmq.ClosedException;
 import io.ternmq.InvalidRequestException;
 import io.ternmq.engine.GroupMember;
 import io.ternmq.engine.LeasedMessage;
-import io.ternmq.engine.MemberTerms;
+import io.ternmq.engine.MemberOptions;
 import io.ternmq.engine.StoredMessage;
 import io.ternmq.jdbc.message.MessageRow;
 import io.ternmq.jdbc.topic.Group;
@@ -20,9 +20,9 @@ final class JdbcMember implements GroupMember {
 
     private final String name;
     private final Group group;
-    private final MemberTerms terms;
-    private final Claims claims;
-    private final FailedMessages failed;
+    private final MemberOptions terms;
+    private final PartitionAssignor partitionAssignor;
+    private final FailureRouter failed;
     private final Map<String, GroupTopic> topics;
     private final Map<String, Predicate<MessageRow>> wanted;
     private volatile boolean closed;
@@ -31,15 +31,15 @@ final class JdbcMember implements GroupMember {
     JdbcMember(
             String name,
             Group group,
-            MemberTerms terms,
-            Claims claims,
-            FailedMessages failed,
+            MemberOptions terms,
+            PartitionAssignor partitionAssignor,
+            FailureRouter failed,
             Map<String, GroupTopic> topics,
             Map<String, Predicate<MessageRow>> wanted) {
         this.name = name;
         this.group = group;
         this.terms = terms;
-        this.claims = claims;
+        this.partitionAssignor = partitionAssignor;
         this.failed = failed;
         this.topics = new HashMap<>(topics);
         this.wanted = Map.copyOf(wanted);
@@ -52,11 +52,11 @@ final class JdbcMember implements GroupMember {
 
     @Override
     public List<String> members() {
-        return claims.membersOf(terms.group());
+        return partitionAssignor.membersOf(terms.group());
     }
 
     @Override
-    public CompletableFuture<List<LeasedMessage>> take(TakeRequest request) {
+    public CompletableFuture<List<LeasedMessage>> receive(LeaseRequest request) {
         if (closed) {
             return CompletableFuture.failedFuture(
                     new ClosedException("the member of '" + terms.group() + "' has left"));
@@ -67,16 +67,16 @@ final class JdbcMember implements GroupMember {
             return CompletableFuture.failedFuture(new InvalidRequestException(
                     "topic: '" + request.topic() + "' (expected: one of " + topics.keySet() + ")"));
         }
-        return topic.take(request, filter, terms.ordered());
+        return topic.receive(request, filter, terms.ordered());
     }
 
     private GroupTopic topicOf(LeasedMessage lease) {
-        return ((Held) lease.handle()).from();
+        return ((JdbcLeaseHandle) lease.handle()).from();
     }
 
     @Override
     public CompletableFuture<Void> ack(LeasedMessage lease) {
-        return topicOf(lease).done(lease);
+        return topicOf(lease).ack(lease);
     }
 
     @Override
@@ -86,14 +86,14 @@ final class JdbcMember implements GroupMember {
 
     @Override
     public CompletableFuture<Void> retry(LeasedMessage lease, Duration delay, int attemptsMax) {
-        return failed.isTriedTooOften(lease.message(), group, attemptsMax)
+        return failed.isExhausted(lease.message(), group, attemptsMax)
                 ? deadLetter(lease)
-                : topicOf(lease).tryAgain(lease, delay);
+                : topicOf(lease).retry(lease, delay);
     }
 
     @Override
-    public CompletableFuture<Void> putBack(LeasedMessage lease) {
-        return topicOf(lease).putBack(lease);
+    public CompletableFuture<Void> release(LeasedMessage lease) {
+        return topicOf(lease).release(lease);
     }
 
     @Override
@@ -105,8 +105,8 @@ final class JdbcMember implements GroupMember {
     public CompletableFuture<Void> deadLetter(LeasedMessage lease, String reason) {
         return topicOf(lease)
                 .check(lease)
-                .thenCompose(held -> failed.bury(lease.message(), group, reason))
-                .thenCompose(buried -> ack(lease));
+                .thenCompose(held -> failed.deadLetter(lease.message(), group, reason))
+                .thenCompose(deadLettered -> ack(lease));
     }
 
     @Override
@@ -116,8 +116,8 @@ final class JdbcMember implements GroupMember {
 
     @Override
     public CompletableFuture<Void> sendBack(StoredMessage message, Duration delay, int attemptsMax, String reason) {
-        return delay.isNegative() || failed.isTriedTooOften(message, group, attemptsMax)
-                ? failed.bury(message, group, reason)
+        return delay.isNegative() || failed.isExhausted(message, group, attemptsMax)
+                ? failed.deadLetter(message, group, reason)
                 : failed.sendBack(message, group, delay, reason);
     }
 
@@ -125,7 +125,7 @@ final class JdbcMember implements GroupMember {
     public void close() {
         if (!closed) {
             closed = true;
-            claims.leave(name, topics);
+            partitionAssignor.leave(name, topics);
         }
     }
 }

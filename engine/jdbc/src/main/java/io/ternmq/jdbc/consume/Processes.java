@@ -1,7 +1,7 @@
 package io.ternmq.jdbc.consume;
 
 import io.ternmq.InvalidRequestException;
-import io.ternmq.engine.MemberTerms;
+import io.ternmq.engine.MemberOptions;
 import io.ternmq.jdbc.sql.DatabaseClock;
 import io.ternmq.jdbc.sql.Dialect;
 import java.net.URLDecoder;
@@ -32,19 +32,19 @@ final class Processes {
     private final DatabaseClock clock;
     private final String id;
     private final Duration lease;
-    private volatile List<Row> present = List.of();
+    private volatile List<Row> alive = List.of();
 
     /** The member list last written to this process's row; confined to the thread that holds the connection. */
-    private @Nullable String entered;
+    private @Nullable String registered;
 
     /**
      * A group member as stored in a process row.
      *
      * @param topics its subscriptions, with each filter as {@link FilterText}
      */
-    record Joined(String group, MemberTerms.Mode mode, String name, Map<String, String> topics) {
+    record Registration(String group, MemberOptions.Mode mode, String name, Map<String, String> topics) {
 
-        private static Joined parse(String line) {
+        private static Registration parse(String line) {
             String[] words = line.split(" ", 4);
             Map<String, String> topics = new TreeMap<>();
             for (String topic : words[3].split(",", -1)) {
@@ -53,7 +53,7 @@ final class Processes {
                         topic.substring(0, equals),
                         URLDecoder.decode(topic.substring(equals + 1), StandardCharsets.UTF_8));
             }
-            return new Joined(words[0], MemberTerms.Mode.valueOf(words[1]), words[2], topics);
+            return new Registration(words[0], MemberOptions.Mode.valueOf(words[1]), words[2], topics);
         }
 
         private String text() {
@@ -72,11 +72,11 @@ final class Processes {
         }
 
         private boolean shares(String wantedGroup, String topic) {
-            return group.equals(wantedGroup) && mode == MemberTerms.Mode.LEASED && topics.containsKey(topic);
+            return group.equals(wantedGroup) && mode == MemberOptions.Mode.LEASED && topics.containsKey(topic);
         }
     }
 
-    private record Row(String id, List<Joined> members) {}
+    private record Row(String id, List<Registration> members) {}
 
     /**
      * @param id a unique id of this process; never reused
@@ -94,16 +94,16 @@ final class Processes {
     }
 
     /** Writes the heartbeat and refreshes the list of live processes. */
-    void beat(Connection connection, List<Joined> members) throws SQLException {
-        String text = String.join("\n", members.stream().map(Joined::text).toList());
-        if (!text.equals(entered) || !dialect.beat(connection, id, lease.toMillis())) {
-            enter(connection, text);
-            entered = text;
+    void heartbeat(Connection connection, List<Registration> members) throws SQLException {
+        String text = String.join("\n", members.stream().map(Registration::text).toList());
+        if (!text.equals(registered) || !dialect.heartbeat(connection, id, lease.toMillis())) {
+            register(connection, text);
+            registered = text;
         }
-        look(connection);
+        refresh(connection);
     }
 
-    private void enter(Connection connection, String text) throws SQLException {
+    private void register(Connection connection, String text) throws SQLException {
         String update = dialect.sql("UPDATE tern_process SET members = ? WHERE id = ?");
         try (PreparedStatement statement = connection.prepareStatement(update)) {
             statement.setString(1, text);
@@ -112,11 +112,11 @@ final class Processes {
                 insert(connection, text);
             }
         }
-        boolean unused = dialect.beat(connection, id, lease.toMillis());
+        boolean unused = dialect.heartbeat(connection, id, lease.toMillis());
     }
 
     private void insert(Connection connection, String text) throws SQLException {
-        String insert = dialect.insertNew("INSERT INTO tern_process (id, until, members) VALUES (?, $now + ?, ?)");
+        String insert = dialect.insertIgnore("INSERT INTO tern_process (id, until, members) VALUES (?, $now + ?, ?)");
         try (PreparedStatement statement = connection.prepareStatement(insert)) {
             statement.setString(1, id);
             statement.setLong(2, lease.toMillis());
@@ -126,7 +126,7 @@ final class Processes {
     }
 
     /** Refreshes the list of live processes. */
-    void look(Connection connection) throws SQLException {
+    void refresh(Connection connection) throws SQLException {
         List<Row> rows = new ArrayList<>();
         String select = dialect.sql("SELECT id, members, until, $now FROM $present ORDER BY id");
         long nowMs = 0;
@@ -135,10 +135,10 @@ final class Processes {
             while (found.next()) {
                 nowMs = found.getLong(4);
                 if (found.getLong(3) > nowMs) {
-                    List<Joined> members = found.getString(2)
+                    List<Registration> members = found.getString(2)
                             .lines()
                             .filter(line -> !line.isBlank())
-                            .map(Joined::parse)
+                            .map(Registration::parse)
                             .toList();
                     rows.add(new Row(found.getString(1), members));
                 }
@@ -147,7 +147,7 @@ final class Processes {
         if (nowMs > 0) {
             clock.set(nowMs);
         }
-        present = rows;
+        alive = rows;
     }
 
     /** Deregisters this process. */
@@ -161,7 +161,7 @@ final class Processes {
 
     /** Returns the processes that consume a topic for a group, in the same order in every process. */
     List<String> sharing(String group, String topic) {
-        return present.stream()
+        return alive.stream()
                 .filter(row -> row.members().stream().anyMatch(each -> each.shares(group, topic)))
                 .map(Row::id)
                 .toList();
@@ -172,24 +172,24 @@ final class Processes {
      *
      * @throws InvalidRequestException if a member in another process has a different filter
      */
-    void requireSameFilters(Joined mine) {
-        mine.topics()
-                .forEach((topic, filter) -> present.stream()
+    void requireSameFilters(Registration member) {
+        member.topics()
+                .forEach((topic, filter) -> alive.stream()
                         .filter(row -> !row.id().equals(id))
                         .flatMap(row -> row.members().stream())
-                        .filter(each -> each.shares(mine.group(), topic))
+                        .filter(each -> each.shares(member.group(), topic))
                         .map(each -> each.topics().getOrDefault(topic, filter))
                         .filter(theirs -> !theirs.equals(filter))
                         .findFirst()
                         .ifPresent(theirs -> {
-                            throw GroupTopic.otherFilter(mine.group(), topic, filter, theirs);
+                            throw GroupTopic.filterMismatch(member.group(), topic, filter, theirs);
                         }));
     }
 
     /** Returns the names of a group's members in other processes. */
     Set<String> othersIn(String group) {
         Set<String> names = new TreeSet<>();
-        for (Row row : present) {
+        for (Row row : alive) {
             if (!row.id().equals(id)) {
                 row.members().stream()
                         .filter(each -> each.group().equals(group))
@@ -202,7 +202,7 @@ final class Processes {
     /** Returns the ids of the live processes. */
     Set<String> ids() {
         Set<String> ids = new HashSet<>();
-        present.forEach(row -> ids.add(row.id()));
+        alive.forEach(row -> ids.add(row.id()));
         return ids;
     }
 }

@@ -2,7 +2,7 @@ package io.ternmq.jdbc.message;
 
 import io.ternmq.Partition;
 import io.ternmq.engine.StoredMessage;
-import io.ternmq.jdbc.topic.Part;
+import io.ternmq.jdbc.topic.JdbcPartition;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.message.ReservedProperties;
 import java.time.Instant;
@@ -45,27 +45,27 @@ public record MessageRow(long pos, String id, long sentMs, long storedMs, Map<St
      * @param attempt the delivery count, to which the retries recorded in the message are added
      * @param group the id of the receiving group; 0 for a read without a group
      */
-    public StoredMessage message(Part part, int attempt, int group) {
-        Map<String, String> own = new LinkedHashMap<>(all);
-        own.keySet().removeIf(ReservedProperties::contains);
-        Partition lies = part.partition();
-        String topic = all.getOrDefault(PropertyNames.RETRY_TOPIC, lies.topic());
+    public StoredMessage message(JdbcPartition jdbcPartition, int attempt, int group) {
+        Map<String, String> userProperties = new LinkedHashMap<>(all);
+        userProperties.keySet().removeIf(ReservedProperties::contains);
+        Partition partition = jdbcPartition.partition();
+        String topic = all.getOrDefault(PropertyNames.RETRY_TOPIC, partition.topic());
         return new StoredMessage(
-                new Partition(topic, lies.broker(), lies.id()),
+                new Partition(topic, partition.broker(), partition.id()),
                 pos,
                 id,
                 body,
                 marks(),
-                own,
+                userProperties,
                 attempt + number(all.get(PropertyNames.RECONSUME_TIME)),
                 Instant.ofEpochMilli(sentMs),
                 Instant.ofEpochMilli(storedMs),
-                new Origin(group, part.id(), pos, all));
+                new RowOrigin(group, jdbcPartition.id(), pos, all));
     }
 
-    private StoredMessage.Marks marks() {
+    private StoredMessage.SenderHeaders marks() {
         String keys = all.getOrDefault(PropertyNames.KEYS, "");
-        return new StoredMessage.Marks(
+        return new StoredMessage.SenderHeaders(
                 keys.isBlank() ? List.of() : List.of(keys.strip().split("\\s+", -1)),
                 Optional.ofNullable(all.get(PropertyNames.TAGS)),
                 Optional.ofNullable(all.get(PropertyNames.SHARDING_KEY)),
@@ -76,7 +76,7 @@ public record MessageRow(long pos, String id, long sentMs, long storedMs, Map<St
     private static int number(@Nullable String text) {
         try {
             return text == null ? 0 : Math.max(0, Integer.parseInt(text));
-        } catch (NumberFormatException somebodysNonsense) {
+        } catch (NumberFormatException malformed) {
             return 0;
         }
     }

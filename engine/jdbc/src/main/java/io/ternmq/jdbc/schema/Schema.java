@@ -44,10 +44,10 @@ public final class Schema {
     }
 
     /** Like {@link #prepare(Connection, boolean)}, on a new connection. */
-    public int prepare(boolean makes) {
+    public int prepare(boolean creates) {
         try (Connection connection = source.open()) {
             connection.setAutoCommit(true);
-            return prepare(connection, makes);
+            return prepare(connection, creates);
         } catch (SQLException e) {
             throw failure(e);
         }
@@ -57,19 +57,19 @@ public final class Schema {
      * Checks the schema.
      *
      * @param connection in auto-commit mode
-     * @param makes      whether to create what is missing
+     * @param creates      whether to create what is missing
      * @return the version to use. An older one is used, with a warning, if it may not be upgraded
      * @throws UnavailableException when the tables are missing, or the database cannot be reached
      */
-    public int prepare(Connection connection, boolean makes) {
+    public int prepare(Connection connection, boolean creates) {
         try {
             int version = usableVersion(connection);
-            if (version < newest && makes) {
+            if (version < newest && creates) {
                 version = upgrade(connection, version);
             }
             if (version < SchemaScripts.VERSION_MIN) {
                 throw new UnavailableException("schema: version " + version + " of the tables '" + prefix
-                        + "…' (expected: " + newest + "). Run the script that this prints: " + printing(version));
+                        + "…' (expected: " + newest + "). Run the script that this prints: " + printCommand(version));
             }
             if (version < newest) {
                 LOG.warn(
@@ -81,7 +81,7 @@ public final class Schema {
                                 ? "consuming slows down while a transaction stays open for hours"
                                 : "its stored procedures are missing or may not be executed, so the queue needs"
                                         + " allowMultiQueries",
-                        printing(version));
+                        printCommand(version));
             }
             return version;
         } catch (SQLException e) {
@@ -93,7 +93,7 @@ public final class Schema {
         return SqlFailures.of("the tables '" + prefix + "…' could not be prepared", e);
     }
 
-    private String printing(int version) {
+    private String printCommand(int version) {
         return "java -jar ternmq-jdbc.jar schema " + dialect.family() + " --prefix " + prefix
                 + (version == 0 ? "" : " --from " + version);
     }
@@ -222,7 +222,7 @@ public final class Schema {
                 if (e.getErrorCode() == PROCEDURE_EXISTS) {
                     return;
                 }
-                if (!SqlFailures.isWorthRepeating(e) || attempt == ATTEMPTS_MAX) {
+                if (!SqlFailures.isRetryable(e) || attempt == ATTEMPTS_MAX) {
                     throw e;
                 }
             }

@@ -7,15 +7,15 @@ import io.ternmq.OutcomeUnknownException;
 import io.ternmq.Partition;
 import io.ternmq.TernMQException;
 import io.ternmq.engine.Wakeups;
-import io.ternmq.jdbc.read.LogReader;
+import io.ternmq.jdbc.read.LogTableReader;
 import io.ternmq.jdbc.sql.Dialect;
 import io.ternmq.jdbc.sql.NewMessage;
-import io.ternmq.jdbc.sql.PartMessage;
-import io.ternmq.jdbc.sql.Placed;
+import io.ternmq.jdbc.sql.PartitionMessage;
+import io.ternmq.jdbc.sql.AppendPosition;
 import io.ternmq.jdbc.sql.Session;
 import io.ternmq.jdbc.sql.SqlFailures;
-import io.ternmq.jdbc.topic.Part;
-import io.ternmq.jdbc.topic.Topics;
+import io.ternmq.jdbc.topic.JdbcPartition;
+import io.ternmq.jdbc.topic.JdbcTopics;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -59,19 +59,19 @@ public final class Appender {
     private static final long SLACK_MS = 5_000;
 
     /** How long to keep checking the outcome of a batch whose response was lost. */
-    private static final long SEARCH_NANOS = Duration.ofSeconds(10).toNanos();
+    private static final long RESOLVE_NANOS = Duration.ofSeconds(10).toNanos();
 
     private final Session session;
     private final Dialect dialect;
-    private final Topics topics;
-    private final LogReader log;
+    private final JdbcTopics jdbcTopics;
+    private final LogTableReader log;
     private final Wakeups wakeups;
     private final Listener listener;
     private final LongSupplier nanoTime;
-    private final Deque<Sending> waiting = new ArrayDeque<>();
+    private final Deque<PendingSend> waiting = new ArrayDeque<>();
     private int waitingCount;
     private long waitingBytes;
-    private boolean isAsked;
+    private boolean isSubmitted;
 
     /** Notified when messages are stored. */
     @FunctionalInterface
@@ -86,12 +86,12 @@ public final class Appender {
     }
 
     /** One caller's messages for one partition, stored atomically. */
-    private record Sending(
+    private record PendingSend(
             Partition partition,
             List<NewMessage> messages,
             long bytes,
             long encodedBytes,
-            CompletableFuture<Placed> placed) {}
+            CompletableFuture<AppendPosition> placed) {}
 
     /**
      * @param session has a dedicated connection
@@ -101,14 +101,14 @@ public final class Appender {
     public Appender(
             Session session,
             Dialect dialect,
-            Topics topics,
-            LogReader log,
+            JdbcTopics jdbcTopics,
+            LogTableReader log,
             Wakeups wakeups,
             Listener listener,
             LongSupplier nanoTime) {
         this.session = session;
         this.dialect = dialect;
-        this.topics = topics;
+        this.jdbcTopics = jdbcTopics;
         this.log = log;
         this.wakeups = wakeups;
         this.listener = listener;
@@ -116,7 +116,7 @@ public final class Appender {
     }
 
     /** Appends one or more messages atomically. The future completes when they are stored. */
-    public CompletableFuture<Placed> append(Partition partition, List<NewMessage> messages) {
+    public CompletableFuture<AppendPosition> append(Partition partition, List<NewMessage> messages) {
         long bytes = messages.stream().mapToLong(NewMessage::sizeBytes).sum();
         if (bytes > SEND_BYTES_MAX) {
             throw new InvalidRequestException(
@@ -125,26 +125,26 @@ public final class Appender {
         dialect.checkSize(messages);
         long encodedBytes =
                 messages.stream().mapToLong(NewMessage::encodedBytesMax).sum();
-        Sending sending = new Sending(partition, messages, bytes, encodedBytes, new CompletableFuture<>());
-        boolean asks;
+        PendingSend send = new PendingSend(partition, messages, bytes, encodedBytes, new CompletableFuture<>());
+        boolean submits;
         synchronized (this) {
             if (waitingCount >= WAITING_COUNT_MAX || waitingBytes >= WAITING_BYTES_MAX) {
                 throw new BusyException("sends: " + waitingCount + " messages with " + waitingBytes
                         + " bytes are already waiting for the database");
             }
-            waiting.add(sending);
+            waiting.add(send);
             waitingCount += messages.size();
             waitingBytes += bytes;
-            asks = !isAsked;
-            isAsked = true;
+            submits = !isSubmitted;
+            isSubmitted = true;
         }
-        if (asks) {
-            askForTurn();
+        if (submits) {
+            submit();
         }
-        return sending.placed();
+        return send.placed();
     }
 
-    private void askForTurn() {
+    private void submit() {
         try {
             session.execute(this::work);
         } catch (TernMQException e) {
@@ -153,20 +153,20 @@ public final class Appender {
     }
 
     private synchronized void failWaiting(TernMQException e) {
-        isAsked = false;
-        for (Sending each = waiting.poll(); each != null; each = waiting.poll()) {
-            took(each);
+        isSubmitted = false;
+        for (PendingSend each = waiting.poll(); each != null; each = waiting.poll()) {
+            onDequeued(each);
             each.placed().completeExceptionally(e);
         }
     }
 
-    private void took(Sending sending) {
-        waitingCount -= sending.messages().size();
-        waitingBytes -= sending.bytes();
+    private void onDequeued(PendingSend send) {
+        waitingCount -= send.messages().size();
+        waitingBytes -= send.bytes();
     }
 
     private void work() {
-        List<Sending> batch = next();
+        List<PendingSend> batch = next();
         if (batch.isEmpty()) {
             return;
         }
@@ -178,17 +178,17 @@ public final class Appender {
             fail(batch, new OutcomeUnknownException("storing the message failed: " + e, e));
             throw e;
         } finally {
-            askForTurn(); // requeued, so that other users of the session get a turn
+            submit(); // requeued, so that other users of the session get a turn
         }
     }
 
-    private synchronized List<Sending> next() {
-        List<Sending> batch = new ArrayList<>();
+    private synchronized List<PendingSend> next() {
+        List<PendingSend> batch = new ArrayList<>();
         int count = 0;
         long bytes = 0;
         long encodedBytes = 0;
         while (!waiting.isEmpty()) {
-            Sending first = waiting.peek();
+            PendingSend first = waiting.peek();
             boolean isFull = count + first.messages().size() > BATCH_COUNT_MAX
                     || bytes + first.bytes() > BATCH_BYTES_MAX
                     || encodedBytes + first.encodedBytes() > dialect.statementBytesMax();
@@ -196,49 +196,49 @@ public final class Appender {
                 break;
             }
             waiting.remove();
-            took(first);
+            onDequeued(first);
             batch.add(first);
             count += first.messages().size();
             bytes += first.bytes();
             encodedBytes += first.encodedBytes();
         }
-        isAsked = !batch.isEmpty();
+        isSubmitted = !batch.isEmpty();
         return batch;
     }
 
     /** All partitions use the same log table except during a rollover; then each log table gets its own batch. */
-    private void store(List<Sending> batch) {
-        List<Sending> left = batch;
+    private void store(List<PendingSend> batch) {
+        List<PendingSend> left = batch;
         for (int tries = 1; !left.isEmpty() && tries <= TRIES_MAX; tries++) {
-            Map<Long, List<Sending>> byLog = new HashMap<>();
-            for (Sending each : left) {
-                Part part = partOf(each);
-                if (part != null) {
-                    byLog.computeIfAbsent(part.log(), any -> new ArrayList<>()).add(each);
+            Map<Long, List<PendingSend>> byLog = new HashMap<>();
+            for (PendingSend each : left) {
+                JdbcPartition jdbcPartition = partOf(each);
+                if (jdbcPartition != null) {
+                    byLog.computeIfAbsent(jdbcPartition.log(), any -> new ArrayList<>()).add(each);
                 }
             }
-            List<Sending> moved = new ArrayList<>();
-            byLog.forEach((number, sendings) -> moved.addAll(store(number, sendings, RESENDS_MAX)));
-            moved.stream().map(each -> each.partition().topic()).distinct().forEach(this::lookAgain);
+            List<PendingSend> moved = new ArrayList<>();
+            byLog.forEach((number, sends) -> moved.addAll(store(number, sends, RESENDS_MAX)));
+            moved.stream().map(each -> each.partition().topic()).distinct().forEach(this::refreshTopic);
             left = moved;
         }
         left.forEach(each -> each.placed()
                 .completeExceptionally(new BusyException("partition " + each.partition() + " is rolling over to another log table")));
     }
 
-    private @Nullable Part partOf(Sending sending) {
+    private @Nullable JdbcPartition partOf(PendingSend send) {
         try {
-            return topics.part(sending.partition());
+            return jdbcTopics.part(send.partition());
         } catch (InvalidRequestException e) {
-            sending.placed().completeExceptionally(e);
+            send.placed().completeExceptionally(e);
             return null;
         }
     }
 
-    private void lookAgain(String topic) {
+    private void refreshTopic(String topic) {
         try {
-            session.now("refreshing topic '" + topic + "'", connection -> {
-                topics.refresh(connection, topic);
+            session.call("refreshing topic '" + topic + "'", connection -> {
+                jdbcTopics.refresh(connection, topic);
                 return true;
             });
         } catch (TernMQException e) {
@@ -250,57 +250,57 @@ public final class Appender {
      * @param resends how often the batch may be resent after a lost connection
      * @return the sends whose partitions are not in this log table
      */
-    private List<Sending> store(long number, List<Sending> batch, int resends) {
-        List<PartMessage> rows = new ArrayList<>();
-        for (Sending each : batch) {
-            int part = topics.part(each.partition()).id();
-            each.messages().forEach(message -> rows.add(new PartMessage(part, message)));
+    private List<PendingSend> store(long number, List<PendingSend> batch, int resends) {
+        List<PartitionMessage> rows = new ArrayList<>();
+        for (PendingSend each : batch) {
+            int part = jdbcTopics.part(each.partition()).id();
+            each.messages().forEach(message -> rows.add(new PartitionMessage(part, message)));
         }
         for (int tries = 1; ; tries++) {
             try {
-                session.opened();
+                session.acquire();
             } catch (SQLException e) { // nothing was sent to the database
                 fail(batch, SqlFailures.of("sending", e));
                 return List.of();
             }
             long sentNanos = nanoTime.getAsLong();
             try {
-                return placed(batch, session.once(connection -> dialect.append(connection, number, rows)));
+                return placed(batch, session.callOnce(connection -> dialect.append(connection, number, rows)));
             } catch (SQLException e) {
                 if (SqlFailures.endsConnection(e) && !SqlFailures.isTooLarge(e)) {
-                    return search(number, batch, sentNanos, e, resends);
+                    return resolveUnknownOutcome(number, batch, sentNanos, e, resends);
                 }
-                if (!SqlFailures.isWorthRepeating(e) || tries == TRIES_MAX) {
-                    return refused(number, batch, e);
+                if (!SqlFailures.isRetryable(e) || tries == TRIES_MAX) {
+                    return storeIndividually(number, batch, e);
                 }
             }
         }
     }
 
     /** Retries the sends individually, so that one rejected message does not fail the others. */
-    private List<Sending> refused(long number, List<Sending> batch, SQLException e) {
+    private List<PendingSend> storeIndividually(long number, List<PendingSend> batch, SQLException e) {
         if (batch.size() == 1) {
             fail(batch, SqlFailures.of("sending to '" + batch.get(0).partition().topic() + "'", e));
             return List.of();
         }
-        List<Sending> moved = new ArrayList<>();
+        List<PendingSend> moved = new ArrayList<>();
         batch.forEach(each -> moved.addAll(store(number, List.of(each), 0)));
         return moved;
     }
 
-    private List<Sending> placed(List<Sending> batch, Map<Integer, Placed> firsts) {
-        List<Sending> moved = new ArrayList<>();
+    private List<PendingSend> placed(List<PendingSend> batch, Map<Integer, AppendPosition> firsts) {
+        List<PendingSend> moved = new ArrayList<>();
         Map<Integer, Long> next = new HashMap<>();
-        wakeups.together(() -> {
-            for (Sending each : batch) {
-                int part = topics.part(each.partition()).id();
-                Placed first = firsts.get(part);
+        wakeups.batch(() -> {
+            for (PendingSend each : batch) {
+                int part = jdbcTopics.part(each.partition()).id();
+                AppendPosition first = firsts.get(part);
                 if (first == null) {
                     moved.add(each);
                 } else {
                     long position = next.getOrDefault(part, first.first());
                     next.put(part, position + each.messages().size());
-                    each.placed().complete(new Placed(position, first.storedMs()));
+                    each.placed().complete(new AppendPosition(position, first.storedMs()));
                 }
             }
         });
@@ -312,25 +312,25 @@ public final class Appender {
      * Resolves a batch whose response was lost; it was stored either completely or not at all. The lookup takes the
      * partition's lock, so no earlier transaction can still be running.
      */
-    private List<Sending> search(long number, List<Sending> batch, long sentNanos, SQLException lost, int resends) {
+    private List<PendingSend> resolveUnknownOutcome(long number, List<PendingSend> batch, long sentNanos, SQLException lost, int resends) {
         LOG.info("A database response was lost; checking the outcome of {} sends: {}", batch.size(), lost.toString());
         long beganNanos = nanoTime.getAsLong();
-        while (nanoTime.getAsLong() - beganNanos < SEARCH_NANOS) {
+        while (nanoTime.getAsLong() - beganNanos < RESOLVE_NANOS) {
             try {
-                Map<Integer, Placed> found = new HashMap<>();
-                boolean isStored = session.once(connection -> {
-                    for (Sending each : batch) {
-                        Part part = topics.part(each.partition());
-                        if (!found.containsKey(part.id())) {
-                            Placed placed = log.find(
+                Map<Integer, AppendPosition> found = new HashMap<>();
+                boolean isStored = session.callOnce(connection -> {
+                    for (PendingSend each : batch) {
+                        JdbcPartition jdbcPartition = jdbcTopics.part(each.partition());
+                        if (!found.containsKey(jdbcPartition.id())) {
+                            AppendPosition appendPosition = log.find(
                                     connection,
-                                    part,
+                                    jdbcPartition,
                                     each.messages().get(0).id(),
                                     () -> TimeUnit.NANOSECONDS.toMillis(nanoTime.getAsLong() - sentNanos) + SLACK_MS);
-                            if (placed == null) {
+                            if (appendPosition == null) {
                                 return false;
                             }
-                            found.put(part.id(), placed);
+                            found.put(jdbcPartition.id(), appendPosition);
                         }
                     }
                     return true;
@@ -338,18 +338,18 @@ public final class Appender {
                 if (isStored) {
                     return placed(batch, found);
                 }
-                return resends > 0 ? store(number, batch, resends - 1) : refused(number, batch, lost);
+                return resends > 0 ? store(number, batch, resends - 1) : storeIndividually(number, batch, lost);
             } catch (SQLException e) {
                 LOG.debug("The database is still unreachable: {}", e.toString());
-                Pauses.rest();
+                Pauses.backOff();
             }
         }
         fail(batch, new OutcomeUnknownException("the database connection was lost while the message was being stored", lost));
         return List.of();
     }
 
-    private void fail(List<Sending> batch, TernMQException e) {
-        wakeups.together(() -> batch.forEach(each -> each.placed().completeExceptionally(e)));
+    private void fail(List<PendingSend> batch, TernMQException e) {
+        wakeups.batch(() -> batch.forEach(each -> each.placed().completeExceptionally(e)));
     }
 
     /** Fails the sends that are still queued. */

@@ -10,7 +10,7 @@ final class Pauses {
 
     private Pauses() {}
 
-    static void rest() {
+    static void backOff() {
         LockSupport.parkNanos(REST_NANOS);
     }
 }

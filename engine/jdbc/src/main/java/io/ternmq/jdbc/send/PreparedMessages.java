@@ -4,15 +4,15 @@ import io.ternmq.OutcomeUnknownException;
 import io.ternmq.Partition;
 import io.ternmq.SendReceipt;
 import io.ternmq.TransactionChecker.Decision;
-import io.ternmq.engine.HalfMessage;
+import io.ternmq.engine.HalfMessageHandle;
 import io.ternmq.engine.StoredMessage;
 import io.ternmq.jdbc.message.MessageRow;
 import io.ternmq.jdbc.sql.DatabaseClock;
 import io.ternmq.jdbc.sql.Dialect;
 import io.ternmq.jdbc.sql.NewMessage;
 import io.ternmq.jdbc.sql.Session;
-import io.ternmq.jdbc.topic.Part;
-import io.ternmq.jdbc.topic.Topics;
+import io.ternmq.jdbc.topic.JdbcPartition;
+import io.ternmq.jdbc.topic.JdbcTopics;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -35,26 +35,26 @@ public final class PreparedMessages {
     private static final Logger LOG = LoggerFactory.getLogger(PreparedMessages.class);
 
     /** The producer has this long to commit or roll back before the first check. */
-    private static final long FIRST_ASKED_MS = 6_000;
+    private static final long FIRST_CHECK_MS = 6_000;
 
-    private static final long ASKED_AGAIN_MS = 30_000;
+    private static final long CHECK_INTERVAL_MS = 30_000;
 
     /** After this many inconclusive checks, a message is left to an operator. */
-    private static final int ASKED_MAX = 15;
+    private static final int CHECKS_MAX = 15;
 
-    private static final int QUESTIONS_MAX = 16;
+    private static final int CHECK_BATCH_MAX = 16;
 
     /** A check time that is never reached: the end of the year 9999. */
     private static final long NEVER_MS = 253_402_300_799_999L;
 
     private final WaitingMessages waiting;
-    private final Mover mover;
+    private final OutboxRelay outboxRelay;
     private final DatabaseClock clock;
     private final Dialect dialect;
 
-    public PreparedMessages(WaitingMessages waiting, Mover mover, DatabaseClock clock, Dialect dialect) {
+    public PreparedMessages(WaitingMessages waiting, OutboxRelay outboxRelay, DatabaseClock clock, Dialect dialect) {
         this.waiting = waiting;
-        this.mover = mover;
+        this.outboxRelay = outboxRelay;
         this.clock = clock;
         this.dialect = dialect;
     }
@@ -62,15 +62,15 @@ public final class PreparedMessages {
     /**
      * Stores an invisible half message.
      *
-     * @param part its destination
+     * @param jdbcPartition its destination
      * @param group the producer group that handles its transaction checks
      */
-    public CompletableFuture<HalfMessage> prepare(Part part, String group, NewMessage message) {
-        return waiting.put(part.id(), clock.nowMs() + FIRST_ASKED_MS, Optional.of(group), message)
-                .thenApply(seq -> new Half(seq, message.id(), part.partition()));
+    public CompletableFuture<HalfMessageHandle> prepare(JdbcPartition jdbcPartition, String group, NewMessage message) {
+        return waiting.put(jdbcPartition.id(), clock.nowMs() + FIRST_CHECK_MS, Optional.of(group), message)
+                .thenApply(seq -> new Half(seq, message.id(), jdbcPartition.partition()));
     }
 
-    private final class Half implements HalfMessage {
+    private final class Half implements HalfMessageHandle {
         private final long seq;
         private final String id;
         private final Partition partition;
@@ -87,7 +87,7 @@ public final class PreparedMessages {
         }
 
         @Override
-        public CompletableFuture<Void> decide(Decision decision) {
+        public CompletableFuture<Void> end(Decision decision) {
             return PreparedMessages.this.decide(seq, id, decision).thenAccept(isDecided -> {
                 if (!isDecided) {
                     throw new CompletionException(new OutcomeUnknownException(
@@ -100,27 +100,27 @@ public final class PreparedMessages {
     private CompletableFuture<Boolean> decide(long seq, String id, Decision decision) {
         if (decision == Decision.COMMIT) {
             return waiting.commit(seq, id).thenApply(done -> {
-                mover.expect();
+                outboxRelay.expect();
                 return done;
             });
         }
         return waiting.rollBack(seq, id);
     }
 
-    private record Question(long seq, long dueMs, int asked, int part, Partition partition, MessageRow row) {}
+    private record Check(long seq, long dueMs, int checkCount, int part, Partition partition, MessageRow row) {}
 
     /**
      * Runs the transaction check for a group's overdue half messages.
      *
      * @param session queries the messages
-     * @param aside runs the checker
+     * @param background runs the checker
      * @param checker returns the outcome of the local transaction
      */
-    public void ask(Session session, Session aside, String group, Function<StoredMessage, Decision> checker) {
-        CompletableFuture<Boolean> unused = session.ask(
-                        "listing pending transactional messages", connection -> questions(connection, group))
-                .thenApply(questions -> {
-                    questions.forEach(each -> aside.execute(() -> ask(each, checker)));
+    public void check(Session session, Session background, String group, Function<StoredMessage, Decision> checker) {
+        CompletableFuture<Boolean> unused = session.submit(
+                        "listing pending transactional messages", connection -> claimChecks(connection, group))
+                .thenApply(checks -> {
+                    checks.forEach(each -> background.execute(() -> check(each, checker)));
                     return true;
                 })
                 .exceptionally(failure -> {
@@ -129,29 +129,29 @@ public final class PreparedMessages {
                 });
     }
 
-    private void ask(Question question, Function<StoredMessage, Decision> checker) {
-        Part part = new Part(question.part(), question.partition(), List.of());
-        Decision decision = checker.apply(question.row().message(part, 1, 0));
+    private void check(Check check, Function<StoredMessage, Decision> checker) {
+        JdbcPartition jdbcPartition = new JdbcPartition(check.part(), check.partition(), List.of());
+        Decision decision = checker.apply(check.row().message(jdbcPartition, 1, 0));
         if (decision != Decision.UNKNOWN) {
             CompletableFuture<Boolean> unused =
-                    decide(question.seq(), question.row().id(), decision);
-        } else if (question.asked() + 1 >= ASKED_MAX) {
+                    decide(check.seq(), check.row().id(), decision);
+        } else if (check.checkCount() + 1 >= CHECKS_MAX) {
             LOG.error(
                     "The transaction outcome of message {} to '{}' is unknown after {} checks; it is left in " + "tern_waiting, seq {}",
-                    question.row().id(),
-                    question.partition().topic(),
-                    ASKED_MAX,
-                    question.seq());
+                    check.row().id(),
+                    check.partition().topic(),
+                    CHECKS_MAX,
+                    check.seq());
         }
     }
 
     /** Claims the due checks, so that each one runs in only one process. */
-    private List<Question> questions(Connection connection, String group) throws SQLException {
-        List<Question> found = new ArrayList<>();
+    private List<Check> claimChecks(Connection connection, String group) throws SQLException {
+        List<Check> found = new ArrayList<>();
         String select =
                 dialect.sql("SELECT w.seq, w.due, w.asked, w.part, w.id, w.sent_at, w.props, w.body, t.name, p.no"
                         + " FROM tern_waiting w JOIN tern_part p ON p.id = w.part JOIN tern_topic t ON t.id = p.topic"
-                        + " WHERE w.half = ? AND w.due <= $now ORDER BY w.due, w.seq LIMIT " + QUESTIONS_MAX);
+                        + " WHERE w.half = ? AND w.due <= $now ORDER BY w.due, w.seq LIMIT " + CHECK_BATCH_MAX);
         try (PreparedStatement statement = connection.prepareStatement(select)) {
             statement.setString(1, group);
             try (ResultSet rows = statement.executeQuery()) {
@@ -159,17 +159,17 @@ public final class PreparedMessages {
                     long sentMs = rows.getLong(6);
                     MessageRow row = MessageRow.of(
                             rows.getLong(1), rows.getString(5), sentMs, sentMs, rows.getString(7), rows.getBytes(8));
-                    Partition partition = new Partition(rows.getString(9), Topics.BROKER, rows.getInt(10));
-                    found.add(new Question(
+                    Partition partition = new Partition(rows.getString(9), JdbcTopics.BROKER, rows.getInt(10));
+                    found.add(new Check(
                             rows.getLong(1), rows.getLong(2), rows.getInt(3), rows.getInt(4), partition, row));
                 }
             }
         }
-        List<Question> ours = new ArrayList<>();
+        List<Check> ours = new ArrayList<>();
         String update = dialect.sql("UPDATE tern_waiting SET asked = asked + 1, due = ? WHERE seq = ? AND due = ?");
-        for (Question each : found) {
+        for (Check each : found) {
             try (PreparedStatement statement = connection.prepareStatement(update)) {
-                statement.setLong(1, each.asked() + 1 >= ASKED_MAX ? NEVER_MS : clock.nowMs() + ASKED_AGAIN_MS);
+                statement.setLong(1, each.checkCount() + 1 >= CHECKS_MAX ? NEVER_MS : clock.nowMs() + CHECK_INTERVAL_MS);
                 statement.setLong(2, each.seq());
                 statement.setLong(3, each.dueMs());
                 if (statement.executeUpdate() == 1) {

@@ -31,10 +31,10 @@ public final class WaitingMessages {
 
     private final Session session;
     private final Dialect dialect;
-    private final Deque<Putting> puttings = new ArrayDeque<>();
-    private boolean isAsked;
+    private final Deque<PendingInsert> queue = new ArrayDeque<>();
+    private boolean isSubmitted;
 
-    private record Putting(
+    private record PendingInsert(
             int part, long dueMs, Optional<String> half, NewMessage message, CompletableFuture<Long> seq) {}
 
     public WaitingMessages(Session session, Dialect dialect) {
@@ -52,65 +52,65 @@ public final class WaitingMessages {
      */
     public CompletableFuture<Long> put(int part, long dueMs, Optional<String> half, NewMessage message) {
         dialect.checkSize(List.of(message));
-        Putting putting = new Putting(part, dueMs, half, message, new CompletableFuture<>());
-        boolean asks;
+        PendingInsert insert = new PendingInsert(part, dueMs, half, message, new CompletableFuture<>());
+        boolean submits;
         synchronized (this) {
-            if (puttings.size() >= WAITING_MAX) {
+            if (queue.size() >= WAITING_MAX) {
                 throw new BusyException("delayed messages: " + WAITING_MAX + " are already waiting for the database");
             }
-            puttings.add(putting);
-            asks = !isAsked;
-            isAsked = true;
+            queue.add(insert);
+            submits = !isSubmitted;
+            isSubmitted = true;
         }
-        if (asks) {
-            askForTurn();
+        if (submits) {
+            submit();
         }
-        return putting.seq();
+        return insert.seq();
     }
 
-    private void askForTurn() {
+    private void submit() {
         try {
             session.execute(this::work);
         } catch (TernMQException e) {
             synchronized (this) {
-                isAsked = false;
-                puttings.forEach(each -> each.seq().completeExceptionally(e));
-                puttings.clear();
+                isSubmitted = false;
+                queue.forEach(each -> each.seq().completeExceptionally(e));
+                queue.clear();
             }
         }
     }
 
     private void work() {
-        List<Putting> batch = next();
+        List<PendingInsert> batch = next();
         if (!batch.isEmpty()) {
             try {
                 store(batch);
             } finally {
-                askForTurn();
+                submit();
             }
         }
     }
 
-    private synchronized List<Putting> next() {
-        List<Putting> batch = new ArrayList<>();
+    private synchronized List<PendingInsert> next() {
+        List<PendingInsert> batch = new ArrayList<>();
         long bytes = 0;
         long encodedBytes = 0;
-        while (!puttings.isEmpty() && batch.size() < BATCH_COUNT_MAX && bytes < BATCH_BYTES_MAX) {
-            encodedBytes += puttings.element().message().encodedBytesMax();
+        while (!queue.isEmpty() && batch.size() < BATCH_COUNT_MAX && bytes < BATCH_BYTES_MAX) {
+            encodedBytes += queue.element().message().encodedBytesMax();
             if (encodedBytes > dialect.statementBytesMax() && !batch.isEmpty()) {
                 break;
             }
-            Putting next = puttings.remove();
+            PendingInsert next = queue.remove();
             bytes += next.message().sizeBytes();
             batch.add(next);
         }
-        isAsked = !batch.isEmpty();
+        isSubmitted = !batch.isEmpty();
         return batch;
     }
 
-    private void store(List<Putting> batch) {
+    private void store(List<PendingInsert> batch) {
         try {
-            List<Long> seqs = stored(batch);
+            List<Long> seqs = insertIdempotently(batch);
             for (int i = 0; i < batch.size(); i++) {
                 batch.get(i).seq().complete(seqs.get(i));
             }
@@ -124,9 +124,9 @@ public final class WaitingMessages {
     }
 
     /** If the response is lost, the batch was stored either completely or not at all, so a retry looks it up first. */
-    private List<Long> stored(List<Putting> batch) {
+    private List<Long> insertIdempotently(List<PendingInsert> batch) {
         AtomicBoolean isTried = new AtomicBoolean();
-        return session.now("storing delayed or transactional messages", connection -> {
+        return session.call("storing delayed or transactional messages", connection -> {
             if (isTried.getAndSet(true)) {
                 List<Long> found = find(connection, batch);
                 if (found.size() == batch.size()) {
@@ -137,10 +137,10 @@ public final class WaitingMessages {
         });
     }
 
-    private List<Long> find(Connection connection, List<Putting> batch) throws SQLException {
+    private List<Long> find(Connection connection, List<PendingInsert> batch) throws SQLException {
         List<Long> seqs = new ArrayList<>();
         String select = dialect.sql("SELECT seq FROM tern_waiting WHERE due = ? AND id = ?");
-        for (Putting each : batch) {
+        for (PendingInsert each : batch) {
             try (PreparedStatement statement = connection.prepareStatement(select)) {
                 statement.setLong(1, each.dueMs());
                 statement.setString(2, each.message().id());
@@ -155,7 +155,7 @@ public final class WaitingMessages {
         return seqs;
     }
 
-    private List<Long> insert(Connection connection, List<Putting> batch) throws SQLException {
+    private List<Long> insert(Connection connection, List<PendingInsert> batch) throws SQLException {
         StringBuilder text = new StringBuilder(
                 dialect.sql("INSERT INTO tern_waiting (part, due, half, id, sent_at, props, body) VALUES "));
         for (int i = 0; i < batch.size(); i++) {
@@ -163,7 +163,7 @@ public final class WaitingMessages {
         }
         try (PreparedStatement statement = connection.prepareStatement(text.toString(), new String[] {"seq"})) {
             int index = 0;
-            for (Putting each : batch) {
+            for (PendingInsert each : batch) {
                 statement.setInt(index + 1, each.part());
                 statement.setLong(index + 2, each.dueMs());
                 statement.setString(index + 3, each.half().orElse(null));
@@ -188,7 +188,7 @@ public final class WaitingMessages {
      * Looks up the keys of a multi-row INSERT, of which MariaDB's driver returns only the first. A row that another process has moved
      * meanwhile gets that first key: statements match the id as well, so they find it gone.
      */
-    private List<Long> keysFrom(Connection connection, long first, List<Putting> batch) throws SQLException {
+    private List<Long> keysFrom(Connection connection, long first, List<PendingInsert> batch) throws SQLException {
         String select = dialect.sql(
                 "SELECT id, seq FROM tern_waiting WHERE seq >= ? AND id IN (?" + ", ?".repeat(batch.size() - 1) + ")");
         Map<String, Long> seqs = new HashMap<>();
@@ -248,7 +248,7 @@ public final class WaitingMessages {
     public JoinedRow joinDelayed(Connection connection, int part, long dueMs, NewMessage message) {
         dialect.checkSize(List.of(message));
         try {
-            Putting row = new Putting(part, dueMs, Optional.empty(), message, new CompletableFuture<>());
+            PendingInsert row = new PendingInsert(part, dueMs, Optional.empty(), message, new CompletableFuture<>());
             long seq = insert(connection, List.of(row)).get(0);
             if (!dialect.family().equals("postgresql")) {
                 return new JoinedRow(seq, 0);
@@ -275,7 +275,7 @@ public final class WaitingMessages {
 
     private CompletableFuture<Boolean> decide(String what, long seq, String id, String condition) {
         String update = dialect.sql(what + " seq = ? AND id = ? AND " + condition);
-        return session.ask("ending the transaction of message " + id, connection -> {
+        return session.submit("ending the transaction of message " + id, connection -> {
             try (PreparedStatement statement = connection.prepareStatement(update)) {
                 statement.setLong(1, seq);
                 statement.setString(2, id);

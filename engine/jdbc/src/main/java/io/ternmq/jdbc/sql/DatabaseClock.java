@@ -7,29 +7,29 @@ import java.util.function.LongSupplier;
 public final class DatabaseClock {
 
     private final LongSupplier nanoTime;
-    private volatile Seen seen;
+    private volatile Sample sample;
 
-    private record Seen(long databaseMs, long nanos) {}
+    private record Sample(long databaseMs, long nanos) {}
 
     /** @param databaseMs the first sample, in epoch milliseconds */
     public DatabaseClock(LongSupplier nanoTime, long databaseMs) {
         this.nanoTime = nanoTime;
-        this.seen = new Seen(databaseMs, nanoTime.getAsLong());
+        this.sample = new Sample(databaseMs, nanoTime.getAsLong());
     }
 
     /** Records a sample that was just received. */
     public void set(long databaseMs) {
-        seen = new Seen(databaseMs, nanoTime.getAsLong());
+        sample = new Sample(databaseMs, nanoTime.getAsLong());
     }
 
     /** Returns the estimated database time in epoch milliseconds. */
     public long nowMs() {
-        Seen last = seen;
+        Sample last = sample;
         return last.databaseMs() + TimeUnit.NANOSECONDS.toMillis(nanoTime.getAsLong() - last.nanos());
     }
 
     /** Returns the milliseconds since the last sample, including any time this process was paused. */
-    public long silentMs() {
-        return TimeUnit.NANOSECONDS.toMillis(nanoTime.getAsLong() - seen.nanos());
+    public long sampleAgeMs() {
+        return TimeUnit.NANOSECONDS.toMillis(nanoTime.getAsLong() - sample.nanos());
     }
 }

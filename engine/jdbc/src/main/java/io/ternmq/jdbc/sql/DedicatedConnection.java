@@ -9,25 +9,25 @@ import org.jspecify.annotations.Nullable;
  * A connection that one session keeps open when there is no pool. Connects on first use. Confined to the session
  * thread.
  */
-public final class DedicatedConnection implements Connections {
+public final class DedicatedConnection implements SessionConnections {
 
     private static final long LIFETIME_NANOS = Duration.ofMinutes(30).toNanos();
     private static final long RECONNECT_PAUSE_NANOS = Duration.ofMillis(200).toNanos();
 
-    private final Loan.Source source;
+    private final BorrowedConnection.Source source;
     private final LongSupplier nanoTime;
-    private @Nullable Loan open;
+    private @Nullable BorrowedConnection open;
     private long openedNanos;
     private @Nullable SQLException failure;
     private long failedNanos;
 
-    public DedicatedConnection(Loan.Source source, LongSupplier nanoTime) {
+    public DedicatedConnection(BorrowedConnection.Source source, LongSupplier nanoTime) {
         this.source = source;
         this.nanoTime = nanoTime;
     }
 
     @Override
-    public Loan take() throws SQLException {
+    public BorrowedConnection acquire() throws SQLException {
         if (open != null) {
             return open;
         }
@@ -47,20 +47,20 @@ public final class DedicatedConnection implements Connections {
     }
 
     @Override
-    public void release(Loan loan) {
+    public void release(BorrowedConnection borrowedConnection) {
         if (nanoTime.getAsLong() - openedNanos > LIFETIME_NANOS) {
             disconnect();
         }
     }
 
     @Override
-    public void discard(Loan loan) {
+    public void discard(BorrowedConnection borrowedConnection) {
         disconnect();
     }
 
     @Override
     public void disconnect() {
-        Loan closing = open;
+        BorrowedConnection closing = open;
         open = null;
         if (closing != null) {
             closing.close();

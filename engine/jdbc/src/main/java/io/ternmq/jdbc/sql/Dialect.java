@@ -35,7 +35,7 @@ public interface Dialect {
     String sql(String text);
 
     /** Translates an {@code INSERT INTO} statement into one that ignores duplicate keys. */
-    String insertNew(String text);
+    String insertIgnore(String text);
 
     /**
      * Initializes a new connection.
@@ -97,7 +97,7 @@ public interface Dialect {
      *     messages are not stored
      * @throws SQLException if it fails; nothing was stored, unless {@link SqlFailures#endsConnection}
      */
-    Map<Integer, Placed> append(Connection connection, long log, List<PartMessage> messages) throws SQLException;
+    Map<Integer, AppendPosition> append(Connection connection, long log, List<PartitionMessage> messages) throws SQLException;
 
     /**
      * Moves due messages to the log.
@@ -121,25 +121,25 @@ public interface Dialect {
     }
 
     /** Rolls all partitions of a log over to a new log, and returns their number. */
-    int turn(Connection connection, long log, long following) throws SQLException;
+    int rollOver(Connection connection, long log, long nextLog) throws SQLException;
 
     /**
      * Stores checkpoints of group progress.
      *
-     * @param notes at least one
+     * @param checkpoints at least one
      * @return for each checkpoint, whether its epoch was current; stale ones are not stored
      * @throws SQLException if it fails; nothing was stored, unless {@link SqlFailures#endsConnection}
      */
-    boolean[] note(Connection connection, List<ClaimNote> notes) throws SQLException;
+    boolean[] checkpoint(Connection connection, List<ClaimCheckpoint> checkpoints) throws SQLException;
 
     /**
      * Returns whether checkpoints and heartbeats are appended to tern_note and tern_beat, instead of updating
      * tern_claim and tern_process.
      */
-    boolean appendsNotes();
+    boolean appendsCheckpoints();
 
     /** Copies the owner's latest checkpoint into the claim row, before ownership changes. */
-    void gather(Connection connection, int group, int part) throws SQLException;
+    void mergeCheckpoint(Connection connection, int group, int part) throws SQLException;
 
     /**
      * Writes a process's heartbeat.
@@ -148,7 +148,7 @@ public interface Dialect {
      * @return false if it has no row in tern_process
      * @throws SQLException if it fails; nothing was written, unless {@link SqlFailures#endsConnection}
      */
-    boolean beat(Connection connection, String process, long leaseMs) throws SQLException;
+    boolean heartbeat(Connection connection, String process, long leaseMs) throws SQLException;
 
     /**
      * Truncates a table with a short lock timeout.

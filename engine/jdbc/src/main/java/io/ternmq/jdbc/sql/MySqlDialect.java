@@ -26,7 +26,7 @@ public final class MySqlDialect implements Dialect {
     static final int CLOCK_SLACK_MS = 500;
 
     private static final int UNKNOWN_VARIABLE = 1193;
-    private static final long NOTE_BYTES = 256;
+    private static final long CHECKPOINT_BYTES = 256;
 
     private final String prefix;
     private final MySqlLogWriter writer;
@@ -66,7 +66,7 @@ public final class MySqlDialect implements Dialect {
     }
 
     @Override
-    public String insertNew(String text) {
+    public String insertIgnore(String text) {
         return sql(text).replaceFirst("INSERT", "INSERT IGNORE");
     }
 
@@ -121,7 +121,7 @@ public final class MySqlDialect implements Dialect {
     }
 
     @Override
-    public Map<Integer, Placed> append(Connection connection, long log, List<PartMessage> messages)
+    public Map<Integer, AppendPosition> append(Connection connection, long log, List<PartitionMessage> messages)
             throws SQLException {
         return writer.append(connection, log, messages);
     }
@@ -154,55 +154,55 @@ public final class MySqlDialect implements Dialect {
     }
 
     @Override
-    public int turn(Connection connection, long log, long following) throws SQLException {
+    public int rollOver(Connection connection, long log, long nextLog) throws SQLException {
         // MySQL evaluates assignments left to right, so their order matters.
         String update = "UPDATE tern_part SET earlier = LTRIM(CONCAT(earlier, ' ', log, ':', `first`)),"
                 + " `first` = `next`, log = ? WHERE log = ?";
         try (PreparedStatement statement = connection.prepareStatement(sql(update))) {
-            statement.setLong(1, following);
+            statement.setLong(1, nextLog);
             statement.setLong(2, log);
             return statement.executeUpdate();
         }
     }
 
     @Override
-    public boolean[] note(Connection connection, List<ClaimNote> notes) throws SQLException {
-        boolean[] noted = new boolean[notes.size()];
-        for (int from = 0, to = 0; from < notes.size(); from = to) {
-            long bytes = NOTE_BYTES + notes.get(to++).open().length();
-            while (to < notes.size()
-                    && (bytes += NOTE_BYTES + notes.get(to).open().length()) < statementBytesMax()) {
+    public boolean[] checkpoint(Connection connection, List<ClaimCheckpoint> checkpoints) throws SQLException {
+        boolean[] stored = new boolean[checkpoints.size()];
+        for (int from = 0, to = 0; from < checkpoints.size(); from = to) {
+            long bytes = CHECKPOINT_BYTES + checkpoints.get(to++).unacked().length();
+            while (to < checkpoints.size()
+                    && (bytes += CHECKPOINT_BYTES + checkpoints.get(to).unacked().length()) < statementBytesMax()) {
                 to++;
             }
-            boolean isComplete = update(connection, notes.subList(from, to)) == to - from;
+            boolean isComplete = update(connection, checkpoints.subList(from, to)) == to - from;
             for (int i = from; i < to; i++) {
-                noted[i] = isComplete || hasEpoch(connection, notes.get(i));
+                stored[i] = isComplete || hasEpoch(connection, checkpoints.get(i));
             }
         }
-        return noted;
+        return stored;
     }
 
-    private int update(Connection connection, List<ClaimNote> notes) throws SQLException {
+    private int update(Connection connection, List<ClaimCheckpoint> checkpoints) throws SQLException {
         StringJoiner rows = new StringJoiner(" UNION ALL ");
-        for (ClaimNote note : notes) {
-            rows.add("SELECT " + note.group() + " AS grp, " + note.part() + " AS part, " + note.epoch() + " AS epoch, "
-                    + note.done() + " AS done, " + note.mark() + " AS mark, ? AS leases");
+        for (ClaimCheckpoint checkpoint : checkpoints) {
+            rows.add("SELECT " + checkpoint.group() + " AS grp, " + checkpoint.part() + " AS part, " + checkpoint.epoch() + " AS epoch, "
+                    + checkpoint.committed() + " AS done, " + checkpoint.limit() + " AS mark, ? AS leases");
         }
         String update = "UPDATE (" + rows + ") n STRAIGHT_JOIN tern_claim c FORCE INDEX (PRIMARY)"
                 + " ON c.grp = n.grp AND c.part = n.part AND c.epoch = n.epoch"
                 + " SET c.done = n.done, c.mark = n.mark, c.open = n.leases, c.noted = $now";
         try (PreparedStatement statement = connection.prepareStatement(sql(update))) {
-            for (int i = 0; i < notes.size(); i++) {
-                statement.setString(i + 1, notes.get(i).open());
+            for (int i = 0; i < checkpoints.size(); i++) {
+                statement.setString(i + 1, checkpoints.get(i).unacked());
             }
             return statement.executeUpdate();
         }
     }
 
     /** An epoch only rises, so a claim that has it after the update also had it during the update. */
-    private boolean hasEpoch(Connection connection, ClaimNote note) throws SQLException {
-        String select = "SELECT 1 FROM tern_claim WHERE grp = " + note.group() + " AND part = " + note.part()
-                + " AND epoch = " + note.epoch();
+    private boolean hasEpoch(Connection connection, ClaimCheckpoint checkpoint) throws SQLException {
+        String select = "SELECT 1 FROM tern_claim WHERE grp = " + checkpoint.group() + " AND part = " + checkpoint.part()
+                + " AND epoch = " + checkpoint.epoch();
         try (Statement statement = connection.createStatement();
                 ResultSet row = statement.executeQuery(sql(select))) {
             return row.next();
@@ -211,17 +211,17 @@ public final class MySqlDialect implements Dialect {
 
     /** InnoDB keeps old row versions in the undo log, so repeated updates do not slow down lookups. */
     @Override
-    public boolean appendsNotes() {
+    public boolean appendsCheckpoints() {
         return false;
     }
 
     @Override
-    public void gather(Connection connection, int group, int part) {
+    public void mergeCheckpoint(Connection connection, int group, int part) {
         // checkpoints are written directly to the claim rows
     }
 
     @Override
-    public boolean beat(Connection connection, String process, long leaseMs) throws SQLException {
+    public boolean heartbeat(Connection connection, String process, long leaseMs) throws SQLException {
         try (PreparedStatement statement =
                 connection.prepareStatement(sql("UPDATE tern_process SET until = $now + ? WHERE id = ?"))) {
             statement.setLong(1, leaseMs);

@@ -66,13 +66,13 @@ final class MySqlProcedures implements MySqlLogWriter {
     }
 
     @Override
-    public Map<Integer, Placed> append(Connection connection, long log, List<PartMessage> messages)
+    public Map<Integer, AppendPosition> append(Connection connection, long log, List<PartitionMessage> messages)
             throws SQLException {
-        Partitions partitions = new Partitions(messages, PartMessage::part);
+        Partitions partitions = new Partitions(messages, PartitionMessage::part);
         StringBuilder json = new StringBuilder();
         ByteArrayOutputStream data = new ByteArrayOutputStream(Math.toIntExact(
                 messages.stream().mapToLong(each -> each.message().sizeBytes()).sum()));
-        for (PartMessage each : messages) {
+        for (PartitionMessage each : messages) {
             NewMessage message = each.message();
             partitions.add(json, each.part()).append(',').append(message.sentMs());
             json.append(',').append(data.size() + 1);
@@ -92,11 +92,11 @@ final class MySqlProcedures implements MySqlLogWriter {
                 row.next();
                 long storedMs = row.getLong(1);
                 byte[] firsts = row.getBytes(2);
-                Map<Integer, Placed> placed = new HashMap<>();
+                Map<Integer, AppendPosition> placed = new HashMap<>();
                 if (firsts != null) {
                     partitions.slots.forEach((part, slot) -> {
                         String first = new String(firsts, slot * OFFSET_DIGITS, OFFSET_DIGITS, US_ASCII);
-                        placed.put(part, new Placed(Long.parseLong(first), storedMs));
+                        placed.put(part, new AppendPosition(Long.parseLong(first), storedMs));
                     });
                 }
                 return placed;

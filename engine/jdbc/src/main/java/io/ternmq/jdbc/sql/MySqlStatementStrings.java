@@ -67,7 +67,7 @@ final class MySqlStatementStrings implements MySqlLogWriter {
     }
 
     @Override
-    public Map<Integer, Placed> append(Connection connection, long log, List<PartMessage> messages)
+    public Map<Integer, AppendPosition> append(Connection connection, long log, List<PartitionMessage> messages)
             throws SQLException {
         Map<Integer, Integer> counts = new TreeMap<>();
         messages.forEach(each -> counts.merge(each.part(), 1, Integer::sum));
@@ -94,7 +94,7 @@ final class MySqlStatementStrings implements MySqlLogWriter {
         counts.keySet().forEach(part -> text.append(", @n").append(part));
         try (PreparedStatement statement = connection.prepareStatement(sql.apply(text.toString()))) {
             int index = 1;
-            for (PartMessage each : messages) {
+            for (PartitionMessage each : messages) {
                 statement.setString(index++, each.message().id());
                 statement.setLong(index++, each.message().sentMs());
                 statement.setString(index++, each.message().props());
@@ -146,15 +146,15 @@ final class MySqlStatementStrings implements MySqlLogWriter {
         return e.getErrorCode() == 1048;
     }
 
-    private static Map<Integer, Placed> placed(PreparedStatement statement, Iterable<Integer> parts)
+    private static Map<Integer, AppendPosition> placed(PreparedStatement statement, Iterable<Integer> parts)
             throws SQLException {
-        Map<Integer, Placed> placed = new HashMap<>();
+        Map<Integer, AppendPosition> placed = new HashMap<>();
         try (ResultSet row = lastRows(statement)) {
             row.next();
             long storedMs = row.getLong(1);
             int column = 2;
             for (int part : parts) {
-                placed.put(part, new Placed(row.getLong(column++), storedMs));
+                placed.put(part, new AppendPosition(row.getLong(column++), storedMs));
             }
         }
         return placed;

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Thread-safe. Only the threads of this class wait for the pool; sessions take whichever connection is free first, in FIFO order.
  */
-public final class PooledConnections implements Connections, AutoCloseable {
+public final class PooledConnections implements SessionConnections, AutoCloseable {
 
     private static final Duration EXTRA_LOAN = Duration.ofMillis(50);
     private static final Duration RESERVE_LOAN = Duration.ofSeconds(1);
@@ -33,7 +33,7 @@ public final class PooledConnections implements Connections, AutoCloseable {
     private static final Duration WAIT_MAX = Duration.ofSeconds(40);
     private static final Duration CLOSE_TIME = Duration.ofSeconds(2);
 
-    private final Loan.Source source;
+    private final BorrowedConnection.Source source;
     private final LongSupplier nanoTime;
 
     /** One thread may be blocked in the pool while the other returns connections to it. */
@@ -43,15 +43,15 @@ public final class PooledConnections implements Connections, AutoCloseable {
         return thread;
     });
 
-    private final Map<Loan, Long> borrowedNanos = new HashMap<>();
-    private final Deque<Loan> idle = new ArrayDeque<>();
+    private final Map<BorrowedConnection, Long> borrowedNanos = new HashMap<>();
+    private final Deque<BorrowedConnection> idle = new ArrayDeque<>();
     private final Deque<Thread> waiting = new ArrayDeque<>();
     private @Nullable Future<?> borrowing;
     private @Nullable SQLException failure;
     private long failedNanos;
     private boolean closed;
 
-    public PooledConnections(Loan.Source source, LongSupplier nanoTime) {
+    public PooledConnections(BorrowedConnection.Source source, LongSupplier nanoTime) {
         this.source = source;
         this.nanoTime = nanoTime;
         long periodMs = EXTRA_LOAN.toMillis();
@@ -59,7 +59,7 @@ public final class PooledConnections implements Connections, AutoCloseable {
     }
 
     @Override
-    public synchronized Loan take() throws SQLException {
+    public synchronized BorrowedConnection acquire() throws SQLException {
         Thread self = Thread.currentThread();
         long beganNanos = nanoTime.getAsLong();
         waiting.add(self);
@@ -98,10 +98,10 @@ public final class PooledConnections implements Connections, AutoCloseable {
     }
 
     private void borrow() {
-        Loan loan = null;
+        BorrowedConnection borrowedConnection = null;
         SQLException failed = null;
         try {
-            loan = source.open();
+            borrowedConnection = source.open();
         } catch (SQLException e) {
             failed = e;
         } catch (RuntimeException | Error e) { // last-resort handler: sessions wait for the result
@@ -111,60 +111,60 @@ public final class PooledConnections implements Connections, AutoCloseable {
             borrowing = null;
             failure = failed;
             failedNanos = nanoTime.getAsLong();
-            if (loan != null) {
-                borrowedNanos.put(loan, nanoTime.getAsLong());
+            if (borrowedConnection != null) {
+                borrowedNanos.put(borrowedConnection, nanoTime.getAsLong());
             }
             notifyAll();
         }
-        if (loan != null) {
-            release(loan);
+        if (borrowedConnection != null) {
+            release(borrowedConnection);
         }
     }
 
     @Override
-    public void release(Loan loan) {
+    public void release(BorrowedConnection borrowedConnection) {
         synchronized (this) {
-            if (!closed && !isSurplus(loan)) {
-                idle.push(loan);
+            if (!closed && !isSurplus(borrowedConnection)) {
+                idle.push(borrowedConnection);
                 notifyAll();
                 return;
             }
-            borrowedNanos.remove(loan);
+            borrowedNanos.remove(borrowedConnection);
         }
-        loan.close();
+        borrowedConnection.close();
     }
 
-    private boolean isSurplus(Loan loan) {
-        return borrowedNanos.size() > 1 && hasPassed(EXTRA_LOAN, borrowedNanos.getOrDefault(loan, 0L));
+    private boolean isSurplus(BorrowedConnection borrowedConnection) {
+        return borrowedNanos.size() > 1 && hasPassed(EXTRA_LOAN, borrowedNanos.getOrDefault(borrowedConnection, 0L));
     }
 
     /** Also discards the idle connections, since they lead to the same server. */
     @Override
-    public void discard(Loan loan) {
+    public void discard(BorrowedConnection borrowedConnection) {
         synchronized (this) {
-            borrowedNanos.remove(loan);
+            borrowedNanos.remove(borrowedConnection);
         }
-        loan.close();
+        borrowedConnection.close();
         returnIdle();
     }
 
     private void returnIdle() {
-        List<Loan> returned;
+        List<BorrowedConnection> returned;
         synchronized (this) {
             returned = List.copyOf(idle);
             idle.clear();
             returned.forEach(borrowedNanos::remove);
             notifyAll();
         }
-        returned.forEach(Loan::close);
+        returned.forEach(BorrowedConnection::close);
     }
 
     private void maintain() {
-        List<Loan> returned = new ArrayList<>();
+        List<BorrowedConnection> returned = new ArrayList<>();
         synchronized (this) {
-            List<Loan> oldestFirst = new ArrayList<>(idle);
+            List<BorrowedConnection> oldestFirst = new ArrayList<>(idle);
             oldestFirst.sort(Comparator.comparingLong(each -> borrowedNanos.getOrDefault(each, 0L)));
-            for (Loan each : oldestFirst) {
+            for (BorrowedConnection each : oldestFirst) {
                 if (isSurplus(each)) {
                     idle.remove(each);
                     borrowedNanos.remove(each);
@@ -176,7 +176,7 @@ public final class PooledConnections implements Connections, AutoCloseable {
                 requestAnother();
             }
         }
-        returned.forEach(Loan::close);
+        returned.forEach(BorrowedConnection::close);
     }
 
     /** Returns all connections to the pool, without waiting long for a database that does not respond. */

@@ -16,7 +16,7 @@ import java.util.function.IntFunction;
 public final class PostgresDialect implements Dialect {
 
     private final String prefix;
-    private final PostgresNotes notes;
+    private final PostgresCheckpoints checkpoints;
 
     /**
      * @param prefix the table name prefix, such as {@code tern_}
@@ -24,7 +24,7 @@ public final class PostgresDialect implements Dialect {
      */
     public PostgresDialect(String prefix, int version) {
         this.prefix = prefix;
-        this.notes = new PostgresNotes(version > 1, this::sql);
+        this.checkpoints = new PostgresCheckpoints(version > 1, this::sql);
     }
 
     @Override
@@ -35,13 +35,13 @@ public final class PostgresDialect implements Dialect {
     @Override
     public String sql(String text) {
         return text.replace("$now", PREFIX + "now()")
-                .replace("$progress", PREFIX + (appendsNotes() ? "progress" : "claim"))
-                .replace("$present", PREFIX + (appendsNotes() ? "present" : "process"))
+                .replace("$progress", PREFIX + (appendsCheckpoints() ? "progress" : "claim"))
+                .replace("$present", PREFIX + (appendsCheckpoints() ? "present" : "process"))
                 .replace(PREFIX, prefix);
     }
 
     @Override
-    public String insertNew(String text) {
+    public String insertIgnore(String text) {
         return sql(text) + " ON CONFLICT DO NOTHING";
     }
 
@@ -61,13 +61,13 @@ public final class PostgresDialect implements Dialect {
     }
 
     @Override
-    public Map<Integer, Placed> append(Connection connection, long log, List<PartMessage> messages)
+    public Map<Integer, AppendPosition> append(Connection connection, long log, List<PartitionMessage> messages)
             throws SQLException {
         String call =
                 sql("SELECT in_part, first_pos, at_ms FROM tern_append_" + log % LOG_TABLES + "(?, ?, ?, ?, ?, ?)");
         try (PreparedStatement statement = connection.prepareStatement(call)) {
             statement.setLong(1, log);
-            statement.setArray(2, array(connection, "int4", messages, Integer[]::new, PartMessage::part));
+            statement.setArray(2, array(connection, "int4", messages, Integer[]::new, PartitionMessage::part));
             statement.setArray(
                     3,
                     array(
@@ -100,10 +100,10 @@ public final class PostgresDialect implements Dialect {
                             messages,
                             byte[][]::new,
                             each -> each.message().body()));
-            Map<Integer, Placed> placed = new HashMap<>();
+            Map<Integer, AppendPosition> placed = new HashMap<>();
             try (ResultSet rows = statement.executeQuery()) {
                 while (rows.next()) {
-                    placed.put(rows.getInt(1), new Placed(rows.getLong(2), rows.getLong(3)));
+                    placed.put(rows.getInt(1), new AppendPosition(rows.getLong(2), rows.getLong(3)));
                 }
             }
             return placed;
@@ -127,11 +127,11 @@ public final class PostgresDialect implements Dialect {
     }
 
     @Override
-    public int turn(Connection connection, long log, long following) throws SQLException {
+    public int rollOver(Connection connection, long log, long nextLog) throws SQLException {
         try (PreparedStatement statement =
                 connection.prepareStatement(sql("SELECT tern_turn_" + log % LOG_TABLES + "(?, ?)"))) {
             statement.setLong(1, log);
-            statement.setLong(2, following);
+            statement.setLong(2, nextLog);
             return number(statement);
         }
     }
@@ -143,23 +143,23 @@ public final class PostgresDialect implements Dialect {
     }
 
     @Override
-    public boolean[] note(Connection connection, List<ClaimNote> standing) throws SQLException {
-        return notes.note(connection, standing);
+    public boolean[] checkpoint(Connection connection, List<ClaimCheckpoint> standing) throws SQLException {
+        return checkpoints.checkpoint(connection, standing);
     }
 
     @Override
-    public boolean appendsNotes() {
-        return notes.areAppended();
+    public boolean appendsCheckpoints() {
+        return checkpoints.areAppended();
     }
 
     @Override
-    public void gather(Connection connection, int group, int part) throws SQLException {
-        notes.gather(connection, group, part);
+    public void mergeCheckpoint(Connection connection, int group, int part) throws SQLException {
+        checkpoints.mergeCheckpoint(connection, group, part);
     }
 
     @Override
-    public boolean beat(Connection connection, String process, long leaseMs) throws SQLException {
-        return notes.beat(connection, process, leaseMs);
+    public boolean heartbeat(Connection connection, String process, long leaseMs) throws SQLException {
+        return checkpoints.heartbeat(connection, process, leaseMs);
     }
 
     @Override
@@ -171,9 +171,9 @@ public final class PostgresDialect implements Dialect {
     }
 
     static <S, T> Array array(
-            Connection connection, String type, List<S> source, IntFunction<T[]> made, Function<S, T> value)
+            Connection connection, String type, List<S> source, IntFunction<T[]> newArray, Function<S, T> value)
             throws SQLException {
-        T[] values = made.apply(source.size());
+        T[] values = newArray.apply(source.size());
         for (int i = 0; i < values.length; i++) {
             values[i] = value.apply(source.get(i));
         }

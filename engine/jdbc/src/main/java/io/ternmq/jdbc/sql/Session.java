@@ -17,8 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A thread that runs database work in order, acquiring a connection for each unit of work. {@link #ask} is
- * thread-safe; {@link #now} is for the session's own thread.
+ * A thread that runs database work in order, acquiring a connection for each unit of work. {@link #submit} is
+ * thread-safe; {@link #call} is for the session's own thread.
  */
 public final class Session implements AutoCloseable {
 
@@ -29,12 +29,12 @@ public final class Session implements AutoCloseable {
     private static final Duration CLOSE_TIME = Duration.ofSeconds(10);
 
     private final String name;
-    private final Connections connections;
+    private final SessionConnections sessionConnections;
     private final Dialect dialect;
     private final BackgroundFailures failures;
     private final LongSupplier nanoTime;
     private final ThreadPoolExecutor thread;
-    private @Nullable Loan loan;
+    private @Nullable BorrowedConnection borrowedConnection;
     private volatile boolean closed;
 
     /**
@@ -46,14 +46,14 @@ public final class Session implements AutoCloseable {
     public interface Work<T> {
 
         /** @param connection remains owned by the session */
-        T with(Connection connection) throws SQLException;
+        T run(Connection connection) throws SQLException;
     }
 
     /** Creates a session with a dedicated connection, opened on first use. */
     public Session(String name, ConnectionSource source, Dialect dialect, LongSupplier nanoTime) {
         this(
                 name,
-                new DedicatedConnection(() -> Loan.of(source.open()).with(dialect), nanoTime),
+                new DedicatedConnection(() -> BorrowedConnection.of(source.open()).with(dialect), nanoTime),
                 dialect,
                 new BackgroundFailures(nanoTime),
                 nanoTime);
@@ -61,33 +61,33 @@ public final class Session implements AutoCloseable {
 
     /** Creates a session whose connections may be shared with other sessions. */
     public Session(
-            String name, Connections connections, Dialect dialect, BackgroundFailures failures, LongSupplier nanoTime) {
+            String name, SessionConnections sessionConnections, Dialect dialect, BackgroundFailures failures, LongSupplier nanoTime) {
         this.name = name;
-        this.connections = connections;
+        this.sessionConnections = sessionConnections;
         this.failures = failures;
         this.dialect = dialect;
         this.nanoTime = nanoTime;
         this.thread =
                 new ThreadPoolExecutor(1, 1, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>(WAITING_MAX), task -> {
-                    Thread made = new Thread(task, name);
-                    made.setDaemon(true);
-                    return made;
+                    Thread created = new Thread(task, name);
+                    created.setDaemon(true);
+                    return created;
                 });
     }
 
     /**
      * Queues retryable work, which runs in submission order.
      *
-     * @param what the operation for error messages, such as {@code reading topic 'orders'}
+     * @param operation the operation for error messages, such as {@code reading topic 'orders'}
      * @param work may run more than once after a rollback or a lost connection
      * @return completes on the session thread; fails with a {@link TernMQException}
      */
-    public <T> CompletableFuture<T> ask(String what, Work<T> work) {
+    public <T> CompletableFuture<T> submit(String operation, Work<T> work) {
         CompletableFuture<T> result = new CompletableFuture<>();
         try {
             thread.execute(() -> {
                 try {
-                    result.complete(now(what, work));
+                    result.complete(call(operation, work));
                 } catch (RuntimeException | Error e) { // last-resort handler: a caller waits for the future
                     if (!(e instanceof TernMQException)) {
                         failures.record(e);
@@ -96,7 +96,7 @@ public final class Session implements AutoCloseable {
                 }
             });
         } catch (RejectedExecutionException e) {
-            result.completeExceptionally(refusal(what, e));
+            result.completeExceptionally(rejection(operation, e));
         }
         return result;
     }
@@ -106,34 +106,34 @@ public final class Session implements AutoCloseable {
         try {
             thread.execute(() -> failures.guard(task));
         } catch (RejectedExecutionException e) {
-            throw refusal(name, e);
+            throw rejection(name, e);
         }
     }
 
-    private TernMQException refusal(String what, RejectedExecutionException e) {
+    private TernMQException rejection(String operation, RejectedExecutionException e) {
         return closed
-                ? new ClosedException(what + ": the queue is closed", e)
-                : new BusyException(what + ": " + WAITING_MAX + " requests are already waiting for the database", e);
+                ? new ClosedException(operation + ": the queue is closed", e)
+                : new BusyException(operation + ": " + WAITING_MAX + " requests are already waiting for the database", e);
     }
 
-    /** The synchronous form of {@link #ask}, for the session thread only. */
-    public <T> T now(String what, Work<T> work) {
+    /** The synchronous form of {@link #submit}, for the session thread only. */
+    public <T> T call(String operation, Work<T> work) {
         boolean hasReconnected = false;
         for (int tries = 1; ; tries++) {
             try {
-                Connection unused = opened();
+                Connection unused = acquire();
             } catch (SQLException e) {
-                throw SqlFailures.of(what, e);
+                throw SqlFailures.of(operation, e);
             }
             try {
-                return once(work);
+                return callOnce(work);
             } catch (SQLException e) {
                 boolean isLost = SqlFailures.endsConnection(e);
-                if (!(isLost ? !hasReconnected : SqlFailures.isWorthRepeating(e)) || tries == TRIES_MAX) {
-                    throw SqlFailures.of(what, e);
+                if (!(isLost ? !hasReconnected : SqlFailures.isRetryable(e)) || tries == TRIES_MAX) {
+                    throw SqlFailures.of(operation, e);
                 }
                 hasReconnected |= isLost;
-                LOG.debug("{}: retrying after {}", what, e.toString());
+                LOG.debug("{}: retrying after {}", operation, e.toString());
             }
         }
     }
@@ -143,38 +143,38 @@ public final class Session implements AutoCloseable {
      *
      * @throws SQLException from the driver; the outcome is unknown if {@link SqlFailures#endsConnection}
      */
-    public <T> T once(Work<T> work) throws SQLException {
-        Loan taken = loan != null ? loan : connections.take();
-        loan = null;
+    public <T> T callOnce(Work<T> work) throws SQLException {
+        BorrowedConnection borrowed = borrowedConnection != null ? borrowedConnection : sessionConnections.acquire();
+        borrowedConnection = null;
         boolean isUsable = false;
         try {
-            T result = work.with(taken.connection());
+            T result = work.run(borrowed.connection());
             isUsable = true;
             return result;
         } catch (SQLException e) {
-            isUsable = recovers(taken.connection(), e);
+            isUsable = recovers(borrowed.connection(), e);
             throw e;
         } catch (TernMQException e) {
             isUsable = true;
             throw e;
         } finally {
             if (isUsable) {
-                connections.release(taken);
+                sessionConnections.release(borrowed);
             } else {
-                connections.discard(taken);
+                sessionConnections.discard(borrowed);
             }
         }
     }
 
     /**
-     * Acquires the connection for the next call of {@link #once}, which must follow. A failure here means that nothing
+     * Acquires the connection for the next call of {@link #callOnce}, which must follow. A failure here means that nothing
      * was sent.
      */
-    public Connection opened() throws SQLException {
-        if (loan == null) {
-            loan = connections.take();
+    public Connection acquire() throws SQLException {
+        if (borrowedConnection == null) {
+            borrowedConnection = sessionConnections.acquire();
         }
-        return loan.connection();
+        return borrowedConnection.connection();
     }
 
     private boolean recovers(Connection connection, SQLException e) {
@@ -191,7 +191,7 @@ public final class Session implements AutoCloseable {
 
     /** Closes this session's dedicated connection until it is needed again. Session thread only. */
     public void disconnect() {
-        connections.disconnect();
+        sessionConnections.disconnect();
     }
 
     /** Returns true once closing has begun, so that long-running work can stop. */
@@ -208,11 +208,11 @@ public final class Session implements AutoCloseable {
     /**
      * Closes sessions in order with one shared timeout, so that an unresponsive database delays shutdown only once.
      */
-    public static void closeInTurn(Session... sessions) {
-        closeInTurn(CLOSE_TIME, sessions);
+    public static void closeAll(Session... sessions) {
+        closeAll(CLOSE_TIME, sessions);
     }
 
-    static void closeInTurn(Duration time, Session... sessions) {
+    static void closeAll(Duration time, Session... sessions) {
         LongSupplier nanoTime = sessions[0].nanoTime;
         long beganNanos = nanoTime.getAsLong();
         for (Session session : sessions) {

@@ -13,16 +13,16 @@ import java.util.Set;
 public final class SqlFailures {
 
     /** Deadlock and serialization failure: rolled back, so an immediate retry may succeed. */
-    private static final Set<String> AGAIN = Set.of("40001", "40P01");
+    private static final Set<String> RETRYABLE_STATES = Set.of("40001", "40P01");
 
     /** MySQL and MariaDB: lock wait timeout, deadlock, row changed since it was read. */
-    private static final Set<Integer> AGAIN_CODES = Set.of(1205, 1213, 1020);
+    private static final Set<Integer> RETRYABLE_CODES = Set.of(1205, 1213, 1020);
 
     /** PostgreSQL: read-only transaction, shut down, crashed, starting. */
-    private static final Set<String> AWAY = Set.of("25006", "57P01", "57P02", "57P03");
+    private static final Set<String> UNAVAILABLE_STATES = Set.of("25006", "57P01", "57P02", "57P03");
 
     /** MySQL and MariaDB: read-only server, or transaction; shutting down; connection killed. */
-    private static final Set<Integer> AWAY_CODES = Set.of(1290, 1792, 1836, 1053, 1927, 3169);
+    private static final Set<Integer> UNAVAILABLE_CODES = Set.of(1290, 1792, 1836, 1053, 1927, 3169);
 
     /** MySQL and MariaDB: access denied to a table, a database, an operation or a procedure. */
     private static final Set<Integer> FORBIDDEN_CODES = Set.of(1142, 1044, 1227, 1370);
@@ -53,8 +53,8 @@ public final class SqlFailures {
     }
 
     /** Returns whether the transaction was rolled back by a conflict, so that an immediate retry may succeed. */
-    public static boolean isWorthRepeating(SQLException e) {
-        return AGAIN.contains(state(e)) || AGAIN_CODES.contains(e.getErrorCode());
+    public static boolean isRetryable(SQLException e) {
+        return RETRYABLE_STATES.contains(state(e)) || RETRYABLE_CODES.contains(e.getErrorCode());
     }
 
     /**
@@ -64,8 +64,8 @@ public final class SqlFailures {
     public static boolean endsConnection(SQLException e) {
         String state = state(e);
         return state.startsWith("08")
-                || AWAY.contains(state)
-                || AWAY_CODES.contains(e.getErrorCode())
+                || UNAVAILABLE_STATES.contains(state)
+                || UNAVAILABLE_CODES.contains(e.getErrorCode())
                 || e instanceof SQLNonTransientConnectionException
                 || e instanceof SQLTransientConnectionException
                 || e instanceof SQLRecoverableException;
@@ -74,14 +74,14 @@ public final class SqlFailures {
     /**
      * Translates a driver exception to an API exception.
      *
-     * @param what the operation that failed
+     * @param operation the operation that failed
      */
-    public static TernMQException of(String what, SQLException e) {
+    public static TernMQException of(String operation, SQLException e) {
         if (isTooLarge(e)) {
             return new InvalidRequestException(
-                    what + ": larger than the database's max_allowed_packet (" + e.getMessage() + ")", e);
+                    operation + ": larger than the database's max_allowed_packet (" + e.getMessage() + ")", e);
         }
-        return new UnavailableException(what + ": the database says '" + e.getMessage() + "' (" + state(e) + ")", e);
+        return new UnavailableException(operation + ": the database says '" + e.getMessage() + "' (" + state(e) + ")", e);
     }
 
     private static String state(SQLException e) {

@@ -1,4 +1,4 @@
-/** This process's view of topics, partitions and groups. Start at {@link io.ternmq.jdbc.topic.Topics}. */
+/** This process's view of topics, partitions and groups. Start at {@link io.ternmq.jdbc.topic.JdbcTopics}. */
 @NullMarked
 package io.ternmq.jdbc.topic;
 

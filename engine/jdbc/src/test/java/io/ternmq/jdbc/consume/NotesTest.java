@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ternmq.TernMQ;
 import io.ternmq.jdbc.server.DatabaseKind;
 import io.ternmq.jdbc.server.DatabaseServer;
-import io.ternmq.jdbc.sql.ClaimNote;
+import io.ternmq.jdbc.sql.ClaimCheckpoint;
 import io.ternmq.jdbc.sql.Dialect;
 import io.ternmq.jdbc.sql.PostgresDialect;
 import java.sql.Connection;
@@ -72,11 +72,11 @@ class NotesTest {
 
     /** What a process does while it consumes. */
     private static void round(long done) throws SQLException {
-        List<ClaimNote> notes = IntStream.rangeClosed(1, PARTS)
-                .mapToObj(part -> new ClaimNote(1, part, 1, done, done + 256, ""))
+        List<ClaimCheckpoint> notes = IntStream.rangeClosed(1, PARTS)
+                .mapToObj(part -> new ClaimCheckpoint(1, part, 1, done, done + 256, ""))
                 .toList();
-        assertThat(NEW.note(connection, notes)).hasSize(PARTS).containsOnly(true);
-        assertThat(NEW.beat(connection, "one", 20_000)).isTrue();
+        assertThat(NEW.checkpoint(connection, notes)).hasSize(PARTS).containsOnly(true);
+        assertThat(NEW.heartbeat(connection, "one", 20_000)).isTrue();
         assertThat(new ClaimRows(NEW).of(connection, 1).values())
                 .hasSize(PARTS)
                 .allSatisfy(claim -> assertThat(claim.done()).isEqualTo(done));
@@ -118,24 +118,24 @@ class NotesTest {
     @Test
     void processesOfBothVersionsGoOnWhereTheOtherWas() throws SQLException {
         int group = 2;
-        assertThat(NEW.note(
+        assertThat(NEW.checkpoint(
                         connection,
-                        List.of(note(group, claim(NEW, group, "new").note().epoch(), 10))))
+                        List.of(note(group, claim(NEW, group, "new").checkpoint().epoch(), 10))))
                 .containsExactly(true);
         new ClaimRows(NEW).release(connection, group, 1, 1);
 
         ClaimRows.Claimed old = claim(OLD, group, "old");
-        assertThat(old.note().done()).isEqualTo(10);
-        assertThat(OLD.note(connection, List.of(note(group, old.note().epoch(), 20))))
+        assertThat(old.checkpoint().committed()).isEqualTo(10);
+        assertThat(OLD.checkpoint(connection, List.of(note(group, old.checkpoint().epoch(), 20))))
                 .containsExactly(true);
         assertThat(new ClaimRows(NEW).of(connection, group).get(1).done()).isEqualTo(20);
 
         ClaimRows.Claimed killed = claim(NEW, group, "killed"); // the old one has no row: it is gone
-        assertThat(killed.note().done()).isEqualTo(20);
-        assertThat(NEW.note(connection, List.of(note(group, killed.note().epoch(), 30))))
+        assertThat(killed.checkpoint().committed()).isEqualTo(20);
+        assertThat(NEW.checkpoint(connection, List.of(note(group, killed.checkpoint().epoch(), 30))))
                 .containsExactly(true);
-        assertThat(claim(NEW, group, "next").note().done()).isEqualTo(30);
-        assertThat(NEW.note(connection, List.of(note(group, killed.note().epoch(), 40))))
+        assertThat(claim(NEW, group, "next").checkpoint().committed()).isEqualTo(30);
+        assertThat(NEW.checkpoint(connection, List.of(note(group, killed.checkpoint().epoch(), 40))))
                 .containsExactly(false);
     }
 
@@ -143,7 +143,7 @@ class NotesTest {
         return Objects.requireNonNull(new ClaimRows(dialect).claim(connection, group, 1, 0, process));
     }
 
-    private static ClaimNote note(int group, long epoch, long done) {
-        return new ClaimNote(group, 1, epoch, done, done + 256, "");
+    private static ClaimCheckpoint note(int group, long epoch, long done) {
+        return new ClaimCheckpoint(group, 1, epoch, done, done + 256, "");
     }
 }

@@ -28,10 +28,10 @@ class SessionTest {
             var session = new Session(
                     "test-" + i, () -> neverOpen(waiting), new PostgresDialect("tern_", 2), System::nanoTime);
             sessions.add(session);
-            asked.add(session.ask("testing", connection -> true));
+            asked.add(session.submit("testing", connection -> true));
         }
         waiting.await();
-        Session.closeInTurn(Duration.ofMillis(50), sessions.toArray(new Session[0]));
+        Session.closeAll(Duration.ofMillis(50), sessions.toArray(new Session[0]));
         for (CompletableFuture<Boolean> each : asked) {
             assertThatThrownBy(each::join).hasCauseInstanceOf(TernMQException.class);
         }
@@ -44,8 +44,8 @@ class SessionTest {
         var closing = new CountDownLatch(1);
         var session =
                 new Session("test", () -> neverClosed(closing), new PostgresDialect("tern_", 2), System::nanoTime);
-        assertThat(session.ask("testing", connection -> true).join()).isTrue();
-        Session.closeInTurn(Duration.ofMillis(50), session);
+        assertThat(session.submit("testing", connection -> true).join()).isTrue();
+        Session.closeAll(Duration.ofMillis(50), session);
         closing.await();
     }
 

@@ -19,13 +19,13 @@ import org.slf4j.LoggerFactory;
 final class ConnectingSubscription implements Subscription {
 
     private static final Logger LOG = LoggerFactory.getLogger(ConnectingSubscription.class);
-    private static final Duration AGAIN = Duration.ofSeconds(1);
+    private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
     private final ConsumerPlan plan;
     private final Supplier<Subscription> joining;
     private final Supplier<Lag> lag;
-    private final Consumer<ConnectingSubscription> ended;
-    private final Outage outage;
+    private final Consumer<ConnectingSubscription> onClosed;
+    private final OutageLog outageLog;
     private final CountDownLatch closed = new CountDownLatch(1);
     private @Nullable Subscription joined;
     private boolean paused;
@@ -33,22 +33,22 @@ final class ConnectingSubscription implements Subscription {
     /**
      * Starts retrying in the background.
      *
-     * @param away the failure of the first attempt
+     * @param cause the failure of the first attempt
      * @param joining throws while the server is unavailable
-     * @param ended called on close
+     * @param onClosed called on close
      */
     ConnectingSubscription(
             ConsumerPlan plan,
-            UnavailableException away,
+            UnavailableException cause,
             Supplier<Subscription> joining,
             Supplier<Lag> lag,
-            Consumer<ConnectingSubscription> ended) {
+            Consumer<ConnectingSubscription> onClosed) {
         this.plan = plan;
         this.joining = joining;
         this.lag = lag;
-        this.ended = ended;
-        this.outage = new Outage(LOG, "Joining the group '" + plan.group() + "'");
-        outage.failed(away, AGAIN);
+        this.onClosed = onClosed;
+        this.outageLog = new OutageLog(LOG, "Joining the group '" + plan.group() + "'");
+        outageLog.failed(cause, RETRY_DELAY);
         Thread thread = new Thread(this::join, "ternmq-" + plan.group() + "-joining");
         thread.setDaemon(true);
         thread.start();
@@ -56,9 +56,9 @@ final class ConnectingSubscription implements Subscription {
 
     private void join() {
         try {
-            while (!closed.await(AGAIN.toMillis(), TimeUnit.MILLISECONDS)) {
-                if (hasJoined()) {
-                    outage.isOver();
+            while (!closed.await(RETRY_DELAY.toMillis(), TimeUnit.MILLISECONDS)) {
+                if (tryJoin()) {
+                    outageLog.recovered();
                     return;
                 }
             }
@@ -67,28 +67,28 @@ final class ConnectingSubscription implements Subscription {
         }
     }
 
-    private boolean hasJoined() {
-        Subscription made;
+    private boolean tryJoin() {
+        Subscription subscription;
         try {
-            made = joining.get();
+            subscription = joining.get();
         } catch (TernMQException e) {
-            outage.failed(e, AGAIN);
+            outageLog.failed(e, RETRY_DELAY);
             return false;
         }
-        if (!take(made)) {
-            made.close(); // closed in the meantime
+        if (!adopt(subscription)) {
+            subscription.close(); // closed in the meantime
         }
         return true;
     }
 
-    private synchronized boolean take(Subscription made) {
+    private synchronized boolean adopt(Subscription subscription) {
         if (closed.getCount() == 0) {
             return false;
         }
         if (paused) {
-            made.pause();
+            subscription.pause();
         }
-        joined = made;
+        joined = subscription;
         return true;
     }
 
@@ -137,7 +137,7 @@ final class ConnectingSubscription implements Subscription {
 
     @Override
     public void close() {
-        Subscription member = end();
+        Subscription member = stopRetrying();
         if (member != null) {
             member.close();
         }
@@ -145,14 +145,14 @@ final class ConnectingSubscription implements Subscription {
 
     @Override
     public boolean close(Duration timeout) {
-        Subscription member = end();
+        Subscription member = stopRetrying();
         return member == null || member.close(timeout);
     }
 
     /** Stops retrying and returns the subscription, if it has joined. */
-    synchronized @Nullable Subscription end() {
+    synchronized @Nullable Subscription stopRetrying() {
         closed.countDown();
-        ended.accept(this);
+        onClosed.accept(this);
         return joined;
     }
 }

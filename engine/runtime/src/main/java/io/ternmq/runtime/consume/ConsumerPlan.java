@@ -6,7 +6,7 @@ import io.ternmq.Filter;
 import io.ternmq.MembershipListener;
 import io.ternmq.Retry;
 import io.ternmq.StartAt;
-import io.ternmq.engine.MemberTerms;
+import io.ternmq.engine.MemberOptions;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -25,7 +25,7 @@ import java.util.concurrent.Executor;
  */
 record ConsumerPlan(
         String group,
-        MemberTerms.Mode mode,
+        MemberOptions.Mode mode,
         List<TopicPlan> topics,
         int concurrency,
         boolean ordered,
@@ -51,15 +51,15 @@ record ConsumerPlan(
             Optional<MembershipListener> membership,
             Duration closeTimeout) {}
 
-    MemberTerms terms() {
+    MemberOptions memberOptions() {
         Map<String, Filter> filters = new LinkedHashMap<>();
         topics.forEach(topic -> filters.put(topic.topic(), topic.filter()));
-        return new MemberTerms(group, mode, filters, ordered, options.lane(), start());
+        return new MemberOptions(group, mode, filters, ordered, options.lane(), start());
     }
 
     StartAt start() {
-        boolean forgets =
-                mode == MemberTerms.Mode.BROADCAST && options.offsets().isEmpty();
-        return options.start().orElse(forgets ? StartAt.LATEST : StartAt.EARLIEST);
+        boolean ephemeral =
+                mode == MemberOptions.Mode.BROADCAST && options.offsets().isEmpty();
+        return options.start().orElse(ephemeral ? StartAt.LATEST : StartAt.EARLIEST);
     }
 }

@@ -11,7 +11,7 @@ import io.ternmq.RequestHandler;
 import io.ternmq.Retry;
 import io.ternmq.StartAt;
 import io.ternmq.Subscription;
-import io.ternmq.engine.MemberTerms;
+import io.ternmq.engine.MemberOptions;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -29,7 +29,7 @@ public final class EngineConsumerBuilder implements ConsumerBuilder {
     private static final Duration INVISIBLE = Duration.ofSeconds(60);
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(30);
 
-    private final Members members;
+    private final ConsumerRegistry consumerRegistry;
     private final String group;
     private final List<TopicPlan> topics = new ArrayList<>();
     private final List<ConsumeInterceptor> interceptors;
@@ -46,8 +46,8 @@ public final class EngineConsumerBuilder implements ConsumerBuilder {
     private @Nullable AllocationStrategy allocation;
     private @Nullable MembershipListener membership;
 
-    public EngineConsumerBuilder(Members members, String group, List<ConsumeInterceptor> interceptors) {
-        this.members = members;
+    public EngineConsumerBuilder(ConsumerRegistry consumerRegistry, String group, List<ConsumeInterceptor> interceptors) {
+        this.consumerRegistry = consumerRegistry;
         this.group = group;
         this.interceptors = new ArrayList<>(interceptors);
     }
@@ -80,7 +80,7 @@ public final class EngineConsumerBuilder implements ConsumerBuilder {
     @Override
     public ConsumerBuilder answer(String topic, Filter filter, RequestHandler handler) {
         Objects.requireNonNull(handler, "handler");
-        return add(new TopicPlan(topic, filter, 1, members.responder(group, handler)));
+        return add(new TopicPlan(topic, filter, 1, consumerRegistry.responder(group, handler)));
     }
 
     @Override
@@ -182,7 +182,7 @@ public final class EngineConsumerBuilder implements ConsumerBuilder {
             throw new IllegalStateException(
                     "lane() cannot be combined with broadcast() or allocate(), because lanes apply only to " + "leased messages");
         }
-        return members.start(plan());
+        return consumerRegistry.start(plan());
     }
 
     private ConsumerPlan plan() {
@@ -205,11 +205,11 @@ public final class EngineConsumerBuilder implements ConsumerBuilder {
                 List.copyOf(interceptors));
     }
 
-    private MemberTerms.Mode mode() {
+    private MemberOptions.Mode mode() {
         if (broadcast) {
-            return MemberTerms.Mode.BROADCAST;
+            return MemberOptions.Mode.BROADCAST;
         }
-        return allocation == null ? MemberTerms.Mode.LEASED : MemberTerms.Mode.PARTITIONED;
+        return allocation == null ? MemberOptions.Mode.LEASED : MemberOptions.Mode.PARTITIONED;
     }
 
     private ConsumerBuilder add(TopicPlan topic) {

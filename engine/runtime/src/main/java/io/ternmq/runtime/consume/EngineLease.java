@@ -53,7 +53,7 @@ final class EngineLease implements Lease {
 
     @Override
     public synchronized void deadLetter() {
-        lease = Awaiting.get(member.extend(lease, InvisibleTime.BURYING));
+        lease = Awaiting.get(member.extend(lease, InvisibleTime.DEAD_LETTERING));
         Awaiting.get(member.deadLetter(lease));
     }
 }

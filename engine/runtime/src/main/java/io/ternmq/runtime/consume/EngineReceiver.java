@@ -8,7 +8,7 @@ import io.ternmq.engine.GroupMember;
 import io.ternmq.engine.LeasedMessage;
 import io.ternmq.runtime.message.Awaiting;
 import io.ternmq.runtime.message.Converters;
-import io.ternmq.runtime.read.Takers;
+import io.ternmq.runtime.read.OpenReceivers;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -17,7 +17,7 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /** Receives messages on demand, without a handler. */
 @SuppressWarnings("CollectionUndefinedEquality") // futures are compared by identity
-final class EngineReceiver implements Receiver, Takers.Taker {
+final class EngineReceiver implements Receiver, OpenReceivers.Entry {
 
     /** How much longer than the requested wait a response may take. */
     private static final Duration GRACE = Duration.ofSeconds(10);
@@ -28,49 +28,49 @@ final class EngineReceiver implements Receiver, Takers.Taker {
     private final GroupMember member;
     private final String topic;
     private final Converters converters;
-    private final Takers takers;
+    private final OpenReceivers openReceivers;
 
     private final Set<CompletableFuture<List<LeasedMessage>>> open = ConcurrentHashMap.newKeySet();
 
     private volatile boolean closed;
 
-    EngineReceiver(Engine engine, GroupMember member, String topic, Converters converters, Takers takers) {
+    EngineReceiver(Engine engine, GroupMember member, String topic, Converters converters, OpenReceivers openReceivers) {
         this.engine = engine;
         this.member = member;
         this.topic = topic;
         this.converters = converters;
-        this.takers = takers;
+        this.openReceivers = openReceivers;
     }
 
     @Override
     public List<Lease> receive(int countMax, Duration invisible, Duration wait) {
-        CompletableFuture<List<LeasedMessage>> taking = take(countMax, invisible, wait);
+        CompletableFuture<List<LeasedMessage>> receiving = startReceive(countMax, invisible, wait);
         try {
-            return shown(Awaiting.get(taking, wait.plus(GRACE)));
+            return toLeases(Awaiting.get(receiving, wait.plus(GRACE)));
         } catch (RuntimeException e) {
-            forget(taking);
+            cancel(receiving);
             throw e;
         }
     }
 
     @Override
     public CompletableFuture<List<Lease>> receiveAsync(int countMax, Duration invisible, Duration wait) {
-        CompletableFuture<List<LeasedMessage>> taking;
+        CompletableFuture<List<LeasedMessage>> receiving;
         try {
-            taking = take(countMax, invisible, wait);
+            receiving = startReceive(countMax, invisible, wait);
         } catch (RuntimeException e) {
             return CompletableFuture.failedFuture(e);
         }
-        CompletableFuture<List<Lease>> result = taking.thenApplyAsync(this::shown, engine.callbacks());
+        CompletableFuture<List<Lease>> result = receiving.thenApplyAsync(this::toLeases, engine.callbacks());
         CompletableFuture<List<Lease>> unused = result.whenComplete((leases, failure) -> {
             if (failure != null) {
-                forget(taking); // the caller no longer wants the result
+                cancel(receiving); // the caller no longer wants the result
             }
         });
         return result;
     }
 
-    private CompletableFuture<List<LeasedMessage>> take(int countMax, Duration invisible, Duration wait) {
+    private CompletableFuture<List<LeasedMessage>> startReceive(int countMax, Duration invisible, Duration wait) {
         if (closed) {
             throw new ClosedException("the receiver of '" + topic + "' is closed");
         }
@@ -82,26 +82,26 @@ final class EngineReceiver implements Receiver, Takers.Taker {
         if (wait.isNegative() || wait.compareTo(WAIT_MAX) > 0) {
             throw new IllegalArgumentException("wait: " + wait + " (expected: 0 to " + WAIT_MAX + ")");
         }
-        CompletableFuture<List<LeasedMessage>> taking =
-                member.take(new GroupMember.TakeRequest(topic, countMax, invisible, wait));
-        open.add(taking);
-        CompletableFuture<List<LeasedMessage>> unused = taking.whenComplete((leases, failure) -> open.remove(taking));
+        CompletableFuture<List<LeasedMessage>> receiving =
+                member.receive(new GroupMember.LeaseRequest(topic, countMax, invisible, wait));
+        open.add(receiving);
+        CompletableFuture<List<LeasedMessage>> unused = receiving.whenComplete((leases, failure) -> open.remove(receiving));
         if (closed) {
-            forget(taking);
+            cancel(receiving);
         }
-        return taking;
+        return receiving;
     }
 
     /** Cancels a receive and releases any messages it has already leased. */
-    private void forget(CompletableFuture<List<LeasedMessage>> taking) {
-        if (!taking.complete(List.of()) && !taking.isCompletedExceptionally()) {
-            for (LeasedMessage lease : taking.join()) {
-                CompletableFuture<Void> unused = member.putBack(lease);
+    private void cancel(CompletableFuture<List<LeasedMessage>> receiving) {
+        if (!receiving.complete(List.of()) && !receiving.isCompletedExceptionally()) {
+            for (LeasedMessage lease : receiving.join()) {
+                CompletableFuture<Void> unused = member.release(lease);
             }
         }
     }
 
-    private List<Lease> shown(List<LeasedMessage> leases) {
+    private List<Lease> toLeases(List<LeasedMessage> leases) {
         return leases.stream()
                 .<Lease>map(lease -> new EngineLease(member, lease, converters))
                 .toList();
@@ -110,8 +110,8 @@ final class EngineReceiver implements Receiver, Takers.Taker {
     @Override
     public void close() {
         closed = true;
-        takers.closed(this);
-        open.forEach(taking -> taking.complete(List.of()));
+        openReceivers.closed(this);
+        open.forEach(receiving -> receiving.complete(List.of()));
         member.close();
     }
 }

@@ -6,10 +6,10 @@ import io.ternmq.ReceiverBuilder;
 import io.ternmq.StartAt;
 import io.ternmq.engine.Engine;
 import io.ternmq.engine.GroupMember;
-import io.ternmq.engine.MemberTerms;
+import io.ternmq.engine.MemberOptions;
 import io.ternmq.runtime.message.Awaiting;
 import io.ternmq.runtime.message.Converters;
-import io.ternmq.runtime.read.Takers;
+import io.ternmq.runtime.read.OpenReceivers;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -19,7 +19,7 @@ public final class EngineReceiverBuilder implements ReceiverBuilder {
 
     private final Engine engine;
     private final Converters converters;
-    private final Takers takers;
+    private final OpenReceivers openReceivers;
     private final String group;
     private final String topic;
     private Filter filter = Filter.all();
@@ -27,10 +27,10 @@ public final class EngineReceiverBuilder implements ReceiverBuilder {
     private boolean ordered;
     private @Nullable String lane;
 
-    public EngineReceiverBuilder(Engine engine, Converters converters, Takers takers, String group, String topic) {
+    public EngineReceiverBuilder(Engine engine, Converters converters, OpenReceivers openReceivers, String group, String topic) {
         this.engine = engine;
         this.converters = converters;
-        this.takers = takers;
+        this.openReceivers = openReceivers;
         this.group = group;
         this.topic = topic;
     }
@@ -64,9 +64,9 @@ public final class EngineReceiverBuilder implements ReceiverBuilder {
 
     @Override
     public Receiver open() {
-        MemberTerms terms = new MemberTerms(
-                group, MemberTerms.Mode.LEASED, Map.of(topic, filter), ordered, Optional.ofNullable(lane), start);
-        GroupMember member = Awaiting.get(engine.join(terms, () -> {}));
-        return takers.opened(new EngineReceiver(engine, member, topic, converters, takers));
+        MemberOptions memberOptions = new MemberOptions(
+                group, MemberOptions.Mode.LEASED, Map.of(topic, filter), ordered, Optional.ofNullable(lane), start);
+        GroupMember member = Awaiting.get(engine.join(memberOptions, () -> {}));
+        return openReceivers.opened(new EngineReceiver(engine, member, topic, converters, openReceivers));
     }
 }

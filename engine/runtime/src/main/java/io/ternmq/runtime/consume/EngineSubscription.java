@@ -4,7 +4,7 @@ import io.ternmq.Lag;
 import io.ternmq.Subscription;
 import io.ternmq.engine.Engine;
 import io.ternmq.engine.GroupMember;
-import io.ternmq.engine.MemberTerms;
+import io.ternmq.engine.MemberOptions;
 import io.ternmq.runtime.message.Awaiting;
 import java.time.Duration;
 import java.util.LinkedHashSet;
@@ -26,10 +26,10 @@ final class EngineSubscription implements Subscription {
     private final Engine engine;
     private final ConsumerPlan plan;
     private final GroupMember member;
-    private final Handling handling;
+    private final HandlerInvoker handlerInvoker;
     private final List<? extends TopicConsumption> topics;
     private final Runnable whenClosed;
-    private final AtomicBoolean left = new AtomicBoolean();
+    private final AtomicBoolean finishLeaving = new AtomicBoolean();
     private @Nullable CompletableFuture<Void> stopping;
     private volatile boolean paused;
 
@@ -38,13 +38,13 @@ final class EngineSubscription implements Subscription {
             Engine engine,
             ConsumerPlan plan,
             GroupMember member,
-            Handling handling,
+            HandlerInvoker handlerInvoker,
             List<? extends TopicConsumption> topics,
             Runnable whenClosed) {
         this.engine = engine;
         this.plan = plan;
         this.member = member;
-        this.handling = handling;
+        this.handlerInvoker = handlerInvoker;
         this.topics = topics;
         this.whenClosed = whenClosed;
     }
@@ -80,7 +80,7 @@ final class EngineSubscription implements Subscription {
 
     @Override
     public Lag lag() {
-        return plan.mode() == MemberTerms.Mode.BROADCAST ? ownLag() : lag(engine, plan);
+        return plan.mode() == MemberOptions.Mode.BROADCAST ? localLag() : lag(engine, plan);
     }
 
     /** Returns the group's total lag over all topics of the plan. */
@@ -92,7 +92,7 @@ final class EngineSubscription implements Subscription {
         return sum;
     }
 
-    private Lag ownLag() {
+    private Lag localLag() {
         Lag sum = Lag.NONE;
         for (TopicConsumption topic : topics) {
             if (topic instanceof TopicReading reading) {
@@ -109,9 +109,9 @@ final class EngineSubscription implements Subscription {
 
     @Override
     public boolean close(Duration timeout) {
-        CompletableFuture<Boolean> ending = ending(timeout);
-        if (handling.isOnThisThread()) { // a handler cannot wait for itself
-            CompletableFuture<Boolean> unused = ending.thenApply(this::left);
+        CompletableFuture<Boolean> ending = beginShutdown(timeout);
+        if (handlerInvoker.isInHandler()) { // a handler cannot wait for itself
+            CompletableFuture<Boolean> unused = ending.thenApply(this::finishLeaving);
             return false;
         }
         return leave(ending);
@@ -121,11 +121,11 @@ final class EngineSubscription implements Subscription {
      * Stops receiving. The result, to be passed to {@link #leave}, says whether the handlers finished within the close
      * timeout.
      */
-    CompletableFuture<Boolean> ending() {
-        return ending(plan.options().closeTimeout());
+    CompletableFuture<Boolean> beginShutdown() {
+        return beginShutdown(plan.options().closeTimeout());
     }
 
-    private CompletableFuture<Boolean> ending(Duration timeout) {
+    private CompletableFuture<Boolean> beginShutdown(Duration timeout) {
         return stopped()
                 .handle((nothing, failure) -> {
                     if (failure != null) {
@@ -141,15 +141,15 @@ final class EngineSubscription implements Subscription {
      * finished.
      */
     boolean leave(CompletableFuture<Boolean> ending) {
-        return left(handling.isOnThisThread() ? ending.getNow(false) : hasEnded(ending));
+        return finishLeaving(handlerInvoker.isInHandler() ? ending.getNow(false) : awaitShutdown(ending));
     }
 
-    private boolean left(boolean ended) {
+    private boolean finishLeaving(boolean ended) {
         if (!ended) {
             LOG.warn("Leaving group '{}' while handlers are still running", plan.group());
             topics.forEach(TopicConsumption::abandon);
         }
-        if (!left.getAndSet(true)) {
+        if (!finishLeaving.getAndSet(true)) {
             member.close();
             whenClosed.run();
         }
@@ -165,7 +165,7 @@ final class EngineSubscription implements Subscription {
         return stopping;
     }
 
-    private static boolean hasEnded(CompletableFuture<Boolean> ending) {
+    private static boolean awaitShutdown(CompletableFuture<Boolean> ending) {
         try {
             return ending.get();
         } catch (ExecutionException e) {

@@ -34,7 +34,7 @@ final class HeldBatch {
     }
 
     /** Marks one message as finished and returns whether it was the last. */
-    boolean letGo() {
+    boolean release() {
         return openCount.decrementAndGet() == 0;
     }
 }

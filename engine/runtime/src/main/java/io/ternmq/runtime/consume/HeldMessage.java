@@ -23,7 +23,7 @@ final class HeldMessage {
     private static final Logger LOG = LoggerFactory.getLogger(HeldMessage.class);
 
     /** The delay between attempts to settle a lease, which continue until it expires. */
-    private static final Duration AGAIN = Duration.ofMillis(500);
+    private static final Duration RETRY_DELAY = Duration.ofMillis(500);
 
     private final Engine engine;
     private final GroupMember member;
@@ -31,7 +31,7 @@ final class HeldMessage {
     private final HeldBatch batch;
     private LeasedMessage lease;
     private @Nullable CompletableFuture<LeasedMessage> renewing;
-    private boolean ended;
+    private boolean settled;
 
     HeldMessage(Engine engine, GroupMember member, LeasedMessage lease, HeldBatch batch) {
         this.engine = engine;
@@ -57,7 +57,7 @@ final class HeldMessage {
      * Returns whether the lease has expired, for example after a process pause. Another member may then have consumed
      * this message and later ones.
      */
-    synchronized boolean isOver() {
+    synchronized boolean isExpired() {
         return engine.clock().instant().isAfter(lease.deadline());
     }
 
@@ -79,19 +79,19 @@ final class HeldMessage {
     }
 
     private void renew(Duration invisible) {
-        if (ended || renewing != null) {
+        if (settled || renewing != null) {
             return;
         }
         LeasedMessage old = lease;
-        CompletableFuture<LeasedMessage> asked = member.extend(old, invisible).exceptionally(failure -> {
+        CompletableFuture<LeasedMessage> renewal = member.extend(old, invisible).exceptionally(failure -> {
             LOG.warn(
                     "Failed to renew the lease of message {}: {}",
                     message,
                     Awaiting.cause(failure).toString());
             return old;
         });
-        renewing = asked;
-        CompletableFuture<Void> unused = asked.thenAccept(this::renewed);
+        renewing = renewal;
+        CompletableFuture<Void> unused = renewal.thenAccept(this::renewed);
     }
 
     private synchronized void renewed(LeasedMessage newLease) {
@@ -99,74 +99,74 @@ final class HeldMessage {
         renewing = null;
     }
 
-    void done() {
-        end("acknowledged", member::ack);
+    void ack() {
+        settle("acknowledged", member::ack);
     }
 
     /** @param attemptsMax the total number of attempts; 0 for the group's limit */
-    void tryAgain(Duration delay, int attemptsMax) {
-        end("nacked", lease -> member.retry(lease, delay, attemptsMax));
+    void retry(Duration delay, int attemptsMax) {
+        settle("nacked", lease -> member.retry(lease, delay, attemptsMax));
     }
 
-    void notBegun() {
-        end("released", member::putBack);
+    void release() {
+        settle("released", member::release);
     }
 
-    void bury(String reason) {
-        end(
+    void deadLetter(String reason) {
+        settle(
                 "dead-lettered",
-                last -> member.extend(last, InvisibleTime.BURYING)
-                        .thenCompose(kept -> member.deadLetter(keep(kept), reason)));
+                last -> member.extend(last, InvisibleTime.DEAD_LETTERING)
+                        .thenCompose(extended -> member.deadLetter(updateLease(extended), reason)));
     }
 
-    private synchronized LeasedMessage keep(LeasedMessage newLease) {
+    private synchronized LeasedMessage updateLease(LeasedMessage newLease) {
         lease = newLease;
         return newLease;
     }
 
-    private synchronized LeasedMessage last() {
+    private synchronized LeasedMessage currentLease() {
         return lease;
     }
 
-    private void end(String what, Function<LeasedMessage, CompletableFuture<Void>> how) {
+    private void settle(String outcome, Function<LeasedMessage, CompletableFuture<Void>> action) {
         LeasedMessage last;
         CompletableFuture<LeasedMessage> open;
         synchronized (this) {
-            ended = true;
+            settled = true;
             last = lease;
             open = renewing;
         }
         if (open == null) {
-            end(last, what, how);
+            settle(last, outcome, action);
         } else {
-            CompletableFuture<Void> unused = open.thenAccept(renewed -> end(renewed, what, how));
+            CompletableFuture<Void> unused = open.thenAccept(renewed -> settle(renewed, outcome, action));
         }
     }
 
-    private void end(LeasedMessage last, String what, Function<LeasedMessage, CompletableFuture<Void>> how) {
-        CompletableFuture<Void> unused = asked(last, how).whenComplete((nothing, failure) -> {
+    private void settle(LeasedMessage last, String outcome, Function<LeasedMessage, CompletableFuture<Void>> action) {
+        CompletableFuture<Void> unused = invoke(last, action).whenComplete((nothing, failure) -> {
             if (failure != null) {
-                failed(what, how, Awaiting.cause(failure));
+                failed(outcome, action, Awaiting.cause(failure));
             }
         });
     }
 
-    private static CompletableFuture<Void> asked(
-            LeasedMessage last, Function<LeasedMessage, CompletableFuture<Void>> how) {
+    private static CompletableFuture<Void> invoke(
+            LeasedMessage last, Function<LeasedMessage, CompletableFuture<Void>> action) {
         try {
-            return how.apply(last);
+            return action.apply(last);
         } catch (RuntimeException e) { // for example, a delay that overflows the clock
             return CompletableFuture.failedFuture(e);
         }
     }
 
-    private void failed(String what, Function<LeasedMessage, CompletableFuture<Void>> how, Throwable cause) {
+    private void failed(String outcome, Function<LeasedMessage, CompletableFuture<Void>> action, Throwable cause) {
         boolean isLost = cause instanceof LeaseLostException
-                || engine.clock().instant().plus(AGAIN).isAfter(last().deadline());
+                || engine.clock().instant().plus(RETRY_DELAY).isAfter(currentLease().deadline());
         if (isLost) {
-            LOG.warn("Message {} was not {} before its lease expired and may be redelivered: {}", message, what, cause.toString());
+            LOG.warn("Message {} was not {} before its lease expired and may be redelivered: {}", message, outcome, cause.toString());
         } else {
-            engine.schedule(AGAIN, () -> end(last(), what, how));
+            engine.schedule(RETRY_DELAY, () -> settle(currentLease(), outcome, action));
         }
     }
 }

@@ -9,7 +9,7 @@ final class InvisibleTime {
      * The lease extension requested before dead-lettering. It fails if another member has leased or acknowledged the
      * message, which then must not be dead-lettered.
      */
-    static final Duration BURYING = Duration.ofSeconds(10);
+    static final Duration DEAD_LETTERING = Duration.ofSeconds(10);
 
     static final Duration MIN = Duration.ofSeconds(10);
     static final Duration MAX = Duration.ofHours(3);

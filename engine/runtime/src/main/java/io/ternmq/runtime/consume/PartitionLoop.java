@@ -2,7 +2,7 @@ package io.ternmq.runtime.consume;
 
 import io.ternmq.Partition;
 import io.ternmq.engine.Engine;
-import io.ternmq.engine.ReadAnswer;
+import io.ternmq.engine.ReadResponse;
 import io.ternmq.engine.ReadRequest;
 import java.time.Duration;
 import java.util.Objects;
@@ -18,7 +18,7 @@ final class PartitionLoop {
 
     private static final Logger LOG = LoggerFactory.getLogger(PartitionLoop.class);
     private static final Duration WAIT = Duration.ofSeconds(20);
-    private static final Duration REST = Duration.ofSeconds(1);
+    private static final Duration BACKOFF = Duration.ofSeconds(1);
 
     private final Engine engine;
     private final ConsumerPlan plan;
@@ -26,10 +26,10 @@ final class PartitionLoop {
     private final Workers<ReadBatch.Piece> workers;
     private final Partition partition;
     private final LongConsumer moved;
-    private final AfterFailure failures;
-    private final Outage outage;
+    private final ReadFailurePolicy failures;
+    private final OutageLog outageLog;
     private final CompletableFuture<Void> stopped = new CompletableFuture<>();
-    private @Nullable CompletableFuture<ReadAnswer> reading;
+    private @Nullable CompletableFuture<ReadResponse> reading;
     private @Nullable ReadBatch handled;
     private long offset;
     private boolean started;
@@ -37,7 +37,7 @@ final class PartitionLoop {
     private boolean stopping;
 
     /** Receives a loop's offset updates and handler failures. */
-    record Listener(LongConsumer moved, AfterFailure failures) {}
+    record Listener(LongConsumer moved, ReadFailurePolicy failures) {}
 
     /** @param workers shared by all partitions of the topic */
     PartitionLoop(
@@ -54,14 +54,14 @@ final class PartitionLoop {
         this.partition = partition;
         this.moved = listener.moved();
         this.failures = listener.failures();
-        this.outage = new Outage(LOG, "Reading " + partition);
+        this.outageLog = new OutageLog(LOG, "Reading " + partition);
     }
 
     synchronized void start(long fromOffset, boolean startsPaused) {
         offset = fromOffset;
         started = true;
         paused = startsPaused;
-        readOn();
+        readNext();
     }
 
     /** Returns the offset of the first unfinished message, or empty before the loop has started. */
@@ -71,11 +71,11 @@ final class PartitionLoop {
 
     synchronized void resume() {
         paused = false;
-        readOn();
+        readNext();
     }
 
     void pause() {
-        CompletableFuture<ReadAnswer> open;
+        CompletableFuture<ReadResponse> open;
         synchronized (this) {
             paused = true;
             open = reading;
@@ -84,7 +84,7 @@ final class PartitionLoop {
     }
 
     CompletableFuture<Void> stop() {
-        CompletableFuture<ReadAnswer> open;
+        CompletableFuture<ReadResponse> open;
         ReadBatch batch;
         synchronized (this) {
             stopping = true;
@@ -100,59 +100,59 @@ final class PartitionLoop {
         return stopped;
     }
 
-    private void cancel(@Nullable CompletableFuture<ReadAnswer> open) {
+    private void cancel(@Nullable CompletableFuture<ReadResponse> open) {
         if (open != null) {
             open.cancel(false);
         }
     }
 
-    private synchronized void readOn() {
+    private synchronized void readNext() {
         boolean isBusy = handled != null || reading != null;
-        if (!started || paused || stopping || isBusy || workers.areDismissed()) {
+        if (!started || paused || stopping || isBusy || workers.isShutdown()) {
             return;
         }
         int count = plan.concurrency() * topic.countMax();
         reading = engine.read(new ReadRequest(plan.group(), partition, offset, topic.filter(), count, WAIT));
-        CompletableFuture<ReadAnswer> unused = reading.whenComplete(this::answered);
+        CompletableFuture<ReadResponse> unused = reading.whenComplete(this::onResponse);
     }
 
-    private void answered(@Nullable ReadAnswer answer, @Nullable Throwable failure) {
+    private void onResponse(@Nullable ReadResponse response, @Nullable Throwable failure) {
         ReadBatch batch = null;
         synchronized (this) {
             reading = null;
-            if (answer != null && !stopping) {
-                if (answer.messages().isEmpty()) {
-                    move(answer.nextOffset());
+            if (response != null && !stopping) {
+                if (response.messages().isEmpty()) {
+                    advance(response.nextOffset());
                 } else if (!paused) {
-                    batch = new ReadBatch(engine, answer, failures, this::ended);
+                    batch = new ReadBatch(engine, response, failures, this::onBatchFinished);
                     handled = batch;
                 }
             }
         }
-        if (answer == null) {
-            rest(failure == null ? new IllegalStateException("no response") : failure);
+        if (response == null) {
+            backOff(failure == null ? new IllegalStateException("no response") : failure);
             return;
         }
-        outage.isOver();
+        outageLog.recovered();
         if (batch != null) {
             workers.add(batch.pieces(topic.countMax()));
         } else {
-            readOn();
+            readNext();
         }
     }
 
     /** Runs under the lock, so that the final commit after a stop sees every earlier offset and no later one. */
-    private void move(long nextOffset) {
+    private void advance(long nextOffset) {
         if (nextOffset != offset) {
             offset = nextOffset;
             moved.accept(nextOffset);
         }
     }
 
-    private void rest(Throwable failure) {
+    private void backOff(Throwable failure) {
         if (!isIdle()) {
-            outage.failed(failure, REST);
-            engine.schedule(REST, this::readOn);
+            outageLog.failed(failure, BACKOFF);
+            engine.schedule(BACKOFF, this::readNext);
         }
     }
 
@@ -161,22 +161,22 @@ final class PartitionLoop {
     }
 
     /** Called when all handlers of the current batch have finished. */
-    private void ended() {
+    private void onBatchFinished() {
         boolean ends;
         boolean whole;
         synchronized (this) {
             ReadBatch batch = Objects.requireNonNull(handled, "handled");
-            whole = batch.isWhole();
-            move(batch.reached(partition, offset));
+            whole = batch.isComplete();
+            advance(batch.completedOffset(partition, offset));
             handled = null;
             ends = stopping;
         }
         if (ends) {
             stopped.complete(null);
         } else if (whole) {
-            readOn();
+            readNext();
         } else {
-            engine.schedule(REST, this::readOn);
+            engine.schedule(BACKOFF, this::readNext);
         }
     }
 }

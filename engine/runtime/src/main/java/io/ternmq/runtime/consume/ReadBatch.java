@@ -2,7 +2,7 @@ package io.ternmq.runtime.consume;
 
 import io.ternmq.Partition;
 import io.ternmq.engine.Engine;
-import io.ternmq.engine.ReadAnswer;
+import io.ternmq.engine.ReadResponse;
 import io.ternmq.engine.StoredMessage;
 import io.ternmq.runtime.message.Awaiting;
 import java.time.Duration;
@@ -32,15 +32,15 @@ final class ReadBatch {
     private static final Logger LOG = LoggerFactory.getLogger(ReadBatch.class);
 
     /** The delay before retrying a failed send-back. */
-    private static final Duration REST = Duration.ofSeconds(1);
+    private static final Duration BACKOFF = Duration.ofSeconds(1);
 
     private final Engine engine;
-    private final ReadAnswer answer;
-    private final AfterFailure failures;
+    private final ReadResponse response;
+    private final ReadFailurePolicy failures;
     private final Runnable ended;
     private final BitSet done = new BitSet();
-    private final Map<Integer, Engine.Scheduled> resting = new HashMap<>();
-    private int open;
+    private final Map<Integer, Engine.Scheduled> pendingRetries = new HashMap<>();
+    private int unfinished;
     private boolean stopping;
 
     /**
@@ -48,19 +48,19 @@ final class ReadBatch {
      *
      * @param ended called once, when the batch finishes
      */
-    ReadBatch(Engine engine, ReadAnswer answer, AfterFailure failures, Runnable ended) {
+    ReadBatch(Engine engine, ReadResponse response, ReadFailurePolicy failures, Runnable ended) {
         this.engine = engine;
-        this.answer = answer;
+        this.response = response;
         this.failures = failures;
         this.ended = ended;
-        this.open = answer.messages().size();
+        this.unfinished = response.messages().size();
     }
 
     /** Splits the batch into handler calls, in offset order. */
     List<Piece> pieces(int countMax) {
         List<Piece> pieces = new ArrayList<>();
-        for (int from = 0; from < answer.messages().size(); from += countMax) {
-            pieces.add(new Piece(from, Math.min(answer.messages().size(), from + countMax)));
+        for (int from = 0; from < response.messages().size(); from += countMax) {
+            pieces.add(new Piece(from, Math.min(response.messages().size(), from + countMax)));
         }
         return pieces;
     }
@@ -76,18 +76,18 @@ final class ReadBatch {
             this.to = to;
         }
 
-        void handle(Handling handling, TopicPlan topic) {
+        void handle(HandlerInvoker handlerInvoker, TopicPlan topic) {
             if (isStopping()) {
-                notBegun();
+                release();
                 return;
             }
             try {
-                handling.handle(topic.handler(), answer.messages().subList(from, to));
+                handlerInvoker.handle(topic.handler(), response.messages().subList(from, to));
             } catch (Throwable failure) {
                 for (int i = from; i < to; i++) {
                     int index = i;
-                    Failures.of(answer.messages().get(i), failure)
-                            .ifPresentOrElse(why -> failed(index, why), () -> done(index, index + 1));
+                    Failures.of(response.messages().get(i), failure)
+                            .ifPresentOrElse(cause -> failed(index, cause), () -> done(index, index + 1));
                 }
                 if (failure instanceof InterruptedException) {
                     Thread.currentThread().interrupt();
@@ -98,7 +98,7 @@ final class ReadBatch {
         }
 
         /** Leaves the messages to be read again, by this or another member. */
-        void notBegun() {
+        void release() {
             settled(to - from);
         }
     }
@@ -108,7 +108,7 @@ final class ReadBatch {
     }
 
     private void failed(int index, Throwable failure) {
-        StoredMessage message = answer.messages().get(index);
+        StoredMessage message = response.messages().get(index);
         Supplier<CompletableFuture<Void>> sendingBack;
         try {
             sendingBack = failures.failed(message, failure);
@@ -121,16 +121,16 @@ final class ReadBatch {
     }
 
     private void sendBack(int index, Supplier<CompletableFuture<Void>> sendingBack) {
-        CompletableFuture<Void> unused = begun(sendingBack).whenComplete((nothing, failure) -> {
+        CompletableFuture<Void> unused = invoke(sendingBack).whenComplete((nothing, failure) -> {
             if (failure == null) {
                 done(index, index + 1);
             } else {
-                rest(index, sendingBack, Awaiting.cause(failure));
+                backOff(index, sendingBack, Awaiting.cause(failure));
             }
         });
     }
 
-    private static CompletableFuture<Void> begun(Supplier<CompletableFuture<Void>> sendingBack) {
+    private static CompletableFuture<Void> invoke(Supplier<CompletableFuture<Void>> sendingBack) {
         try {
             return sendingBack.get();
         } catch (RuntimeException e) { // for example, no connection
@@ -138,15 +138,15 @@ final class ReadBatch {
         }
     }
 
-    private void rest(int index, Supplier<CompletableFuture<Void>> sendingBack, Throwable cause) {
+    private void backOff(int index, Supplier<CompletableFuture<Void>> sendingBack, Throwable cause) {
         LOG.warn(
                 "Failed to send back message {}, retrying in {}",
-                answer.messages().get(index),
-                REST,
+                response.messages().get(index),
+                BACKOFF,
                 cause);
         synchronized (this) {
             if (!stopping) {
-                resting.put(index, engine.schedule(REST, () -> sendBackAgain(index, sendingBack)));
+                pendingRetries.put(index, engine.schedule(BACKOFF, () -> sendBackAgain(index, sendingBack)));
                 return;
             }
         }
@@ -155,7 +155,7 @@ final class ReadBatch {
 
     private void sendBackAgain(int index, Supplier<CompletableFuture<Void>> sendingBack) {
         synchronized (this) {
-            if (resting.remove(index) == null) {
+            if (pendingRetries.remove(index) == null) {
                 return; // stopped in the meantime
             }
         }
@@ -167,9 +167,9 @@ final class ReadBatch {
         int left;
         synchronized (this) {
             stopping = true;
-            left = resting.size();
-            resting.values().forEach(Engine.Scheduled::cancel);
-            resting.clear();
+            left = pendingRetries.size();
+            pendingRetries.values().forEach(Engine.Scheduled::cancel);
+            pendingRetries.clear();
         }
         settled(left);
     }
@@ -184,8 +184,8 @@ final class ReadBatch {
     private void settled(int count) {
         boolean ends;
         synchronized (this) {
-            open -= count;
-            ends = count > 0 && open == 0;
+            unfinished -= count;
+            ends = count > 0 && unfinished == 0;
         }
         if (ends) {
             ended.run();
@@ -193,8 +193,8 @@ final class ReadBatch {
     }
 
     /** Returns whether every message is done, so that none must be read again. */
-    synchronized boolean isWhole() {
-        return done.cardinality() == answer.messages().size();
+    synchronized boolean isComplete() {
+        return done.cardinality() == response.messages().size();
     }
 
     /**
@@ -203,11 +203,11 @@ final class ReadBatch {
      * @param partition the partition that was read, which for a retry differs from the message's original one
      * @param offset the offset at which the read started
      */
-    synchronized long reached(Partition partition, long offset) {
-        if (isWhole()) {
-            return answer.nextOffset();
+    synchronized long completedOffset(Partition partition, long offset) {
+        if (isComplete()) {
+            return response.nextOffset();
         }
-        StoredMessage first = answer.messages().get(done.nextClearBit(0));
+        StoredMessage first = response.messages().get(done.nextClearBit(0));
         return first.partition().equals(partition) ? first.offset() : offset;
     }
 }

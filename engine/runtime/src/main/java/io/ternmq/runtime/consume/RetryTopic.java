@@ -15,7 +15,7 @@ final class RetryTopic {
 
     private RetryTopic() {}
 
-    static boolean has(Partition partition) {
+    static boolean contains(Partition partition) {
         return partition.topic().startsWith(PREFIX);
     }
 

@@ -34,29 +34,29 @@ final class TopicLeasing implements TopicConsumption {
     private static final Duration WAIT = Duration.ofSeconds(20);
 
     /** The delay after a failed receive. */
-    private static final Duration REST = Duration.ofSeconds(1);
+    private static final Duration BACKOFF = Duration.ofSeconds(1);
 
     /**
      * The maximum renewal interval in a lane. Renewals also show that the lane member is alive while its handlers are
      * slow.
      */
-    private static final Duration RENEWED_IN_LANE = Duration.ofSeconds(15);
+    private static final Duration LANE_RENEWAL_MAX = Duration.ofSeconds(15);
 
     private final Engine engine;
     private final GroupMember member;
     private final ConsumerPlan plan;
     private final TopicPlan topic;
-    private final LeasedHandling handlers;
+    private final LeaseProcessor handlers;
     private final Workers<List<HeldMessage>> workers;
-    private final HeldBudget budget;
-    private final Outage outage;
-    private final int takenMax;
+    private final PrefetchBudget budget;
+    private final OutageLog outageLog;
+    private final int receiveMax;
     private final Duration leaseTime;
-    private final Set<HeldBatch> held = ConcurrentHashMap.newKeySet();
+    private final Set<HeldBatch> hold = ConcurrentHashMap.newKeySet();
     private final CompletableFuture<Void> stopped = new CompletableFuture<>();
-    private volatile @Nullable CompletableFuture<List<LeasedMessage>> taking;
+    private volatile @Nullable CompletableFuture<List<LeasedMessage>> receiving;
     private Engine.@Nullable Scheduled renewal;
-    private boolean resting;
+    private boolean backingOff;
     private boolean paused = true;
     private volatile boolean stopping;
     private boolean abandoned;
@@ -66,18 +66,18 @@ final class TopicLeasing implements TopicConsumption {
             GroupMember member,
             ConsumerPlan plan,
             TopicPlan topic,
-            Handling handling,
+            HandlerInvoker handlerInvoker,
             Executor executor) {
         this.engine = engine;
         this.member = member;
         this.plan = plan;
         this.topic = topic;
-        this.handlers = new LeasedHandling(plan, topic, handling, () -> stopping);
+        this.handlers = new LeaseProcessor(plan, topic, handlerInvoker, () -> stopping);
         this.workers = new Workers<>(executor, plan.concurrency(), engine::nanoTime, new Work());
-        this.budget = new HeldBudget(plan.concurrency() * topic.countMax(), !plan.ordered(), engine.nanoTime());
-        this.outage = new Outage(LOG, "Receiving messages from topic '" + topic.topic() + "' for group '" + plan.group() + "'");
+        this.budget = new PrefetchBudget(plan.concurrency() * topic.countMax(), !plan.ordered(), engine.nanoTime());
+        this.outageLog = new OutageLog(LOG, "Receiving messages from topic '" + topic.topic() + "' for group '" + plan.group() + "'");
         this.leaseTime = engine.renewable(plan.invisible());
-        this.takenMax = plan.ordered() ? TopicPlan.COUNT_MAX : GroupMember.TAKE_MAX;
+        this.receiveMax = plan.ordered() ? TopicPlan.COUNT_MAX : GroupMember.RECEIVE_MAX;
     }
 
     @Override
@@ -86,12 +86,12 @@ final class TopicLeasing implements TopicConsumption {
         if (renewal == null && !stopping) {
             renewLater();
         }
-        take();
+        receive();
     }
 
     @Override
     public void pause() {
-        cancelTaking(true);
+        cancelReceive(true);
     }
 
     @Override
@@ -102,65 +102,65 @@ final class TopicLeasing implements TopicConsumption {
                 stopped.complete(null);
             }
         }
-        cancelTaking(true);
-        giveBack(workers.takeBack());
+        cancelReceive(true);
+        release(workers.drain());
         return stopped.whenComplete((nothing, failure) -> stopRenewing());
     }
 
-    private void cancelTaking(boolean nowPaused) {
+    private void cancelReceive(boolean nowPaused) {
         CompletableFuture<List<LeasedMessage>> open;
         synchronized (this) {
             paused = nowPaused;
-            open = taking;
+            open = receiving;
         }
         if (open != null) {
             open.complete(List.of());
         }
     }
 
-    private void take() {
-        if (taking == null && budget.isHalfFree()) {
-            takeNow();
+    private void receive() {
+        if (receiving == null && budget.isHalfFree()) {
+            receiveNow();
         }
     }
 
-    private synchronized void takeNow() {
-        if (paused || stopping || resting || taking != null || workers.areDismissed()) {
+    private synchronized void receiveNow() {
+        if (paused || stopping || backingOff || receiving != null || workers.isShutdown()) {
             return;
         }
-        int count = Math.min(budget.room(engine.nanoTime()), takenMax);
+        int count = Math.min(budget.available(engine.nanoTime()), receiveMax);
         if (count == 0) {
             return;
         }
         CompletableFuture<List<LeasedMessage>> open =
-                member.take(new GroupMember.TakeRequest(topic.topic(), count, leaseTime, engine.renewable(WAIT)));
-        taking = open;
-        CompletableFuture<List<LeasedMessage>> unused = open.whenComplete(this::taken);
+                member.receive(new GroupMember.LeaseRequest(topic.topic(), count, leaseTime, engine.renewable(WAIT)));
+        receiving = open;
+        CompletableFuture<List<LeasedMessage>> unused = open.whenComplete(this::onReceived);
     }
 
-    private void taken(@Nullable List<LeasedMessage> leases, @Nullable Throwable failure) {
+    private void onReceived(@Nullable List<LeasedMessage> leases, @Nullable Throwable failure) {
         if (leases == null) {
-            taking = null;
-            rest(failure == null ? new IllegalStateException("no response") : failure);
+            receiving = null;
+            backOff(failure == null ? new IllegalStateException("no response") : failure);
             return;
         }
-        outage.isOver();
+        outageLog.recovered();
         if (leases.isEmpty()) {
-            taking = null;
+            receiving = null;
         } else {
-            workers.add(pieces(held(leases).messages()));
+            workers.add(pieces(hold(leases).messages()));
             if (stopping) { // arrived while stop() was releasing the queued messages
-                giveBack(workers.takeBack());
+                release(workers.drain());
             }
         }
-        take();
+        receive();
     }
 
-    private HeldBatch held(List<LeasedMessage> leases) {
+    private HeldBatch hold(List<LeasedMessage> leases) {
         HeldBatch batch = new HeldBatch(engine, member, leases);
-        held.add(batch);
+        hold.add(batch);
         synchronized (this) {
-            taking = null;
+            receiving = null;
             budget.add(leases.size(), batch.bodyBytes());
         }
         return batch;
@@ -182,41 +182,41 @@ final class TopicLeasing implements TopicConsumption {
         return pieces;
     }
 
-    private void rest(Throwable failure) {
+    private void backOff(Throwable failure) {
         synchronized (this) {
             if (stopping) {
                 return;
             }
-            resting = true;
+            backingOff = true;
         }
-        outage.failed(failure, REST);
-        engine.schedule(REST, () -> {
+        outageLog.failed(failure, BACKOFF);
+        engine.schedule(BACKOFF, () -> {
             synchronized (this) {
-                resting = false;
+                backingOff = false;
             }
-            take();
+            receive();
         });
     }
 
-    private void giveBack(List<List<HeldMessage>> pieces) {
+    private void release(List<List<HeldMessage>> pieces) {
         for (List<HeldMessage> piece : pieces) {
-            piece.forEach(HeldMessage::notBegun);
-            letGo(piece);
+            piece.forEach(HeldMessage::release);
+            untrack(piece);
         }
     }
 
-    private void letGo(List<HeldMessage> messages) {
+    private void untrack(List<HeldMessage> messages) {
         for (HeldMessage message : messages) {
             HeldBatch batch = message.batch();
-            if (batch.letGo()) {
-                held.remove(batch);
+            if (batch.release()) {
+                hold.remove(batch);
                 budget.removeBytes(batch.bodyBytes());
             }
         }
         if (budget.remove(messages.size()) == 0) {
             endIfStopping();
         }
-        take();
+        receive();
     }
 
     private synchronized void endIfStopping() {
@@ -225,21 +225,21 @@ final class TopicLeasing implements TopicConsumption {
         }
     }
 
-    private Duration renewedAfter() {
+    private Duration renewalInterval() {
         Duration third = plan.invisible().dividedBy(3);
-        boolean isEarlier = plan.options().lane().isPresent() && third.compareTo(RENEWED_IN_LANE) > 0;
-        return isEarlier ? RENEWED_IN_LANE : third;
+        boolean isEarlier = plan.options().lane().isPresent() && third.compareTo(LANE_RENEWAL_MAX) > 0;
+        return isEarlier ? LANE_RENEWAL_MAX : third;
     }
 
     private synchronized void renewLater() {
-        Duration after = renewedAfter();
+        Duration after = renewalInterval();
         renewal = engine.schedule(after.dividedBy(2), () -> {
             try {
-                if (workers.areDismissed()) { // an executor that was shut down drops its queued tasks
-                    giveBack(workers.takeBack());
+                if (workers.isShutdown()) { // an executor that was shut down drops its queued tasks
+                    release(workers.drain());
                 }
                 Instant now = engine.clock().instant();
-                held.forEach(batch -> batch.messages().forEach(message -> message.renew(leaseTime, after, now)));
+                hold.forEach(batch -> batch.messages().forEach(message -> message.renew(leaseTime, after, now)));
             } catch (RuntimeException e) {
                 LOG.warn("Failed to renew the leases of group '{}', retrying", plan.group(), e);
             } finally {
@@ -261,7 +261,7 @@ final class TopicLeasing implements TopicConsumption {
             stopRenewing();
         }
         Instant now = engine.clock().instant();
-        held.forEach(batch -> batch.messages().forEach(message -> message.abandon(plan.invisible(), now)));
+        hold.forEach(batch -> batch.messages().forEach(message -> message.abandon(plan.invisible(), now)));
     }
 
     private synchronized void stopRenewing() {
@@ -273,27 +273,27 @@ final class TopicLeasing implements TopicConsumption {
     private final class Work implements Workers.Work<List<HeldMessage>> {
 
         @Override
-        public void begin(List<HeldMessage> messages) {
+        public void run(List<HeldMessage> messages) {
             Runnable ended = engine.handling();
             try {
                 handlers.handle(messages);
             } finally {
                 ended.run();
-                letGo(messages);
+                untrack(messages);
             }
         }
 
         @Override
-        public void refused(List<List<HeldMessage>> pieces, RejectedExecutionException why) {
-            if (workers.areDismissed()) {
+        public void onRejected(List<List<HeldMessage>> pieces, RejectedExecutionException cause) {
+            if (workers.isShutdown()) {
                 LOG.warn(
                         "The executor of group '{}' was shut down; messages of topic '{}' are left to other members",
                         plan.group(),
                         topic.topic());
             } else {
-                rest(why);
+                backOff(cause);
             }
-            giveBack(pieces);
+            release(pieces);
         }
     }
 }

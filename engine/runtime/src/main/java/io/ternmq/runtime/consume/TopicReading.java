@@ -29,27 +29,27 @@ final class TopicReading implements TopicConsumption {
     private static final Logger LOG = LoggerFactory.getLogger(TopicReading.class);
 
     /** The interval between refreshes of the partition list. */
-    private static final Duration LOOK = Duration.ofSeconds(20);
+    private static final Duration REFRESH_INTERVAL = Duration.ofSeconds(20);
 
     /** The refresh interval while the topic does not exist. */
-    private static final Duration LOOK_FOR_TOPIC = Duration.ofMillis(500);
+    private static final Duration MISSING_TOPIC_INTERVAL = Duration.ofMillis(500);
 
     /** The delay after a failed refresh; some partitions may go unread until then. */
-    private static final Duration LOOK_AGAIN = Duration.ofSeconds(1);
+    private static final Duration REFRESH_BACKOFF = Duration.ofSeconds(1);
 
-    private static final Duration KEEP = Duration.ofSeconds(1);
+    private static final Duration COMMIT_INTERVAL = Duration.ofSeconds(1);
 
     private final Engine engine;
     private final ConsumerPlan plan;
     private final TopicPlan topic;
     private final Workers<ReadBatch.Piece> workers;
-    private final Terms terms;
-    private final Outage noLook;
-    private final Outage noKeeping;
+    private final Options options;
+    private final OutageLog refreshOutage;
+    private final OutageLog commitOutage;
     private final Map<Partition, PartitionLoop> loops = new HashMap<>();
     private final Map<Partition, CompletableFuture<Void>> ending = new HashMap<>();
-    private Engine.@Nullable Scheduled looking;
-    private Engine.@Nullable Scheduled keeping;
+    private Engine.@Nullable Scheduled refreshTask;
+    private Engine.@Nullable Scheduled committer;
     private boolean paused;
     private boolean stopping;
 
@@ -57,43 +57,43 @@ final class TopicReading implements TopicConsumption {
      * The behaviour that differs between partitioned and broadcast consumers.
      *
      * @param positions resolves start offsets and commits progress
-     * @param mine selects the partitions assigned to this member
+     * @param assignment selects the partitions assigned to this member
      * @param failures handles messages whose handlers threw
      */
-    record Terms(Positions positions, UnaryOperator<List<Partition>> mine, AfterFailure failures) {}
+    record Options(Positions positions, UnaryOperator<List<Partition>> assignment, ReadFailurePolicy failures) {}
 
-    TopicReading(Engine engine, ConsumerPlan plan, TopicPlan topic, Handling handling, Executor executor, Terms terms) {
+    TopicReading(Engine engine, ConsumerPlan plan, TopicPlan topic, HandlerInvoker handlerInvoker, Executor executor, Options options) {
         this.engine = engine;
         this.plan = plan;
         this.topic = topic;
-        this.workers = new Workers<>(executor, plan.concurrency(), engine::nanoTime, new Work(handling));
-        this.terms = terms;
-        this.noLook =
-                new Outage(LOG, "Looking up the partitions of topic '" + topic.topic() + "' for group '" + plan.group() + "'");
-        this.noKeeping = new Outage(LOG, "Committing the offsets of group '" + plan.group() + "' for topic '" + topic.topic() + "'");
+        this.workers = new Workers<>(executor, plan.concurrency(), engine::nanoTime, new Work(handlerInvoker));
+        this.options = options;
+        this.refreshOutage =
+                new OutageLog(LOG, "Looking up the partitions of topic '" + topic.topic() + "' for group '" + plan.group() + "'");
+        this.commitOutage = new OutageLog(LOG, "Committing the offsets of group '" + plan.group() + "' for topic '" + topic.topic() + "'");
     }
 
     /** Starts reading. The future completes when all assigned partitions have started. */
     CompletableFuture<Void> begin() {
-        keepLater();
-        return look();
+        scheduleCommit();
+        return refresh();
     }
 
     /** Refreshes the partition list and the assignment. */
-    CompletableFuture<Void> look() {
+    CompletableFuture<Void> refresh() {
         return engine.readable(topic.topic())
-                .thenCompose(partitions -> terms.positions()
-                        .see(topic.topic(), partitions)
+                .thenCompose(partitions -> options.positions()
+                        .initOffsets(topic.topic(), partitions)
                         .thenCompose(nothing -> {
-                            lookLater(partitions.isEmpty() ? LOOK_FOR_TOPIC : LOOK);
-                            return assign(terms.mine().apply(partitions));
+                            scheduleRefresh(partitions.isEmpty() ? MISSING_TOPIC_INTERVAL : REFRESH_INTERVAL);
+                            return assign(options.assignment().apply(partitions));
                         }))
                 .whenComplete((nothing, failure) -> {
                     if (failure == null) {
-                        noLook.isOver();
+                        refreshOutage.recovered();
                     } else {
-                        noLook.failed(failure, LOOK_AGAIN);
-                        lookLater(LOOK_AGAIN);
+                        refreshOutage.failed(failure, REFRESH_BACKOFF);
+                        scheduleRefresh(REFRESH_BACKOFF);
                     }
                 });
     }
@@ -111,25 +111,25 @@ final class TopicReading implements TopicConsumption {
         return new ReadingLag(engine, topic.filter()).of(positions);
     }
 
-    private CompletableFuture<Void> assign(List<Partition> mine) {
+    private CompletableFuture<Void> assign(List<Partition> assigned) {
         List<CompletableFuture<?>> starting = new ArrayList<>();
         synchronized (this) {
             if (stopping) {
                 return CompletableFuture.completedFuture(null);
             }
             loops.entrySet().removeIf(loop -> {
-                boolean isGone = !mine.contains(loop.getKey());
-                if (isGone) {
-                    terms.positions().gone(loop.getKey());
-                    end(loop.getKey(), loop.getValue(), terms.positions()::keep);
+                boolean isRevoked = !assigned.contains(loop.getKey());
+                if (isRevoked) {
+                    options.positions().revoke(loop.getKey());
+                    stopLoop(loop.getKey(), loop.getValue(), options.positions()::commit);
                 }
-                return isGone;
+                return isRevoked;
             });
-            for (Partition partition : mine) {
+            for (Partition partition : assigned) {
                 if (!loops.containsKey(partition)) {
                     PartitionLoop loop = loop(partition);
                     loops.put(partition, loop);
-                    starting.add(started(partition, loop));
+                    starting.add(startAfterPrevious(partition, loop));
                 }
             }
             ending.values().removeIf(CompletableFuture::isDone);
@@ -141,17 +141,17 @@ final class TopicReading implements TopicConsumption {
      * Stops a loop. Its partition can be restarted once its handlers and those of earlier loops have finished and the
      * offset is committed.
      *
-     * @param keeping commits the offset
+     * @param committer commits the offset
      */
-    private void end(Partition partition, PartitionLoop loop, Supplier<CompletableFuture<Void>> keeping) {
+    private void stopLoop(Partition partition, PartitionLoop loop, Supplier<CompletableFuture<Void>> committer) {
         CompletableFuture<Void> stopped = loop.stop();
-        ending.put(partition, ended(partition).thenCompose(any -> stopped).thenCompose(nothing -> keeping.get()));
+        ending.put(partition, previousStopped(partition).thenCompose(any -> stopped).thenCompose(nothing -> committer.get()));
     }
 
     /**
      * Returns a future that completes when earlier loops of the partition have stopped, even if their commit failed.
      */
-    private CompletableFuture<Boolean> ended(Partition partition) {
+    private CompletableFuture<Boolean> previousStopped(Partition partition) {
         return ending.getOrDefault(partition, CompletableFuture.completedFuture(null))
                 .handle((nothing, failure) -> true);
     }
@@ -164,40 +164,40 @@ final class TopicReading implements TopicConsumption {
         offsets.forEach((partition, offset) -> {
             PartitionLoop loop = loops.get(partition);
             if (loop != null) {
-                end(partition, loop, () -> keep(partition, offset));
+                stopLoop(partition, loop, () -> commit(partition, offset));
                 PartitionLoop next = loop(partition);
                 loops.put(partition, next);
-                CompletableFuture<Void> unused = started(partition, next);
+                CompletableFuture<Void> unused = startAfterPrevious(partition, next);
             }
         });
     }
 
     /** Commits the reset offset after the old loop's last one, overriding anything committed in the meantime. */
-    private CompletableFuture<Void> keep(Partition partition, long offset) {
-        terms.positions().moved(partition, offset);
-        return terms.positions().keep();
+    private CompletableFuture<Void> commit(Partition partition, long offset) {
+        options.positions().moved(partition, offset);
+        return options.positions().commit();
     }
 
     /** Starts a loop once earlier loops of the same partition have finished. */
-    private CompletableFuture<Void> started(Partition partition, PartitionLoop loop) {
-        return ended(partition)
-                .thenCompose(any -> terms.positions().begin(partition))
+    private CompletableFuture<Void> startAfterPrevious(Partition partition, PartitionLoop loop) {
+        return previousStopped(partition)
+                .thenCompose(any -> options.positions().startOffset(partition))
                 .thenAccept(offset -> start(loop, offset))
                 .whenComplete((nothing, failure) -> {
                     if (failure != null) {
-                        forget(partition, loop);
+                        removeLoop(partition, loop);
                     }
                 });
     }
 
     /** Removes a loop that failed to start; the next refresh recreates it. */
-    private synchronized void forget(Partition partition, PartitionLoop loop) {
+    private synchronized void removeLoop(Partition partition, PartitionLoop loop) {
         loops.remove(partition, loop);
     }
 
     private PartitionLoop loop(Partition partition) {
         PartitionLoop.Listener listener =
-                new PartitionLoop.Listener(offset -> terms.positions().moved(partition, offset), terms.failures());
+                new PartitionLoop.Listener(offset -> options.positions().moved(partition, offset), options.failures());
         return new PartitionLoop(engine, plan, topic, workers, partition, listener);
     }
 
@@ -222,18 +222,18 @@ final class TopicReading implements TopicConsumption {
         List<CompletableFuture<Void>> all = new ArrayList<>();
         synchronized (this) {
             stopping = true;
-            cancel(looking);
-            cancel(keeping);
+            cancel(refreshTask);
+            cancel(committer);
             all.addAll(ending.values());
             loops.forEach((partition, loop) -> {
-                terms.positions().gone(partition); // may be reassigned as soon as we leave the group, even while a handler is still running
+                options.positions().revoke(partition); // may be reassigned as soon as we leave the group, even while a handler is still running
                 all.add(loop.stop());
             });
         }
-        workers.takeBack().forEach(ReadBatch.Piece::notBegun);
+        workers.drain().forEach(ReadBatch.Piece::release);
         return CompletableFuture.allOf(all.toArray(CompletableFuture<?>[]::new))
                 .handle((nothing, failure) -> true) // also retries earlier failed commits
-                .thenCompose(any -> terms.positions().keep());
+                .thenCompose(any -> options.positions().commit());
     }
 
     private static void cancel(Engine.@Nullable Scheduled scheduled) {
@@ -242,58 +242,58 @@ final class TopicReading implements TopicConsumption {
         }
     }
 
-    private synchronized void lookLater(Duration delay) {
+    private synchronized void scheduleRefresh(Duration delay) {
         if (!stopping) {
-            cancel(looking);
-            looking = engine.schedule(delay, this::lookAgain);
+            cancel(refreshTask);
+            refreshTask = engine.schedule(delay, this::runRefresh);
         }
     }
 
-    private void lookAgain() {
-        CompletableFuture<Void> unused = look();
+    private void runRefresh() {
+        CompletableFuture<Void> unused = refresh();
     }
 
-    private synchronized void keepLater() {
+    private synchronized void scheduleCommit() {
         if (!stopping) {
-            keeping = engine.schedule(KEEP, this::keep);
+            committer = engine.schedule(COMMIT_INTERVAL, this::commit);
         }
     }
 
-    private void keep() {
+    private void commit() {
         try {
-            CompletableFuture<Void> unused = terms.positions().keep().whenComplete((nothing, failure) -> {
+            CompletableFuture<Void> unused = options.positions().commit().whenComplete((nothing, failure) -> {
                 if (failure == null) {
-                    noKeeping.isOver();
+                    commitOutage.recovered();
                 } else {
-                    noKeeping.failed(failure, KEEP);
+                    commitOutage.failed(failure, COMMIT_INTERVAL);
                 }
             });
         } finally {
-            keepLater();
+            scheduleCommit();
         }
     }
 
     private final class Work implements Workers.Work<ReadBatch.Piece> {
 
-        private final Handling handling;
+        private final HandlerInvoker handlerInvoker;
 
-        private Work(Handling handling) {
-            this.handling = handling;
+        private Work(HandlerInvoker handlerInvoker) {
+            this.handlerInvoker = handlerInvoker;
         }
 
         @Override
-        public void begin(ReadBatch.Piece piece) {
-            piece.handle(handling, topic);
+        public void run(ReadBatch.Piece piece) {
+            piece.handle(handlerInvoker, topic);
         }
 
         @Override
-        public void refused(List<ReadBatch.Piece> pieces, RejectedExecutionException why) {
+        public void onRejected(List<ReadBatch.Piece> pieces, RejectedExecutionException cause) {
             LOG.warn(
                     "The executor rejected messages of topic '{}' for group '{}'; they will be read again " + "unless it was shut down",
                     topic.topic(),
                     plan.group(),
-                    why);
-            pieces.forEach(ReadBatch.Piece::notBegun);
+                    cause);
+            pieces.forEach(ReadBatch.Piece::release);
         }
     }
 }

@@ -35,7 +35,7 @@ final class Workers<P> {
     private final int countMax;
     private final LongSupplier nanoClock;
     private final Work<P> work;
-    private final Queue<P> waiting = new ConcurrentLinkedQueue<>();
+    private final Queue<P> queue = new ConcurrentLinkedQueue<>();
     private final AtomicInteger count = new AtomicInteger();
 
     /**
@@ -46,10 +46,10 @@ final class Workers<P> {
     interface Work<P> {
 
         /** Processes an item. Must not throw. */
-        void begin(P piece);
+        void run(P piece);
 
         /** Called with the items that cannot run because the executor rejected the worker. */
-        void refused(List<P> pieces, RejectedExecutionException why);
+        void onRejected(List<P> pieces, RejectedExecutionException cause);
     }
 
     Workers(Executor executor, int countMax, LongSupplier nanoClock, Work<P> work) {
@@ -60,32 +60,32 @@ final class Workers<P> {
     }
 
     void add(List<P> pieces) {
-        waiting.addAll(pieces);
+        queue.addAll(pieces);
         wakeOne();
     }
 
     /** Removes and returns all queued items. */
-    List<P> takeBack() {
+    List<P> drain() {
         List<P> all = new ArrayList<>();
-        for (P piece = waiting.poll(); piece != null; piece = waiting.poll()) {
+        for (P piece = queue.poll(); piece != null; piece = queue.poll()) {
             all.add(piece);
         }
         return all;
     }
 
     /** Returns whether the executor has been shut down. */
-    boolean areDismissed() {
+    boolean isShutdown() {
         return executor instanceof ExecutorService service && service.isShutdown();
     }
 
     private void wakeOne() {
-        if (waiting.isEmpty() || !mayCome()) {
+        if (queue.isEmpty() || !tryAcquireSlot()) {
             return;
         }
         try {
-            start(this::come);
+            start(this::runWorker);
         } catch (RejectedExecutionException e) {
-            leave(e);
+            exit(e);
         }
     }
 
@@ -101,7 +101,7 @@ final class Workers<P> {
         }
     }
 
-    private boolean mayCome() {
+    private boolean tryAcquireSlot() {
         int now = count.get();
         while (now < countMax) {
             if (count.compareAndSet(now, now + 1)) {
@@ -113,56 +113,56 @@ final class Workers<P> {
     }
 
     /** Ends this worker. Queued items are left to the other workers, or rejected if none remains. */
-    private void leave(RejectedExecutionException why) {
-        if (count.decrementAndGet() == 0 || areDismissed()) {
-            List<P> left = takeBack();
+    private void exit(RejectedExecutionException cause) {
+        if (count.decrementAndGet() == 0 || isShutdown()) {
+            List<P> left = drain();
             if (!left.isEmpty()) {
-                work.refused(left, why);
+                work.onRejected(left, cause);
             }
         }
     }
 
-    private void come() {
+    private void runWorker() {
         // Before taking the first item, so that items also start in order on a direct executor.
-        if (severalWait()) {
+        if (hasSeveralQueued()) {
             wakeOne();
         }
-        while (!workOn()) {
+        while (!runTurn()) {
             count.decrementAndGet();
-            if (waiting.isEmpty() || !mayCome()) { // recheck, or an item added while this worker exits would be stranded
+            if (queue.isEmpty() || !tryAcquireSlot()) { // recheck, or an item added while this worker exits would be stranded
                 return;
             }
         }
     }
 
     /** Runs items. Returns false if the queue is empty, true if the worker has yielded. */
-    private boolean workOn() {
-        long beganNs = nanoClock.getAsLong();
+    private boolean runTurn() {
+        long startNs = nanoClock.getAsLong();
         int done = 0;
-        for (P piece = waiting.poll(); piece != null; piece = waiting.poll()) {
-            begin(piece);
+        for (P piece = queue.poll(); piece != null; piece = queue.poll()) {
+            runItem(piece);
             done++;
             boolean interrupted = Thread.interrupted();
-            if ((interrupted || isOver(done, beganNs)) && !waiting.isEmpty()) {
-                if (endsTurn(interrupted)) {
+            if ((interrupted || isTurnOver(done, startNs)) && !queue.isEmpty()) {
+                if (tryYield(interrupted)) {
                     return true;
                 }
-                beganNs = nanoClock.getAsLong();
+                startNs = nanoClock.getAsLong();
                 done = 0;
             }
         }
         return false;
     }
 
-    private boolean isOver(int done, long beganNs) {
-        boolean looks = done < CLOCK_EVERY || done % CLOCK_EVERY == 0;
-        return done >= TURN_MAX || (looks && nanoClock.getAsLong() - beganNs >= TURN.toNanos());
+    private boolean isTurnOver(int done, long startNs) {
+        boolean checksClock = done < CLOCK_EVERY || done % CLOCK_EVERY == 0;
+        return done >= TURN_MAX || (checksClock && nanoClock.getAsLong() - startNs >= TURN.toNanos());
     }
 
     /** Runs one item, and replaces the worker if it throws nevertheless. */
-    private void begin(P piece) {
+    private void runItem(P piece) {
         try {
-            work.begin(piece);
+            work.run(piece);
         } catch (Throwable failure) {
             count.decrementAndGet();
             wakeOne();
@@ -171,22 +171,22 @@ final class Workers<P> {
     }
 
     /** Yields. Returns false if this worker must continue instead, for example because the executor is merely full. */
-    private boolean endsTurn(boolean interrupted) {
+    private boolean tryYield(boolean interrupted) {
         NextTurn next = new NextTurn();
         try {
             start(next);
-            return !next.isNow();
+            return !next.ranInline();
         } catch (RejectedExecutionException e) {
-            if (!interrupted && !areDismissed()) {
+            if (!interrupted && !isShutdown()) {
                 return false;
             }
-            leave(e);
+            exit(e);
             return true;
         }
     }
 
-    private boolean severalWait() {
-        Iterator<P> pieces = waiting.iterator();
+    private boolean hasSeveralQueued() {
+        Iterator<P> pieces = queue.iterator();
         if (!pieces.hasNext()) {
             return false;
         }
@@ -200,21 +200,21 @@ final class Workers<P> {
      */
     private final class NextTurn implements Runnable {
 
-        private final Thread asking = Thread.currentThread();
-        private boolean asked; // both flags are confined to the submitting thread
+        private final Thread submitter = Thread.currentThread();
+        private boolean submitted; // both flags are confined to the submitting thread
         private boolean now;
 
         @Override
         public void run() {
-            if (Thread.currentThread() == asking && !asked) {
+            if (Thread.currentThread() == submitter && !submitted) {
                 now = true;
             } else {
-                come();
+                runWorker();
             }
         }
 
-        boolean isNow() {
-            asked = true;
+        boolean ranInline() {
+            submitted = true;
             return now;
         }
     }

@@ -57,7 +57,7 @@ public final class Received implements ReceivedMessage {
 
     @Override
     public List<String> keys() {
-        return stored.marks().keys();
+        return stored.headers().keys();
     }
 
     @Override
@@ -67,7 +67,7 @@ public final class Received implements ReceivedMessage {
 
     @Override
     public Optional<String> tag() {
-        return stored.marks().tag();
+        return stored.headers().tag();
     }
 
     @Override
@@ -82,17 +82,17 @@ public final class Received implements ReceivedMessage {
 
     @Override
     public Optional<String> orderingGroup() {
-        return stored.marks().orderingGroup();
+        return stored.headers().orderingGroup();
     }
 
     @Override
     public Optional<String> lane() {
-        return stored.marks().lane();
+        return stored.headers().lane();
     }
 
     @Override
     public int priority() {
-        return stored.marks().priority();
+        return stored.headers().priority();
     }
 
     @Override

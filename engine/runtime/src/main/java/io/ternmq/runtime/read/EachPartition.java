@@ -12,15 +12,15 @@ public final class EachPartition {
     private EachPartition() {}
 
     /** Completes with all results, or fails if any request fails. */
-    public static <T> CompletableFuture<Map<Partition, T>> ask(
-            Iterable<Partition> partitions, Function<Partition, CompletableFuture<T>> question) {
-        Map<Partition, CompletableFuture<T>> asked = new HashMap<>();
-        partitions.forEach(partition -> asked.put(partition, question.apply(partition)));
-        return CompletableFuture.allOf(asked.values().toArray(CompletableFuture<?>[]::new))
+    public static <T> CompletableFuture<Map<Partition, T>> query(
+            Iterable<Partition> partitions, Function<Partition, CompletableFuture<T>> request) {
+        Map<Partition, CompletableFuture<T>> futures = new HashMap<>();
+        partitions.forEach(partition -> futures.put(partition, request.apply(partition)));
+        return CompletableFuture.allOf(futures.values().toArray(CompletableFuture<?>[]::new))
                 .thenApply(nothing -> {
-                    Map<Partition, T> answers = new HashMap<>();
-                    asked.forEach((partition, answer) -> answers.put(partition, answer.join()));
-                    return answers;
+                    Map<Partition, T> results = new HashMap<>();
+                    futures.forEach((partition, response) -> results.put(partition, response.join()));
+                    return results;
                 });
     }
 }

@@ -8,7 +8,7 @@ import io.ternmq.Reader;
 import io.ternmq.ReceivedMessage;
 import io.ternmq.engine.Engine;
 import io.ternmq.engine.OffsetRange;
-import io.ternmq.engine.ReadAnswer;
+import io.ternmq.engine.ReadResponse;
 import io.ternmq.engine.ReadRequest;
 import io.ternmq.runtime.message.Awaiting;
 import io.ternmq.runtime.message.Converters;
@@ -26,11 +26,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /** Reads partitions round-robin. Not thread-safe. */
-final class EngineReader implements Reader, Takers.Taker {
+final class EngineReader implements Reader, OpenReceivers.Entry {
 
     private static final int COUNT_MAX = 1_024;
-    private static final Duration LOOK = Duration.ofSeconds(20);
-    private static final Duration LOOK_FOR_TOPIC = Duration.ofMillis(500);
+    private static final Duration REFRESH_INTERVAL = Duration.ofSeconds(20);
+    private static final Duration MISSING_TOPIC_INTERVAL = Duration.ofMillis(500);
     private static final Duration GRACE = Duration.ofSeconds(10);
 
     /** The maximum long-poll timeout per partition, regardless of the caller's wait. */
@@ -38,12 +38,12 @@ final class EngineReader implements Reader, Takers.Taker {
 
     private final Engine engine;
     private final Converters converters;
-    private final Takers takers;
+    private final OpenReceivers openReceivers;
     private final Plan plan;
     private final Map<Partition, Long> next = new LinkedHashMap<>();
-    private final Map<Partition, Waiting> waiting = new HashMap<>();
+    private final Map<Partition, PendingPoll> pendingPolls = new HashMap<>();
     private final Set<Partition> paused = new HashSet<>();
-    private Instant look;
+    private Instant nextRefresh;
     private int turn;
     private final CompletableFuture<Boolean> closing = new CompletableFuture<>();
 
@@ -51,34 +51,34 @@ final class EngineReader implements Reader, Takers.Taker {
      * The configuration of a reader.
      *
      * @param positions resolves start offsets and commits progress
-     * @param keeps whether offsets can be committed
+     * @param commits whether offsets can be committed
      */
-    record Plan(String topic, String group, Filter filter, Positions positions, boolean keeps) {}
+    record Plan(String topic, String group, Filter filter, Positions positions, boolean commits) {}
 
     /** A pending long poll on a partition. */
-    private record Waiting(long offset, int countMax, CompletableFuture<ReadAnswer> answer) {}
+    private record PendingPoll(long offset, int countMax, CompletableFuture<ReadResponse> response) {}
 
-    EngineReader(Engine engine, Converters converters, Takers takers, Plan plan) {
+    EngineReader(Engine engine, Converters converters, OpenReceivers openReceivers, Plan plan) {
         this.engine = engine;
         this.converters = converters;
-        this.takers = takers;
+        this.openReceivers = openReceivers;
         this.plan = plan;
-        this.look = Instant.MIN;
-        lookForPartitions();
+        this.nextRefresh = Instant.MIN;
+        refreshPartitions();
     }
 
     /** Discovers a newly created topic and added partitions. */
-    private void lookForPartitions() {
+    private void refreshPartitions() {
         Instant now = engine.clock().instant();
-        if (!next.isEmpty() && now.isBefore(look)) {
+        if (!next.isEmpty() && now.isBefore(nextRefresh)) {
             return;
         }
-        look = now.plus(LOOK);
+        nextRefresh = now.plus(REFRESH_INTERVAL);
         List<Partition> partitions = Awaiting.get(engine.readable(plan.topic()));
-        Awaiting.get(plan.positions().see(plan.topic(), partitions));
+        Awaiting.get(plan.positions().initOffsets(plan.topic(), partitions));
         for (Partition partition : partitions) {
             if (!next.containsKey(partition)) {
-                next.put(partition, Awaiting.get(plan.positions().begin(partition)));
+                next.put(partition, Awaiting.get(plan.positions().startOffset(partition)));
             }
         }
     }
@@ -96,7 +96,7 @@ final class EngineReader implements Reader, Takers.Taker {
         if (closing.isDone()) {
             throw new ClosedException("the reader of '" + plan.topic() + "' is closed");
         }
-        lookForPartitions();
+        refreshPartitions();
         Duration left = awaitTopic(wait);
         List<ReceivedMessage> messages = new ArrayList<>();
         List<Partition> active = next.keySet().stream()
@@ -122,12 +122,12 @@ final class EngineReader implements Reader, Takers.Taker {
     private Duration awaitTopic(Duration wait) {
         Duration left = wait;
         while (next.isEmpty() && !closing.isDone() && !left.isZero()) {
-            Duration pause = left.compareTo(LOOK_FOR_TOPIC) < 0 ? left : LOOK_FOR_TOPIC;
+            Duration pause = left.compareTo(MISSING_TOPIC_INTERVAL) < 0 ? left : MISSING_TOPIC_INTERVAL;
             Awaiting.get(
                     new CompletableFuture<Boolean>().completeOnTimeout(true, pause.toNanos(), TimeUnit.NANOSECONDS));
             left = left.minus(pause);
             if (!closing.isDone()) {
-                lookForPartitions();
+                refreshPartitions();
             }
         }
         return left;
@@ -138,7 +138,7 @@ final class EngineReader implements Reader, Takers.Taker {
      */
     private boolean readNow(Partition partition, int countMax, List<ReceivedMessage> messages) {
         try {
-            take(partition, Awaiting.get(ask(partition, countMax - messages.size(), Duration.ZERO)), messages);
+            collect(partition, Awaiting.get(fetch(partition, countMax - messages.size(), Duration.ZERO)), messages);
             return true;
         } catch (RuntimeException e) {
             if (messages.isEmpty()) {
@@ -150,20 +150,20 @@ final class EngineReader implements Reader, Takers.Taker {
 
     /** Long-polls all partitions and collects the first non-empty response. */
     private void await(List<Partition> active, int countMax, Duration wait, List<ReceivedMessage> messages) {
-        CompletableFuture<Boolean> over =
+        CompletableFuture<Boolean> timeout =
                 new CompletableFuture<Boolean>().completeOnTimeout(true, Awaiting.nanos(wait), TimeUnit.NANOSECONDS);
         try {
-            while (messages.isEmpty() && !over.isDone() && !closing.isDone()) {
-                List<CompletableFuture<?>> first = new ArrayList<>(List.of(over, closing));
-                active.forEach(partition -> first.add(waitingAt(partition, countMax, wait)));
+            while (messages.isEmpty() && !timeout.isDone() && !closing.isDone()) {
+                List<CompletableFuture<?>> first = new ArrayList<>(List.of(timeout, closing));
+                active.forEach(partition -> first.add(longPoll(partition, countMax, wait)));
                 Object unused = Awaiting.get(
                         CompletableFuture.anyOf(first.toArray(CompletableFuture<?>[]::new)), wait.plus(GRACE));
                 for (Partition partition : active) {
-                    takeAnswered(partition, messages);
+                    collectIfDone(partition, messages);
                 }
             }
         } finally {
-            over.complete(true); // cancels the timer
+            timeout.complete(true); // cancels the timer
         }
     }
 
@@ -171,34 +171,34 @@ final class EngineReader implements Reader, Takers.Taker {
      * Reuses a partition's pending long poll across reads. A poll cannot be cancelled on the server, so new ones for
      * idle partitions would pile up.
      */
-    private CompletableFuture<ReadAnswer> waitingAt(Partition partition, int countMax, Duration wait) {
-        Waiting known = waiting.get(partition);
+    private CompletableFuture<ReadResponse> longPoll(Partition partition, int countMax, Duration wait) {
+        PendingPoll known = pendingPolls.get(partition);
         if (known != null
-                && !known.answer().isDone()
+                && !known.response().isDone()
                 && known.offset() == position(partition)
                 && known.countMax() <= countMax) {
-            return known.answer();
+            return known.response();
         }
-        CompletableFuture<ReadAnswer> answer = ask(partition, countMax, wait.compareTo(WAIT_MAX) < 0 ? wait : WAIT_MAX);
-        waiting.put(partition, new Waiting(position(partition), countMax, answer));
-        return answer;
+        CompletableFuture<ReadResponse> response = fetch(partition, countMax, wait.compareTo(WAIT_MAX) < 0 ? wait : WAIT_MAX);
+        pendingPolls.put(partition, new PendingPoll(position(partition), countMax, response));
+        return response;
     }
 
-    private void takeAnswered(Partition partition, List<ReceivedMessage> messages) {
-        Waiting read = waiting.get(partition);
-        if (messages.isEmpty() && read != null && read.answer().isDone() && !closing.isDone()) {
-            take(partition, Awaiting.get(read.answer()), messages);
+    private void collectIfDone(Partition partition, List<ReceivedMessage> messages) {
+        PendingPoll read = pendingPolls.get(partition);
+        if (messages.isEmpty() && read != null && read.response().isDone() && !closing.isDone()) {
+            collect(partition, Awaiting.get(read.response()), messages);
         }
     }
 
-    private CompletableFuture<ReadAnswer> ask(Partition partition, int countMax, Duration wait) {
+    private CompletableFuture<ReadResponse> fetch(Partition partition, int countMax, Duration wait) {
         return engine.read(
                 new ReadRequest(plan.group(), partition, position(partition), plan.filter(), countMax, wait));
     }
 
-    private void take(Partition partition, ReadAnswer answer, List<ReceivedMessage> messages) {
-        answer.messages().forEach(message -> messages.add(new Received(message, converters)));
-        move(partition, answer.nextOffset());
+    private void collect(Partition partition, ReadResponse response, List<ReceivedMessage> messages) {
+        response.messages().forEach(message -> messages.add(new Received(message, converters)));
+        move(partition, response.nextOffset());
     }
 
     @Override
@@ -244,11 +244,11 @@ final class EngineReader implements Reader, Takers.Taker {
 
     @Override
     public void commit() {
-        if (!plan.keeps()) {
+        if (!plan.commits()) {
             throw new IllegalStateException(
                     "the reader of '" + plan.topic() + "' cannot commit offsets (expected: a reader with a group or an offsets file)");
         }
-        Awaiting.get(plan.positions().keep());
+        Awaiting.get(plan.positions().commit());
     }
 
     @Override
@@ -259,7 +259,7 @@ final class EngineReader implements Reader, Takers.Taker {
     @Override
     public void close() {
         closing.complete(true);
-        takers.closed(this);
+        openReceivers.closed(this);
     }
 
     private OffsetRange range(Partition partition) {

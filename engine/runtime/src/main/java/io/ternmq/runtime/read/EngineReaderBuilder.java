@@ -16,17 +16,17 @@ public final class EngineReaderBuilder implements ReaderBuilder {
 
     private final Engine engine;
     private final Converters converters;
-    private final Takers takers;
+    private final OpenReceivers openReceivers;
     private final String topic;
     private Filter filter = Filter.all();
     private Start start = Start.at(StartAt.EARLIEST);
     private @Nullable String group;
     private @Nullable Path file;
 
-    public EngineReaderBuilder(Engine engine, Converters converters, Takers takers, String topic) {
+    public EngineReaderBuilder(Engine engine, Converters converters, OpenReceivers openReceivers, String topic) {
         this.engine = engine;
         this.converters = converters;
-        this.takers = takers;
+        this.openReceivers = openReceivers;
         this.topic = topic;
     }
 
@@ -65,16 +65,16 @@ public final class EngineReaderBuilder implements ReaderBuilder {
         if (group != null && file != null) {
             throw new IllegalStateException("group() and offsetsIn() are mutually exclusive");
         }
-        String reads = group == null ? ReadRequest.TOOLS_GROUP : group;
-        boolean keeps = group != null || file != null;
-        return takers.opened(new EngineReader(
-                engine, converters, takers, new EngineReader.Plan(topic, reads, filter, positions(), keeps)));
+        String readGroup = group == null ? ReadRequest.TOOLS_GROUP : group;
+        boolean commits = group != null || file != null;
+        return openReceivers.opened(new EngineReader(
+                engine, converters, openReceivers, new EngineReader.Plan(topic, readGroup, filter, positions(), commits)));
     }
 
     private Positions positions() {
         if (group != null) {
             return Positions.ofGroup(engine, group, start);
         }
-        return file != null ? Positions.inFile(engine, file, start) : Positions.forNow(engine, start);
+        return file != null ? Positions.inFile(engine, file, start) : Positions.inMemory(engine, start);
     }
 }

@@ -7,7 +7,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 
 /** Stores a group's offsets in the engine. */
-record GroupOffsets(Engine engine, String group) implements KeptOffsets {
+record GroupOffsets(Engine engine, String group) implements ConsumerOffsetStore {
 
     @Override
     public CompletableFuture<OptionalLong> find(Partition partition) {
@@ -15,7 +15,7 @@ record GroupOffsets(Engine engine, String group) implements KeptOffsets {
     }
 
     @Override
-    public CompletableFuture<Void> keep(Map<Partition, Long> offsets) {
+    public CompletableFuture<Void> commit(Map<Partition, Long> offsets) {
         return engine.commit(group, offsets);
     }
 }

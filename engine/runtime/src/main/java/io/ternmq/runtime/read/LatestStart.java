@@ -3,7 +3,7 @@ package io.ternmq.runtime.read;
 import io.ternmq.Partition;
 import io.ternmq.StartAt;
 import io.ternmq.engine.Engine;
-import io.ternmq.engine.MemberTerms;
+import io.ternmq.engine.MemberOptions;
 import io.ternmq.engine.OffsetRange;
 import java.time.Duration;
 import java.util.Map;
@@ -19,53 +19,53 @@ public final class LatestStart {
 
     private final Engine engine;
     private final String group;
-    private final Duration othersBegin;
+    private final Duration peerStartGrace;
 
-    private LatestStart(Engine engine, String group, Duration othersBegin) {
+    private LatestStart(Engine engine, String group, Duration peerStartGrace) {
         this.engine = engine;
         this.group = group;
-        this.othersBegin = othersBegin;
+        this.peerStartGrace = peerStartGrace;
     }
 
     /**
      * Skips existing messages if a leasing member starts at the latest offset. Engines call this after the group
      * exists on the server and before its first receive.
      *
-     * @param othersBegin how long another member's first commit on a newly created topic may take to appear; zero if
+     * @param peerStartGrace how long another member's first commit on a newly created topic may take to appear; zero if
      *     it is visible immediately
      * @return completes when the member may receive
      */
-    public static CompletableFuture<Void> passOver(Engine engine, MemberTerms terms, Duration othersBegin) {
-        if (terms.mode() != MemberTerms.Mode.LEASED || terms.start() == StartAt.EARLIEST) {
+    public static CompletableFuture<Void> skipExisting(Engine engine, MemberOptions options, Duration peerStartGrace) {
+        if (options.mode() != MemberOptions.Mode.LEASED || options.start() == StartAt.EARLIEST) {
             return CompletableFuture.allOf();
         }
-        LatestStart start = new LatestStart(engine, terms.group(), othersBegin);
+        LatestStart start = new LatestStart(engine, options.group(), peerStartGrace);
         return CompletableFuture.allOf(
-                terms.topics().keySet().stream().map(start::passOver).toArray(CompletableFuture<?>[]::new));
+                options.topics().keySet().stream().map(start::skipExisting).toArray(CompletableFuture<?>[]::new));
     }
 
-    private CompletableFuture<Void> passOver(String topic) {
+    private CompletableFuture<Void> skipExisting(String topic) {
         // Fetch the end offsets first, so that they cannot skip messages stored after another member has started.
         return engine.readable(topic)
-                .thenCompose(partitions -> EachPartition.ask(
+                .thenCompose(partitions -> EachPartition.query(
                         partitions, partition -> engine.range(partition).thenApply(OffsetRange::end)))
-                .thenCompose(ends -> isBegun(ends.keySet())
-                        .thenCompose(begun -> begun ? CompletableFuture.allOf() : passOver(ends)));
+                .thenCompose(ends -> hasCommitted(ends.keySet())
+                        .thenCompose(started -> started ? CompletableFuture.allOf() : skipExisting(ends)));
     }
 
-    private CompletableFuture<Void> passOver(Map<Partition, Long> ends) {
-        boolean isNothingOld = ends.values().stream().allMatch(end -> end == 0);
-        if (isNothingOld || othersBegin.isZero()) {
+    private CompletableFuture<Void> skipExisting(Map<Partition, Long> ends) {
+        boolean isEmpty = ends.values().stream().allMatch(end -> end == 0);
+        if (isEmpty || peerStartGrace.isZero()) {
             return engine.commit(group, ends);
         }
         CompletableFuture<Set<Partition>> later = new CompletableFuture<>();
-        engine.schedule(othersBegin, () -> later.complete(ends.keySet()));
-        return later.thenCompose(this::isBegun)
-                .thenCompose(begun -> begun ? CompletableFuture.allOf() : engine.commit(group, ends));
+        engine.schedule(peerStartGrace, () -> later.complete(ends.keySet()));
+        return later.thenCompose(this::hasCommitted)
+                .thenCompose(started -> started ? CompletableFuture.allOf() : engine.commit(group, ends));
     }
 
-    private CompletableFuture<Boolean> isBegun(Set<Partition> partitions) {
-        return EachPartition.ask(partitions, partition -> engine.committed(group, partition))
+    private CompletableFuture<Boolean> hasCommitted(Set<Partition> partitions) {
+        return EachPartition.query(partitions, partition -> engine.committed(group, partition))
                 .thenApply(committed -> committed.values().stream().anyMatch(OptionalLong::isPresent));
     }
 }

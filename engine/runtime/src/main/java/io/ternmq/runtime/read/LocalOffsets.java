@@ -12,7 +12,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /** Stores offsets in memory and, optionally, in a file. */
-final class LocalOffsets implements KeptOffsets {
+final class LocalOffsets implements ConsumerOffsetStore {
 
     private final Engine engine;
     private final @Nullable OffsetsFile file;
@@ -49,7 +49,7 @@ final class LocalOffsets implements KeptOffsets {
 
     /** Writes on the common pool, because the calling thread may not be allowed to block. */
     @Override
-    public CompletableFuture<Void> keep(Map<Partition, Long> changed) {
+    public CompletableFuture<Void> commit(Map<Partition, Long> changed) {
         Map<String, Long> named = new TreeMap<>();
         changed.forEach((partition, offset) -> named.put(partition.toString(), offset));
         offsets.putAll(named);
@@ -61,7 +61,7 @@ final class LocalOffsets implements KeptOffsets {
 
     private static void write(OffsetsFile file, Map<String, Long> changed) {
         try {
-            file.change(changed);
+            file.update(changed);
         } catch (IOException e) {
             throw new UncheckedIOException("failed to write the offsets to " + file, e);
         }

@@ -17,7 +17,7 @@ import java.util.TreeMap;
  */
 record OffsetsFile(Path path) {
 
-    static final Object CHANGING = new Object();
+    static final Object LOCK = new Object();
 
     /**
      * Returns the offsets by partition name; empty if the file does not exist.
@@ -42,8 +42,8 @@ record OffsetsFile(Path path) {
     }
 
     /** Updates the given partitions and preserves the others. */
-    void change(Map<String, Long> offsets) throws IOException {
-        synchronized (CHANGING) {
+    void update(Map<String, Long> offsets) throws IOException {
+        synchronized (LOCK) {
             Map<String, Long> all = read();
             all.putAll(offsets);
             write(all);

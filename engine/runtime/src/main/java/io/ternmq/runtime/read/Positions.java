@@ -22,27 +22,27 @@ import java.util.concurrent.ConcurrentHashMap;
 public final class Positions {
 
     /** The tolerated skew between the engine's clock and the clock that timestamps messages. */
-    private static final Duration CLOCKS_DIFFER = Duration.ofMinutes(1);
+    private static final Duration CLOCK_SKEW = Duration.ofMinutes(1);
 
     /** The time allowed for a concurrently starting member to commit all initial offsets. */
-    private static final Duration OTHERS_BEGIN = Duration.ofSeconds(1);
+    private static final Duration PEER_START_GRACE = Duration.ofSeconds(1);
 
     private final Engine engine;
-    private final KeptOffsets kept;
+    private final ConsumerOffsetStore store;
     private final boolean isShared;
     private final Start start;
     private final Start sinceNow;
     private final Map<String, Set<Partition>> seen = new ConcurrentHashMap<>();
     private final Map<Partition, Long> moved = new HashMap<>();
-    private final Set<Partition> gone = new HashSet<>();
-    private CompletableFuture<Void> keeping = CompletableFuture.completedFuture(null);
+    private final Set<Partition> revoked = new HashSet<>();
+    private CompletableFuture<Void> committing = CompletableFuture.completedFuture(null);
 
-    private Positions(Engine engine, KeptOffsets kept, boolean isShared, Start start) {
+    private Positions(Engine engine, ConsumerOffsetStore store, boolean isShared, Start start) {
         this.engine = engine;
-        this.kept = kept;
+        this.store = store;
         this.isShared = isShared;
         this.start = start;
-        this.sinceNow = Start.at(engine.clock().instant().minus(CLOCKS_DIFFER));
+        this.sinceNow = Start.at(engine.clock().instant().minus(CLOCK_SKEW));
     }
 
     /**
@@ -70,7 +70,7 @@ public final class Positions {
     }
 
     /** Stores offsets in memory only. */
-    public static Positions forNow(Engine engine, Start start) {
+    public static Positions inMemory(Engine engine, Start start) {
         return new Positions(engine, new LocalOffsets(engine), false, start);
     }
 
@@ -80,7 +80,7 @@ public final class Positions {
      *
      * @param partitions all partitions of the topic, including those of other members; empty if it does not exist
      */
-    public CompletableFuture<Void> see(String topic, List<Partition> partitions) {
+    public CompletableFuture<Void> initOffsets(String topic, List<Partition> partitions) {
         if (start.end() == StartAt.EARLIEST) {
             return CompletableFuture.completedFuture(null);
         }
@@ -88,18 +88,18 @@ public final class Positions {
         List<Partition> added = partitions.stream()
                 .filter(partition -> before == null || !before.contains(partition))
                 .toList();
-        return keepPlaces(added, before == null).thenRun(() -> seen.put(topic, Set.copyOf(partitions)));
+        return commitInitial(added, before == null).thenRun(() -> seen.put(topic, Set.copyOf(partitions)));
     }
 
-    private CompletableFuture<Void> keepPlaces(List<Partition> added, boolean isFirstLook) {
+    private CompletableFuture<Void> commitInitial(List<Partition> added, boolean isInitial) {
         // Fetch the end offsets first, so that ours are not later than those another member commits concurrently.
-        return offsets(added, isFirstLook ? start : sinceNow)
-                .thenCompose(latest -> withoutPlace(added).thenCompose(without -> {
-                    if (isFirstLook && !without.isEmpty() && without.size() < added.size()) {
-                        return keepPlacesOfNew(without);
+        return offsets(added, isInitial ? start : sinceNow)
+                .thenCompose(latest -> withoutOffset(added).thenCompose(without -> {
+                    if (isInitial && !without.isEmpty() && without.size() < added.size()) {
+                        return commitInitialOfAdded(without);
                     }
                     latest.keySet().retainAll(without);
-                    return kept.keep(latest);
+                    return store.commit(latest);
                 }));
     }
 
@@ -107,55 +107,55 @@ public final class Positions {
      * Some partitions have no offset: either they were added while no member ran, or another member is committing them
      * right now.
      */
-    private CompletableFuture<Void> keepPlacesOfNew(List<Partition> added) {
-        CompletableFuture<List<Partition>> asked = new CompletableFuture<>();
+    private CompletableFuture<Void> commitInitialOfAdded(List<Partition> added) {
+        CompletableFuture<List<Partition>> delayed = new CompletableFuture<>();
         if (isShared) {
-            engine.schedule(OTHERS_BEGIN, () -> asked.complete(added));
+            engine.schedule(PEER_START_GRACE, () -> delayed.complete(added));
         } else {
-            asked.complete(added);
+            delayed.complete(added);
         }
-        return asked.thenCompose(this::withoutPlace)
+        return delayed.thenCompose(this::withoutOffset)
                 .thenCompose(without -> offsets(without, Start.at(StartAt.EARLIEST)))
-                .thenCompose(kept::keep);
+                .thenCompose(store::commit);
     }
 
-    private CompletableFuture<List<Partition>> withoutPlace(List<Partition> partitions) {
-        return EachPartition.ask(partitions, kept::find)
-                .thenApply(places -> places.entrySet().stream()
-                        .filter(place -> place.getValue().isEmpty())
+    private CompletableFuture<List<Partition>> withoutOffset(List<Partition> partitions) {
+        return EachPartition.query(partitions, store::find)
+                .thenApply(committedOffsets -> committedOffsets.entrySet().stream()
+                        .filter(committed -> committed.getValue().isEmpty())
                         .map(Map.Entry::getKey)
                         .toList());
     }
 
     private CompletableFuture<Map<Partition, Long>> offsets(List<Partition> partitions, Start from) {
-        return EachPartition.ask(partitions, partition -> from.in(partition, engine));
+        return EachPartition.query(partitions, partition -> from.in(partition, engine));
     }
 
-    /** Returns the start offset of a partition that was passed to {@link #see}. */
-    public CompletableFuture<Long> begin(Partition partition) {
-        comesBack(partition);
-        return kept.find(partition)
-                .thenCompose(place -> place.isPresent()
-                        ? CompletableFuture.completedFuture(place.getAsLong())
+    /** Returns the start offset of a partition that was passed to {@link #initOffsets}. */
+    public CompletableFuture<Long> startOffset(Partition partition) {
+        onReassigned(partition);
+        return store.find(partition)
+                .thenCompose(committed -> committed.isPresent()
+                        ? CompletableFuture.completedFuture(committed.getAsLong())
                         : start.in(partition, engine));
     }
 
     /**
      * Drops an uncommitted offset of a reassigned partition, because another member may have committed a later one.
      */
-    private synchronized void comesBack(Partition partition) {
-        if (gone.remove(partition)) {
+    private synchronized void onReassigned(Partition partition) {
+        if (revoked.remove(partition)) {
             moved.remove(partition);
         }
     }
 
     /**
-     * Marks a partition as revoked, although its handlers may still run. Until {@link #begin} is called for it again,
+     * Marks a partition as revoked, although its handlers may still run. Until {@link #startOffset} is called for it again,
      * its offset is committed only if no later one exists.
      */
-    public synchronized void gone(Partition partition) {
+    public synchronized void revoke(Partition partition) {
         if (isShared) {
-            gone.add(partition);
+            revoked.add(partition);
         }
     }
 
@@ -165,44 +165,44 @@ public final class Positions {
     }
 
     /** Commits the offsets recorded by {@link #moved}. Commits run one at a time. */
-    public synchronized CompletableFuture<Void> keep() {
-        if (!moved.isEmpty() || keeping.isCompletedExceptionally()) {
-            keeping = keeping.handle((nothing, failure) -> true).thenCompose(any -> keepNow());
+    public synchronized CompletableFuture<Void> commit() {
+        if (!moved.isEmpty() || committing.isCompletedExceptionally()) {
+            committing = committing.handle((nothing, failure) -> true).thenCompose(any -> commitNow());
         }
-        return keeping;
+        return committing;
     }
 
-    private CompletableFuture<Void> keepNow() {
+    private CompletableFuture<Void> commitNow() {
         Map<Partition, Long> offsets;
         Map<Partition, Long> own;
         synchronized (this) {
             offsets = Map.copyOf(moved);
             moved.clear();
             own = new HashMap<>(offsets);
-            own.keySet().removeAll(gone);
+            own.keySet().removeAll(revoked);
         }
         List<CompletableFuture<Void>> all = new ArrayList<>();
-        all.add(kept.keep(own));
+        all.add(store.commit(own));
         offsets.forEach((partition, offset) -> {
             if (!own.containsKey(partition)) {
-                all.add(keepUnlessBehind(partition, offset));
+                all.add(commitUnlessStale(partition, offset));
             }
         });
         return CompletableFuture.allOf(all.toArray(CompletableFuture<?>[]::new)).whenComplete((nothing, failure) -> {
             if (failure != null) {
-                keepNextTime(offsets);
+                retryLater(offsets);
             }
         });
     }
 
-    private CompletableFuture<Void> keepUnlessBehind(Partition partition, long offset) {
-        return kept.find(partition)
-                .thenCompose(place -> place.isPresent() && place.getAsLong() > offset
+    private CompletableFuture<Void> commitUnlessStale(Partition partition, long offset) {
+        return store.find(partition)
+                .thenCompose(committed -> committed.isPresent() && committed.getAsLong() > offset
                         ? CompletableFuture.allOf()
-                        : kept.keep(Map.of(partition, offset)));
+                        : store.commit(Map.of(partition, offset)));
     }
 
-    private synchronized void keepNextTime(Map<Partition, Long> offsets) {
+    private synchronized void retryLater(Map<Partition, Long> offsets) {
         offsets.forEach(moved::putIfAbsent);
     }
 }

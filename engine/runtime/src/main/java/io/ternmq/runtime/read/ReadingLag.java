@@ -28,18 +28,18 @@ public final class ReadingLag {
      * that matches the filter. Blocks.
      */
     public Lag of(Map<Partition, Long> positions) {
-        long behind = 0;
+        long lag = 0;
         Instant oldest = engine.clock().instant();
         for (Map.Entry<Partition, Long> each : positions.entrySet()) {
             long left = Awaiting.get(engine.range(each.getKey())).end() - each.getValue();
             if (left > 0) {
-                behind += left;
+                lag += left;
                 oldest = earlier(oldest, first(each.getKey(), each.getValue()));
             }
         }
-        return behind == 0
+        return lag == 0
                 ? Lag.NONE
-                : new Lag(behind, Duration.between(oldest, engine.clock().instant()));
+                : new Lag(lag, Duration.between(oldest, engine.clock().instant()));
     }
 
     private List<StoredMessage> first(Partition partition, long offset) {

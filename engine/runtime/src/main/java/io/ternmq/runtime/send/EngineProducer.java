@@ -8,7 +8,7 @@ import io.ternmq.ReservedSend;
 import io.ternmq.SendReceipt;
 import io.ternmq.Transaction;
 import io.ternmq.engine.Engine;
-import io.ternmq.engine.HalfMessage;
+import io.ternmq.engine.HalfMessageHandle;
 import io.ternmq.engine.OutgoingMessage;
 import io.ternmq.engine.StoredMessage;
 import io.ternmq.runtime.message.Awaiting;
@@ -25,30 +25,30 @@ public final class EngineProducer implements Producer {
     /** The extra time that a caller waits beyond the send timeout, to receive the outcome of the last attempt. */
     private static final Duration GRACE = Duration.ofSeconds(5);
 
-    private final Routes routes;
+    private final SendGate sendGate;
     private final Engine engine;
     private final SendPlan plan;
-    private final Outgoing outgoing;
+    private final MessagePreparer messagePreparer;
     private final @Nullable Object resource;
-    private final SendTelling telling;
+    private final SendInterceptorChain interceptors;
 
-    public EngineProducer(Routes routes, SendPlan plan, Outgoing outgoing, @Nullable Object resource) {
-        this.routes = routes;
-        this.engine = routes.engine();
+    public EngineProducer(SendGate sendGate, SendPlan plan, MessagePreparer messagePreparer, @Nullable Object resource) {
+        this.sendGate = sendGate;
+        this.engine = sendGate.engine();
         this.plan = plan;
-        this.outgoing = outgoing;
+        this.messagePreparer = messagePreparer;
         this.resource = resource;
-        this.telling = new SendTelling(plan.interceptors());
+        this.interceptors = new SendInterceptorChain(plan.interceptors());
     }
 
     @Override
     public SendReceipt send(Message message) {
-        return sendAndWait(outgoing.of(message, plan));
+        return sendAndWait(messagePreparer.of(message, plan));
     }
 
     @Override
     public ReservedSend reserve(Message message) {
-        String id = message.id().orElseGet(outgoing::nextId);
+        String id = message.id().orElseGet(messagePreparer::nextId);
         Message fixed = message.delay()
                 .map(delay -> message.deliverAt(engine.clock().instant().plus(delay)))
                 .orElse(message);
@@ -62,30 +62,30 @@ public final class EngineProducer implements Producer {
 
             @Override
             public SendReceipt send() {
-                return sendAndWait(outgoing.of(fixed, plan, id));
+                return sendAndWait(messagePreparer.of(fixed, plan, id));
             }
         };
     }
 
     private SendReceipt sendAndWait(OutgoingMessage out) {
         return resource != null
-                ? joined(out, resource)
-                : telling.await(attempts(out), plan.timeout().plus(GRACE), List.of(out), EngineProducer::itself);
+                ? sendInTransaction(out, resource)
+                : interceptors.await(attempts(out), plan.timeout().plus(GRACE), List.of(out), EngineProducer::itself);
     }
 
     /**
      * Sends on the calling thread, which owns the resource. A missing topic is created first, and survives a rollback.
      */
-    private SendReceipt joined(OutgoingMessage out, Object joined) {
+    private SendReceipt sendInTransaction(OutgoingMessage out, Object joined) {
         try {
             List<Partition> writable =
                     Awaiting.get(engine.writable(out.message().topic()), plan.timeout());
             Partition partition = plan.selector().select(out.message(), writable);
             SendReceipt receipt = Awaiting.get(engine.send(partition, out, joined));
-            telling.tell(out.message(), receipt, null);
+            interceptors.afterSend(out.message(), receipt, null);
             return receipt;
         } catch (RuntimeException e) { // the application's selector may throw too
-            telling.tell(out.message(), null, e);
+            interceptors.afterSend(out.message(), null, e);
             throw e;
         }
     }
@@ -93,10 +93,10 @@ public final class EngineProducer implements Producer {
     @Override
     public CompletableFuture<SendReceipt> sendAsync(Message message) {
         try {
-            OutgoingMessage out = outgoing.of(message, plan);
+            OutgoingMessage out = messagePreparer.of(message, plan);
             return resource != null
-                    ? CompletableFuture.completedFuture(joined(out, resource))
-                    : telling.follow(attempts(out).start(), List.of(out), EngineProducer::itself);
+                    ? CompletableFuture.completedFuture(sendInTransaction(out, resource))
+                    : interceptors.observe(attempts(out).start(), List.of(out), EngineProducer::itself);
         } catch (RuntimeException e) { // from an interceptor or a converter
             return CompletableFuture.failedFuture(e);
         }
@@ -106,40 +106,40 @@ public final class EngineProducer implements Producer {
         return receipt;
     }
 
-    private static <T> @Nullable SendReceipt none(T yielded, int index) {
+    private static <T> @Nullable SendReceipt none(T result, int index) {
         return null;
     }
 
     private SendAttempts<SendReceipt> attempts(OutgoingMessage out) {
-        return new SendAttempts<>(routes, plan, out.message(), partition -> engine.send(partition, out));
+        return new SendAttempts<>(sendGate, plan, out.message(), partition -> engine.send(partition, out));
     }
 
     @Override
     public void sendOneWay(Message message) {
-        OutgoingMessage out = outgoing.of(message, plan);
+        OutgoingMessage out = messagePreparer.of(message, plan);
         if (resource != null) { // not one-way: the caller must know if the message is missing from the transaction
-            SendReceipt unused = joined(out, resource);
+            SendReceipt unused = sendInTransaction(out, resource);
             return;
         }
-        CompletableFuture<Boolean> sent = new SendAttempts<>(routes, plan.withAttempts(1), out.message(), partition -> {
+        CompletableFuture<Boolean> sent = new SendAttempts<>(sendGate, plan.withAttempts(1), out.message(), partition -> {
                     engine.sendOneWay(partition, out);
                     return CompletableFuture.completedFuture(Boolean.TRUE);
                 })
                 .startOneWay();
-        telling.follow(sent, List.of(out), EngineProducer::none, engine.callbacks());
+        interceptors.observe(sent, List.of(out), EngineProducer::none, engine.callbacks());
     }
 
     @Override
     public List<SendReceipt> send(List<Message> messages) {
         List<OutgoingMessage> out = batch(messages);
-        return telling.await(attempts(out), plan.timeout().plus(GRACE), out, List::get);
+        return interceptors.await(attempts(out), plan.timeout().plus(GRACE), out, List::get);
     }
 
     @Override
     public CompletableFuture<List<SendReceipt>> sendAsync(List<Message> messages) {
         try {
             List<OutgoingMessage> out = batch(messages);
-            return telling.follow(attempts(out).start(), out, List::get);
+            return interceptors.observe(attempts(out).start(), out, List::get);
         } catch (RuntimeException e) { // from an interceptor, a converter or an invalid batch
             return CompletableFuture.failedFuture(e);
         }
@@ -155,36 +155,36 @@ public final class EngineProducer implements Producer {
         List<OutgoingMessage> out = new ArrayList<>(messages.size());
         try {
             for (Message message : messages) {
-                out.add(outgoing.of(message, plan));
+                out.add(messagePreparer.of(message, plan));
             }
             check(out.stream().map(OutgoingMessage::message).toList()); // interceptors may have changed them
         } catch (RuntimeException e) { // one invalid message fails the whole batch
-            telling.tell(out, e);
+            interceptors.afterSend(out, e);
             throw e;
         }
         return out;
     }
 
     private SendAttempts<List<SendReceipt>> attempts(List<OutgoingMessage> out) {
-        return new SendAttempts<>(routes, plan, out.get(0).message(), partition -> engine.send(partition, out));
+        return new SendAttempts<>(sendGate, plan, out.get(0).message(), partition -> engine.send(partition, out));
     }
 
     /** Sends a half message, which must not be delayed, and returns its open transaction. */
     public Transaction prepare(Message message) {
-        OutgoingMessage out = outgoing.of(message, plan);
+        OutgoingMessage out = messagePreparer.of(message, plan);
         if (out.message().isDelayed()) {
             IllegalArgumentException delayed = new IllegalArgumentException(
                     "message: delayed by an interceptor (expected: none in a transaction)");
-            telling.tell(List.of(out), delayed);
+            interceptors.afterSend(List.of(out), delayed);
             throw delayed;
         }
-        SendAttempts<HalfMessage> attempts =
-                new SendAttempts<>(routes, plan, out.message(), partition -> engine.prepare(partition, out));
+        SendAttempts<HalfMessageHandle> attempts =
+                new SendAttempts<>(sendGate, plan, out.message(), partition -> engine.prepare(partition, out));
         OpenTransactions.Work work = OpenTransactions.begin(out.id(), engine);
         boolean prepared = false;
         try {
-            HalfMessage half =
-                    telling.await(attempts, Awaiting.DEFAULT, List.of(out), (stored, index) -> stored.receipt());
+            HalfMessageHandle half =
+                    interceptors.await(attempts, Awaiting.DEFAULT, List.of(out), (stored, index) -> stored.receipt());
             prepared = true;
             return new EngineTransaction(half, work);
         } finally {
@@ -196,26 +196,26 @@ public final class EngineProducer implements Producer {
 
     /** Sends a request, which must not be delayed, and waits for the reply. */
     public StoredMessage request(Message message, Duration timeout) {
-        OutgoingMessage out = outgoing.of(message, plan);
-        return telling.await(asking(out, timeout), timeout.plus(plan.timeout()), List.of(out), EngineProducer::none);
+        OutgoingMessage out = messagePreparer.of(message, plan);
+        return interceptors.await(requestAttempts(out, timeout), timeout.plus(plan.timeout()), List.of(out), EngineProducer::none);
     }
 
     public CompletableFuture<StoredMessage> requestAsync(Message message, Duration timeout) {
         try {
-            OutgoingMessage out = outgoing.of(message, plan);
-            return telling.follow(asking(out, timeout).start(), List.of(out), EngineProducer::none);
+            OutgoingMessage out = messagePreparer.of(message, plan);
+            return interceptors.observe(requestAttempts(out, timeout).start(), List.of(out), EngineProducer::none);
         } catch (RuntimeException e) { // from an interceptor or a converter
             return CompletableFuture.failedFuture(e);
         }
     }
 
-    private SendAttempts<StoredMessage> asking(OutgoingMessage out, Duration timeout) {
+    private SendAttempts<StoredMessage> requestAttempts(OutgoingMessage out, Duration timeout) {
         return new SendAttempts<>(
-                        routes,
+                        sendGate,
                         plan.withAttempts(1),
                         out.message(),
                         partition -> engine.request(partition, out, timeout))
-                .endingWithTheQueue();
+                .notBlockingClose();
     }
 
     private void check(List<Message> messages) {

@@ -3,7 +3,7 @@ package io.ternmq.runtime.send;
 import io.ternmq.SendReceipt;
 import io.ternmq.Transaction;
 import io.ternmq.TransactionChecker.Decision;
-import io.ternmq.engine.HalfMessage;
+import io.ternmq.engine.HalfMessageHandle;
 import io.ternmq.runtime.message.Awaiting;
 import org.jspecify.annotations.Nullable;
 
@@ -13,12 +13,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class EngineTransaction implements Transaction {
 
-    private final HalfMessage half;
+    private final HalfMessageHandle half;
     private final OpenTransactions.Work work;
-    private @Nullable Decision tried;
+    private @Nullable Decision attempted;
     private boolean decided;
 
-    EngineTransaction(HalfMessage half, OpenTransactions.Work work) {
+    EngineTransaction(HalfMessageHandle half, OpenTransactions.Work work) {
         this.half = half;
         this.work = work;
     }
@@ -46,7 +46,7 @@ public final class EngineTransaction implements Transaction {
     @Override
     public void close() {
         try {
-            if (!decided && tried != Decision.COMMIT) {
+            if (!decided && attempted != Decision.COMMIT) {
                 rollback();
             }
         } finally {
@@ -58,12 +58,12 @@ public final class EngineTransaction implements Transaction {
         if (decided) {
             throw new IllegalStateException("the transaction has already been committed or rolled back");
         }
-        if (tried != null && tried != decision) {
-            throw new IllegalStateException("decision: " + decision + " (expected: " + tried
+        if (attempted != null && attempted != decision) {
+            throw new IllegalStateException("decision: " + decision + " (expected: " + attempted
                     + ", which was already attempted, or leave it to the checker)");
         }
-        tried = decision;
-        Awaiting.get(half.decide(decision));
+        attempted = decision;
+        Awaiting.get(half.end(decision));
         decided = true;
         work.end();
     }

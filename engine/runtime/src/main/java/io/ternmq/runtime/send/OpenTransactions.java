@@ -16,7 +16,7 @@ import java.util.concurrent.ConcurrentMap;
 public final class OpenTransactions {
 
     private static final ConcurrentMap<String, Entry> OPEN = new ConcurrentHashMap<>();
-    private static final ReferenceQueue<Work> FORGOTTEN = new ReferenceQueue<>();
+    private static final ReferenceQueue<Work> COLLECTED = new ReferenceQueue<>();
 
     private OpenTransactions() {}
 
@@ -26,7 +26,7 @@ public final class OpenTransactions {
         private final Engine engine;
 
         Entry(String messageId, Engine engine, Work work) {
-            super(work, FORGOTTEN);
+            super(work, COLLECTED);
             this.messageId = messageId;
             this.engine = engine;
         }
@@ -51,8 +51,8 @@ public final class OpenTransactions {
      * open.
      */
     static Work begin(String messageId, Engine engine) {
-        for (Reference<? extends Work> gone = FORGOTTEN.poll(); gone != null; gone = FORGOTTEN.poll()) {
-            Entry entry = (Entry) gone;
+        for (Reference<? extends Work> collected = COLLECTED.poll(); collected != null; collected = COLLECTED.poll()) {
+            Entry entry = (Entry) collected;
             OPEN.remove(entry.messageId, entry);
         }
         Work work = new Work(messageId);

@@ -32,14 +32,14 @@ public final class SendAttempts<T> implements BiConsumer<T, Throwable>, Runnable
     private static final Duration BACK_OFF = Duration.ofMillis(20);
 
     /** The delay before looking up the route again when no server was found. */
-    private static final Duration SEARCH_PAUSE = Duration.ofMillis(100);
+    private static final Duration LOOKUP_BACK_OFF = Duration.ofMillis(100);
 
-    private final Routes routes;
+    private final SendGate sendGate;
     private final Engine engine;
     private final SendPlan plan;
     private final Message message;
     private final Dispatch<T> dispatch;
-    private final long beganNanos;
+    private final long startNanos;
 
     /** A separate object, so that an application that retains the future does not retain the message. */
     private final CompletableFuture<T> result = new CompletableFuture<>();
@@ -51,29 +51,29 @@ public final class SendAttempts<T> implements BiConsumer<T, Throwable>, Runnable
     private @Nullable Throwable failure;
     private long attemptNanos;
     private int attempt;
-    private boolean isWaitedFor;
-    private boolean holdsUpClosing = true;
+    private boolean isBlocking;
+    private boolean blocksClose = true;
 
-    public SendAttempts(Routes routes, SendPlan plan, Message message, Dispatch<T> dispatch) {
-        this.routes = routes;
-        this.engine = routes.engine();
+    public SendAttempts(SendGate sendGate, SendPlan plan, Message message, Dispatch<T> dispatch) {
+        this.sendGate = sendGate;
+        this.engine = sendGate.engine();
         this.steps = engine.callbacks();
-        this.beganNanos = engine.nanoTime();
+        this.startNanos = engine.nanoTime();
         this.plan = plan;
         this.message = message;
         this.dispatch = dispatch;
     }
 
     /** Makes close not wait for this send; for requests, which complete only on a reply. */
-    SendAttempts<T> endingWithTheQueue() {
-        holdsUpClosing = false;
+    SendAttempts<T> notBlockingClose() {
+        blocksClose = false;
         return this;
     }
 
     public CompletableFuture<T> start() {
         begin();
         try {
-            routes.enter(message.topic(), this::tryWith);
+            sendGate.enter(message.topic(), this::tryWith);
         } catch (TernMQException e) { // too many queued sends, or the instance is closed
             accept(null, e);
         }
@@ -81,8 +81,8 @@ public final class SendAttempts<T> implements BiConsumer<T, Throwable>, Runnable
     }
 
     private void begin() {
-        if (holdsUpClosing) {
-            routes.attemptBegins();
+        if (blocksClose) {
+            sendGate.attemptBegins();
         }
     }
 
@@ -98,14 +98,14 @@ public final class SendAttempts<T> implements BiConsumer<T, Throwable>, Runnable
      * @throws OutcomeUnknownException on timeout or interrupt
      */
     public T startAndWait(Duration timeout) {
-        WaitingCaller caller = new WaitingCaller(routes.wakeups());
+        WaitingCaller caller = new WaitingCaller(sendGate.wakeups());
         steps = caller;
-        isWaitedFor = true;
+        isBlocking = true;
         CompletableFuture<T> unused = start();
         try {
             while (!result.isDone()) {
-                if (!caller.runNext(timeout.toNanos() - sinceBegin())) {
-                    throw late(timeout);
+                if (!caller.runNext(timeout.toNanos() - elapsedNanos())) {
+                    throw timedOut(timeout);
                 }
             }
         } catch (InterruptedException e) {
@@ -115,14 +115,14 @@ public final class SendAttempts<T> implements BiConsumer<T, Throwable>, Runnable
         return Awaiting.get(result);
     }
 
-    private OutcomeUnknownException late(Duration timeout) {
-        String late = "no response within " + timeout;
+    private OutcomeUnknownException timedOut(Duration timeout) {
+        String text = "no response within " + timeout;
         Throwable last = failure;
         if (last == null) {
-            return new OutcomeUnknownException(late);
+            return new OutcomeUnknownException(text);
         }
         Throwable cause = Awaiting.cause(last);
-        return new OutcomeUnknownException(late + ", after " + cause, cause);
+        return new OutcomeUnknownException(text + ", after " + cause, cause);
     }
 
     private void tryOnce() {
@@ -174,11 +174,11 @@ public final class SendAttempts<T> implements BiConsumer<T, Throwable>, Runnable
 
     /** Called when an attempt completes, possibly on an engine thread. */
     @Override
-    public void accept(@Nullable T yielded, @Nullable Throwable cause) {
-        if (holdsUpClosing) {
-            routes.attemptEnds();
+    public void accept(@Nullable T value, @Nullable Throwable cause) {
+        if (blocksClose) {
+            sendGate.attemptEnds();
         }
-        outcome = yielded;
+        outcome = value;
         failure = cause;
         steps.execute(this);
     }
@@ -188,17 +188,17 @@ public final class SendAttempts<T> implements BiConsumer<T, Throwable>, Runnable
     public void run() {
         Partition partition = chosen;
         if (partition != null) {
-            tellSelector(partition);
+            notifySelector(partition);
         }
         if (failure == null) {
             result.complete(outcome);
             return;
         }
         Throwable cause = Awaiting.cause(failure);
-        Duration backOff = partition == null ? SEARCH_PAUSE : BACK_OFF.multipliedBy(1L << Math.min(attempt - 1, 10));
-        if (mayHelp(cause) && isAnotherLeft() && !isLate(backOff) && !wouldBeOvertaken()) {
+        Duration backOff = partition == null ? LOOKUP_BACK_OFF : BACK_OFF.multipliedBy(1L << Math.min(attempt - 1, 10));
+        if (isRetriable(cause) && hasAttemptsLeft() && !wouldTimeOut(backOff) && !wouldReorder()) {
             exclude(partition);
-            if (routes.tryLater(this, backOff)) {
+            if (sendGate.scheduleRetry(this, backOff)) {
                 return;
             }
         }
@@ -206,25 +206,25 @@ public final class SendAttempts<T> implements BiConsumer<T, Throwable>, Runnable
     }
 
     /** Retrying an asynchronous send that is bound to a partition would reorder it behind later sends. */
-    private boolean wouldBeOvertaken() {
+    private boolean wouldReorder() {
         try {
-            return !isWaitedFor && plan.selector().isBound(message);
+            return !isBlocking && plan.selector().isBound(message);
         } catch (RuntimeException | Error e) {
             LOG.warn("A selector failed after a send to '{}'", message.topic(), e);
             return true;
         }
     }
 
-    void tryAgain() {
+    void retry() {
         steps.execute(this::tryOnce);
     }
 
     /** Fails the send without further attempts. */
-    void end(Throwable cause) {
+    void fail(Throwable cause) {
         steps.execute(() -> result.completeExceptionally(cause));
     }
 
-    private void tellSelector(Partition partition) {
+    private void notifySelector(Partition partition) {
         try {
             plan.selector().sent(partition, engine.nanoTime() - attemptNanos, failure != null);
         } catch (RuntimeException | Error e) {
@@ -233,20 +233,20 @@ public final class SendAttempts<T> implements BiConsumer<T, Throwable>, Runnable
     }
 
     /** A failed route lookup is not an attempt: during a server restart only the timeout applies. */
-    private boolean isAnotherLeft() {
+    private boolean hasAttemptsLeft() {
         return attempt < plan.attempts() && plan.attempts() > 1;
     }
 
-    private static boolean mayHelp(Throwable cause) {
+    private static boolean isRetriable(Throwable cause) {
         return cause instanceof UnavailableException || cause instanceof OutcomeUnknownException;
     }
 
-    private boolean isLate(Duration backOff) {
-        return sinceBegin() + backOff.toNanos() >= plan.timeout().toNanos();
+    private boolean wouldTimeOut(Duration backOff) {
+        return elapsedNanos() + backOff.toNanos() >= plan.timeout().toNanos();
     }
 
-    private long sinceBegin() {
-        return engine.nanoTime() - beganNanos;
+    private long elapsedNanos() {
+        return engine.nanoTime() - startNanos;
     }
 
     private void exclude(@Nullable Partition partition) {

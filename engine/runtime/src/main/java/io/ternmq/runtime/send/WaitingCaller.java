@@ -28,7 +28,7 @@ final class WaitingCaller implements Executor {
      */
     boolean runNext(long nanos) throws InterruptedException {
         if (!ready.tryAcquire()) {
-            wakeups.share();
+            wakeups.helpWake();
             if (!ready.tryAcquire(nanos, TimeUnit.NANOSECONDS)) {
                 return false;
             }

@@ -42,8 +42,8 @@ class HeldMessageTest {
 
     @Test
     void aDeadLetterThatCouldNotBeMovedIsMovedByWhatItsLeaseIsKnownByThen() {
-        StoredMessage.Marks none =
-                new StoredMessage.Marks(List.of(), Optional.empty(), Optional.empty(), Optional.empty(), 0);
+        StoredMessage.SenderHeaders none =
+                new StoredMessage.SenderHeaders(List.of(), Optional.empty(), Optional.empty(), Optional.empty(), 0);
         StoredMessage message = new StoredMessage(
                 new Partition("orders", "a", 0),
                 0,
@@ -56,7 +56,7 @@ class HeldMessageTest {
                 Instant.EPOCH,
                 "");
         HeldBatch batch = new HeldBatch(engine, member, List.of(new LeasedMessage(message, LATER, "lease")));
-        batch.messages().get(0).bury("why");
+        batch.messages().get(0).deadLetter("why");
         engine.scheduled.remove().run();
         assertThat(buried).containsExactly("lease+", "lease++");
         assertThat(engine.scheduled).isEmpty();

@@ -2,8 +2,8 @@ package io.ternmq.runtime.consume;
 
 import io.ternmq.Partition;
 import io.ternmq.engine.GroupMember;
-import io.ternmq.engine.MemberTerms;
-import io.ternmq.engine.ReadAnswer;
+import io.ternmq.engine.MemberOptions;
+import io.ternmq.engine.ReadResponse;
 import io.ternmq.engine.ReadRequest;
 import io.ternmq.engine.StoredMessage;
 import io.ternmq.runtime.StandInEngine;
@@ -26,7 +26,7 @@ import java.util.stream.LongStream;
 final class PlayedEngine extends StandInEngine {
 
     /** A read that waits for the test. */
-    record Reading(ReadRequest request, CompletableFuture<ReadAnswer> answer) {}
+    record Reading(ReadRequest request, CompletableFuture<ReadResponse> answer) {}
 
     final Map<Partition, Reading> reads = new ConcurrentHashMap<>();
     final Map<Partition, Long> committed = new HashMap<>();
@@ -50,7 +50,7 @@ final class PlayedEngine extends StandInEngine {
     }
 
     @Override
-    public CompletableFuture<ReadAnswer> read(ReadRequest request) {
+    public CompletableFuture<ReadResponse> read(ReadRequest request) {
         Reading reading = new Reading(request, new CompletableFuture<>());
         reads.put(request.partition(), reading);
         return reading.answer();
@@ -68,7 +68,7 @@ final class PlayedEngine extends StandInEngine {
     }
 
     @Override
-    public CompletableFuture<GroupMember> join(MemberTerms terms, Runnable events) {
+    public CompletableFuture<GroupMember> join(MemberOptions terms, Runnable events) {
         return CompletableFuture.completedFuture(new Member(sendingBack, listening));
     }
 
@@ -82,7 +82,7 @@ final class PlayedEngine extends StandInEngine {
         List<StoredMessage> messages = LongStream.range(from, from + count)
                 .mapToObj(offset -> message(origin, offset))
                 .toList();
-        reads.remove(partition).answer().complete(new ReadAnswer(messages, next));
+        reads.remove(partition).answer().complete(new ReadResponse(messages, next));
     }
 
     /** What is to be done later is done now, and not what that has done later still. */
@@ -93,14 +93,14 @@ final class PlayedEngine extends StandInEngine {
     }
 
     private static StoredMessage message(Partition partition, long offset) {
-        StoredMessage.Marks marks =
-                new StoredMessage.Marks(List.of(), Optional.empty(), Optional.empty(), Optional.empty(), 0);
+        StoredMessage.SenderHeaders senderHeaders =
+                new StoredMessage.SenderHeaders(List.of(), Optional.empty(), Optional.empty(), Optional.empty(), 0);
         return new StoredMessage(
                 partition,
                 offset,
                 "id" + offset,
                 new byte[0],
-                marks,
+                senderHeaders,
                 Map.of(),
                 1,
                 Instant.EPOCH,

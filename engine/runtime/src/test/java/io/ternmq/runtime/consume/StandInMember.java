@@ -21,7 +21,7 @@ class StandInMember implements GroupMember {
     }
 
     @Override
-    public CompletableFuture<List<LeasedMessage>> take(TakeRequest request) {
+    public CompletableFuture<List<LeasedMessage>> receive(LeaseRequest request) {
         throw new AssertionError("nothing is leased");
     }
 
@@ -41,7 +41,7 @@ class StandInMember implements GroupMember {
     }
 
     @Override
-    public CompletableFuture<Void> putBack(LeasedMessage lease) {
+    public CompletableFuture<Void> release(LeasedMessage lease) {
         throw new AssertionError("nothing is leased");
     }
 

@@ -8,11 +8,11 @@ import io.ternmq.Partition;
 import io.ternmq.Retry;
 import io.ternmq.engine.GroupMember;
 import io.ternmq.engine.LeasedMessage;
-import io.ternmq.engine.MemberTerms;
+import io.ternmq.engine.MemberOptions;
 import io.ternmq.engine.StoredMessage;
 import io.ternmq.runtime.StandInEngine;
 import io.ternmq.runtime.message.Converters;
-import io.ternmq.runtime.message.Inheritance;
+import io.ternmq.runtime.message.ContextPropagation;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -57,7 +57,7 @@ class TopicLeasingTest {
             runAll();
         }
         assertThat(counts).first().isEqualTo(32);
-        assertThat(counts).last().isEqualTo(GroupMember.TAKE_MAX);
+        assertThat(counts).last().isEqualTo(GroupMember.RECEIVE_MAX);
         assertThat(member.acked).isEqualTo(handled);
     }
 
@@ -76,7 +76,7 @@ class TopicLeasingTest {
     @Test
     void nothingIsAskedForWhileHandlersHaveEnough() {
         begin(false, threads::add);
-        GroupMember.TakeRequest unused = member.asked.remove();
+        GroupMember.LeaseRequest unused = member.asked.remove();
         member.give(32);
         assertThat(member.asked).isEmpty();
         runAll();
@@ -122,7 +122,7 @@ class TopicLeasingTest {
         ExecutorService executor = Executors.newSingleThreadExecutor();
         executor.execute(TopicLeasingTest::awaitInterrupt);
         begin(false, executor);
-        GroupMember.TakeRequest unused = member.asked.remove();
+        GroupMember.LeaseRequest unused = member.asked.remove();
         member.give(32);
         assertThat(executor.shutdownNow()).isNotEmpty();
         engine.scheduled.remove().run();
@@ -171,7 +171,7 @@ class TopicLeasingTest {
                 Duration.ZERO);
         ConsumerPlan plan = new ConsumerPlan(
                 "billing",
-                MemberTerms.Mode.LEASED,
+                MemberOptions.Mode.LEASED,
                 List.of(topic),
                 16,
                 ordered,
@@ -179,8 +179,8 @@ class TopicLeasingTest {
                 INVISIBLE,
                 options,
                 List.of());
-        Handling handling = new Handling("billing", List.of(), new Inheritance(), new Converters(List.of()));
-        TopicLeasing leasing = new TopicLeasing(engine, member, plan, topic, handling, executor);
+        HandlerInvoker handlerInvoker = new HandlerInvoker("billing", List.of(), new ContextPropagation(), new Converters(List.of()));
+        TopicLeasing leasing = new TopicLeasing(engine, member, plan, topic, handlerInvoker, executor);
         leasing.resume();
         return leasing;
     }
@@ -205,7 +205,7 @@ class TopicLeasingTest {
                 offset,
                 "id" + offset,
                 new byte[100],
-                new StoredMessage.Marks(List.of(), Optional.empty(), Optional.empty(), Optional.empty(), 0),
+                new StoredMessage.SenderHeaders(List.of(), Optional.empty(), Optional.empty(), Optional.empty(), 0),
                 Map.of(),
                 1,
                 Instant.EPOCH,
@@ -217,7 +217,7 @@ class TopicLeasingTest {
     /** Remembers what was asked of it. */
     private static final class Member extends StandInMember {
 
-        private final Queue<TakeRequest> asked = new ArrayDeque<>();
+        private final Queue<LeaseRequest> asked = new ArrayDeque<>();
         private final List<Long> acked = new ArrayList<>();
         private final List<Long> putBack = new ArrayList<>();
         private final List<CompletableFuture<LeasedMessage>> extending = new ArrayList<>();
@@ -234,7 +234,7 @@ class TopicLeasingTest {
         }
 
         @Override
-        public CompletableFuture<List<LeasedMessage>> take(TakeRequest request) {
+        public CompletableFuture<List<LeasedMessage>> receive(LeaseRequest request) {
             asked.add(request);
             taking = new CompletableFuture<>();
             return taking;
@@ -255,7 +255,7 @@ class TopicLeasingTest {
         }
 
         @Override
-        public CompletableFuture<Void> putBack(LeasedMessage lease) {
+        public CompletableFuture<Void> release(LeasedMessage lease) {
             putBack.add(lease.message().offset());
             return CompletableFuture.allOf();
         }

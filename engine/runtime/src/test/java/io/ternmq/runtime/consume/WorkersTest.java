@@ -136,7 +136,7 @@ class WorkersTest {
         begun.await();
         executor.shutdownNow();
         assertThat(executor.awaitTermination(10, TimeUnit.SECONDS)).isTrue();
-        assertThat(workers.areDismissed()).isTrue();
+        assertThat(workers.isShutdown()).isTrue();
         assertThat(refused).containsExactlyInAnyOrder(2, 3, 4, 5, 6, 7, 8, 9); // by two threads
     }
 
@@ -150,7 +150,7 @@ class WorkersTest {
                 done::add);
         workers.add(List.of(1, 2));
         assertThat(refused).containsExactly(1, 2);
-        assertThat(workers.takeBack()).isEmpty();
+        assertThat(workers.drain()).isEmpty();
     }
 
     @Test
@@ -208,12 +208,12 @@ class WorkersTest {
     private Workers<Integer> workers(Executor executor, int countMax, Consumer<Integer> work) {
         return new Workers<>(executor, countMax, () -> nowNs, new Workers.Work<>() {
             @Override
-            public void begin(Integer piece) {
+            public void run(Integer piece) {
                 work.accept(piece);
             }
 
             @Override
-            public void refused(List<Integer> pieces, RejectedExecutionException why) {
+            public void onRejected(List<Integer> pieces, RejectedExecutionException why) {
                 refused.addAll(pieces);
             }
         });

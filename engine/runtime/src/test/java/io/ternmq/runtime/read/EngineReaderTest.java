@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ternmq.Partition;
 import io.ternmq.Reader;
 import io.ternmq.ReceivedMessage;
-import io.ternmq.engine.ReadAnswer;
+import io.ternmq.engine.ReadResponse;
 import io.ternmq.engine.ReadRequest;
 import io.ternmq.engine.StoredMessage;
 import io.ternmq.runtime.EngineMQ;
@@ -36,17 +36,17 @@ class EngineReaderTest {
 
     private final StandInEngine engine = new StandInEngine() {
         @Override
-        public CompletableFuture<ReadAnswer> read(ReadRequest request) {
+        public CompletableFuture<ReadResponse> read(ReadRequest request) {
             if (request.waitAtMost().isZero()) {
                 whenLookedAt.run();
-                return CompletableFuture.completedFuture(new ReadAnswer(List.of(), request.offset()));
+                return CompletableFuture.completedFuture(new ReadResponse(List.of(), request.offset()));
             }
             if (request.partition().equals(IDLE)) {
                 waiting.add(request);
                 return new CompletableFuture<>();
             }
             return CompletableFuture.completedFuture(
-                    new ReadAnswer(List.of(message(request.offset())), request.offset() + 1));
+                    new ReadResponse(List.of(message(request.offset())), request.offset() + 1));
         }
     };
 
@@ -104,9 +104,9 @@ class EngineReaderTest {
     }
 
     private static StoredMessage message(long offset) {
-        StoredMessage.Marks marks =
-                new StoredMessage.Marks(List.of(), Optional.empty(), Optional.empty(), Optional.empty(), 0);
+        StoredMessage.SenderHeaders senderHeaders =
+                new StoredMessage.SenderHeaders(List.of(), Optional.empty(), Optional.empty(), Optional.empty(), 0);
         return new StoredMessage(
-                BUSY, offset, "id" + offset, new byte[0], marks, Map.of(), 1, Instant.EPOCH, Instant.EPOCH, "origin");
+                BUSY, offset, "id" + offset, new byte[0], senderHeaders, Map.of(), 1, Instant.EPOCH, Instant.EPOCH, "origin");
     }
 }

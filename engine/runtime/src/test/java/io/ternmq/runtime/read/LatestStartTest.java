@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ternmq.Filter;
 import io.ternmq.Partition;
 import io.ternmq.StartAt;
-import io.ternmq.engine.MemberTerms;
+import io.ternmq.engine.MemberOptions;
 import io.ternmq.engine.OffsetRange;
 import io.ternmq.runtime.StandInEngine;
 import java.time.Duration;
@@ -21,9 +21,9 @@ import org.junit.jupiter.api.Test;
 class LatestStartTest {
 
     private static final Partition ORDERS = new Partition("orders", "a", 0);
-    private static final MemberTerms LATEST = new MemberTerms(
+    private static final MemberOptions LATEST = new MemberOptions(
             "billing",
-            MemberTerms.Mode.LEASED,
+            MemberOptions.Mode.LEASED,
             Map.of("orders", Filter.all()),
             false,
             Optional.empty(),
@@ -57,7 +57,7 @@ class LatestStartTest {
 
     @Test
     void whatWasThereBeforeIsPassedOverAndNotWhatCameMeanwhile() {
-        CompletableFuture<Void> started = LatestStart.passOver(engine, LATEST, Duration.ofSeconds(1));
+        CompletableFuture<Void> started = LatestStart.skipExisting(engine, LATEST, Duration.ofSeconds(1));
         end = 9;
         assertThat(started).isNotDone();
         engine.scheduled.remove().run();
@@ -67,7 +67,7 @@ class LatestStartTest {
 
     @Test
     void whatAnotherMemberHasJustBegunIsLeftAsItIs() {
-        CompletableFuture<Void> started = LatestStart.passOver(engine, LATEST, Duration.ofSeconds(1));
+        CompletableFuture<Void> started = LatestStart.skipExisting(engine, LATEST, Duration.ofSeconds(1));
         kept.put(ORDERS, 0L);
         engine.scheduled.remove().run();
         assertThat(started).isCompleted();
@@ -77,7 +77,7 @@ class LatestStartTest {
     @Test
     void anEmptyTopicNeedsNoWaiting() {
         end = 0;
-        assertThat(LatestStart.passOver(engine, LATEST, Duration.ofSeconds(1))).isCompleted();
+        assertThat(LatestStart.skipExisting(engine, LATEST, Duration.ofSeconds(1))).isCompleted();
         assertThat(kept).containsEntry(ORDERS, 0L);
     }
 }

@@ -46,7 +46,7 @@ class LocalOffsetsTest {
 
     @Test
     void whatWasKeptIsThereForTheNextOne() {
-        assertThat(opened().keep(Map.of(FIRST, 42L))).succeedsWithin(LONG);
+        assertThat(opened().commit(Map.of(FIRST, 42L))).succeedsWithin(LONG);
         assertThat(opened().find(FIRST)).isCompletedWithValue(OptionalLong.of(42));
         assertThat(opened().find(OTHER)).isCompletedWithValue(OptionalLong.empty());
     }
@@ -55,14 +55,14 @@ class LocalOffsetsTest {
     void whoSharesAFileLeavesTheOthersOffsets() {
         LocalOffsets one = opened();
         LocalOffsets other = opened();
-        assertThat(one.keep(Map.of(FIRST, 5L))).succeedsWithin(LONG);
-        assertThat(other.keep(Map.of(OTHER, 6L))).succeedsWithin(LONG);
+        assertThat(one.commit(Map.of(FIRST, 5L))).succeedsWithin(LONG);
+        assertThat(other.commit(Map.of(OTHER, 6L))).succeedsWithin(LONG);
         assertThat(file).hasContent("5 orders/a/0\n6 refunds/a/0\n");
     }
 
     @Test
     void anOffsetBehindTheEndIsOneOfAnEarlierTopic() {
-        assertThat(opened().keep(Map.of(FIRST, 42L))).succeedsWithin(LONG);
+        assertThat(opened().commit(Map.of(FIRST, 42L))).succeedsWithin(LONG);
         range = new OffsetRange(0, 42);
         assertThat(opened().find(FIRST)).isCompletedWithValue(OptionalLong.of(42));
         range = new OffsetRange(0, 41);
@@ -83,7 +83,7 @@ class LocalOffsetsTest {
         Path sub = Files.createDirectory(folder.resolve("sub"));
         LocalOffsets offsets = new LocalOffsets(engine, new OffsetsFile(sub.resolve("offsets")));
         Files.delete(sub);
-        assertThat(offsets.keep(Map.of(FIRST, 1L))).failsWithin(LONG);
+        assertThat(offsets.commit(Map.of(FIRST, 1L))).failsWithin(LONG);
     }
 
     /** It may be a thread that other connections wait for. */
@@ -91,9 +91,9 @@ class LocalOffsetsTest {
     void whoKeepsOffsetsDoesNotWaitForTheDisk() throws Exception {
         LocalOffsets offsets = opened();
         CountDownLatch asked = new CountDownLatch(1);
-        synchronized (OffsetsFile.CHANGING) {
+        synchronized (OffsetsFile.LOCK) {
             new Thread(() -> {
-                        CompletableFuture<Void> unused = offsets.keep(Map.of(FIRST, 1L));
+                        CompletableFuture<Void> unused = offsets.commit(Map.of(FIRST, 1L));
                         asked.countDown();
                     })
                     .start();

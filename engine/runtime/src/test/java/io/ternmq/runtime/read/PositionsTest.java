@@ -54,31 +54,31 @@ class PositionsTest {
 
     @Test
     void whoBeginsWithTheLatestKeepsItsPlaceInAllPartitionsAtOnce() {
-        assertThat(ofMember(StartAt.LATEST).see("orders", List.of(FIRST, SECOND)))
+        assertThat(ofMember(StartAt.LATEST).initOffsets("orders", List.of(FIRST, SECOND)))
                 .isCompleted();
         assertThat(committed).isEqualTo(Map.of(FIRST, END, SECOND, END));
 
         range = new OffsetRange(BEGIN, END + 5);
         Positions next = ofMember(StartAt.LATEST);
-        assertThat(next.see("orders", List.of(FIRST, SECOND))).isCompleted();
-        assertThat(next.begin(SECOND)).isCompletedWithValue(END);
+        assertThat(next.initOffsets("orders", List.of(FIRST, SECOND))).isCompleted();
+        assertThat(next.startOffset(SECOND)).isCompletedWithValue(END);
     }
 
     @Test
     void whatAppearsAfterTheStartIsReadSinceThen() {
-        Positions positions = Positions.forNow(engine, Start.at(StartAt.LATEST));
-        assertThat(positions.see("orders", List.of())).isCompleted();
-        assertThat(positions.see("orders", List.of(FIRST))).isCompleted();
-        assertThat(positions.see("orders", List.of(FIRST, SECOND))).isCompleted();
-        assertThat(positions.begin(FIRST)).isCompletedWithValue(SINCE_START);
-        assertThat(positions.begin(SECOND)).isCompletedWithValue(SINCE_START);
+        Positions positions = Positions.inMemory(engine, Start.at(StartAt.LATEST));
+        assertThat(positions.initOffsets("orders", List.of())).isCompleted();
+        assertThat(positions.initOffsets("orders", List.of(FIRST))).isCompleted();
+        assertThat(positions.initOffsets("orders", List.of(FIRST, SECOND))).isCompleted();
+        assertThat(positions.startOffset(FIRST)).isCompletedWithValue(SINCE_START);
+        assertThat(positions.startOffset(SECOND)).isCompletedWithValue(SINCE_START);
     }
 
     @Test
     void aPartitionThatWasAddedWhileNobodyReadIsReadFromItsBeginning() {
         committed.put(FIRST, 7L);
         Positions positions = ofMember(StartAt.LATEST);
-        CompletableFuture<Void> seen = positions.see("orders", List.of(FIRST, SECOND));
+        CompletableFuture<Void> seen = positions.initOffsets("orders", List.of(FIRST, SECOND));
         engine.scheduled.remove().run();
         assertThat(seen).isCompleted();
         assertThat(committed).isEqualTo(Map.of(FIRST, 7L, SECOND, BEGIN));
@@ -88,32 +88,32 @@ class PositionsTest {
     void aMemberThatBeginsAtTheSameMomentIsWaitedFor() {
         committed.put(FIRST, END);
         Positions positions = ofMember(StartAt.LATEST);
-        CompletableFuture<Void> seen = positions.see("orders", List.of(FIRST, SECOND));
+        CompletableFuture<Void> seen = positions.initOffsets("orders", List.of(FIRST, SECOND));
         assertThat(seen).isNotDone();
         committed.put(SECOND, END);
         engine.scheduled.remove().run();
         assertThat(seen).isCompleted();
-        assertThat(positions.begin(SECOND)).isCompletedWithValue(END);
+        assertThat(positions.startOffset(SECOND)).isCompletedWithValue(END);
     }
 
     @Test
     void theEarliestIsTheBeginningAtAnyTime() {
         Positions positions = ofMember(StartAt.EARLIEST);
-        assertThat(positions.see("orders", List.of(FIRST))).isCompleted();
-        assertThat(positions.begin(FIRST)).isCompletedWithValue(BEGIN);
-        assertThat(positions.see("orders", List.of(FIRST, SECOND))).isCompleted();
-        assertThat(positions.begin(SECOND)).isCompletedWithValue(BEGIN);
+        assertThat(positions.initOffsets("orders", List.of(FIRST))).isCompleted();
+        assertThat(positions.startOffset(FIRST)).isCompletedWithValue(BEGIN);
+        assertThat(positions.initOffsets("orders", List.of(FIRST, SECOND))).isCompleted();
+        assertThat(positions.startOffset(SECOND)).isCompletedWithValue(BEGIN);
     }
 
     @Test
     void aPartitionThatComesBackGoesOnWhereItWas() {
-        Positions positions = Positions.forNow(engine, Start.at(StartAt.LATEST));
-        assertThat(positions.see("orders", List.of(FIRST))).isCompleted();
+        Positions positions = Positions.inMemory(engine, Start.at(StartAt.LATEST));
+        assertThat(positions.initOffsets("orders", List.of(FIRST))).isCompleted();
         positions.moved(FIRST, 8);
-        assertThat(positions.keep()).isCompleted();
-        assertThat(positions.see("orders", List.of())).isCompleted();
-        assertThat(positions.see("orders", List.of(FIRST))).isCompleted();
-        assertThat(positions.begin(FIRST)).isCompletedWithValue(8L);
+        assertThat(positions.commit()).isCompleted();
+        assertThat(positions.initOffsets("orders", List.of())).isCompleted();
+        assertThat(positions.initOffsets("orders", List.of(FIRST))).isCompleted();
+        assertThat(positions.startOffset(FIRST)).isCompletedWithValue(8L);
     }
 
     @Test
@@ -121,8 +121,8 @@ class PositionsTest {
         Positions positions = ofMember(StartAt.EARLIEST);
         committing = new CompletableFuture<>();
         positions.moved(FIRST, 7);
-        CompletableFuture<Void> first = positions.keep();
-        CompletableFuture<Void> second = positions.keep();
+        CompletableFuture<Void> first = positions.commit();
+        CompletableFuture<Void> second = positions.commit();
         assertThat(second).isNotDone();
 
         committing.completeExceptionally(new UnavailableException("gone"));
@@ -130,7 +130,7 @@ class PositionsTest {
         assertThat(second).isCompletedExceptionally();
         committing = CompletableFuture.completedFuture(null);
         committed.clear();
-        assertThat(positions.keep()).isCompleted();
+        assertThat(positions.commit()).isCompleted();
         assertThat(committed).isEqualTo(Map.of(FIRST, 7L));
     }
 
@@ -138,7 +138,7 @@ class PositionsTest {
     void whatCouldNotBeKeptOfAPartitionThatWentDoesNotTakeBackWhatAnotherMemberKept() {
         Positions positions = keepingFailedAfterItWent();
         committed.put(FIRST, END);
-        assertThat(positions.keep()).isCompleted();
+        assertThat(positions.commit()).isCompleted();
         assertThat(committed).isEqualTo(Map.of(FIRST, END));
     }
 
@@ -146,17 +146,17 @@ class PositionsTest {
     void norDoesItWhenThePartitionHasComeBack() {
         Positions positions = keepingFailedAfterItWent();
         committed.put(FIRST, END);
-        assertThat(positions.begin(FIRST)).isCompletedWithValue(END);
-        assertThat(positions.keep()).isCompleted();
+        assertThat(positions.startOffset(FIRST)).isCompletedWithValue(END);
+        assertThat(positions.commit()).isCompleted();
         assertThat(committed).isEqualTo(Map.of(FIRST, END));
     }
 
     private Positions keepingFailedAfterItWent() {
         Positions positions = ofMember(StartAt.EARLIEST);
-        positions.gone(FIRST);
+        positions.revoke(FIRST);
         positions.moved(FIRST, 7);
         committing = CompletableFuture.failedFuture(new UnavailableException("gone"));
-        assertThat(positions.keep()).isCompletedExceptionally();
+        assertThat(positions.commit()).isCompletedExceptionally();
         committing = CompletableFuture.completedFuture(null);
         return positions;
     }

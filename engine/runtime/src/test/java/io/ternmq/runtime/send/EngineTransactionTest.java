@@ -12,7 +12,7 @@ import io.ternmq.TernMQException;
 import io.ternmq.Transaction;
 import io.ternmq.TransactionChecker.Decision;
 import io.ternmq.UnavailableException;
-import io.ternmq.engine.HalfMessage;
+import io.ternmq.engine.HalfMessageHandle;
 import io.ternmq.runtime.StandInEngine;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -68,7 +68,7 @@ class EngineTransactionTest {
     }
 
     /** Notes what is decided, and fails as the test says. */
-    private static final class Half implements HalfMessage {
+    private static final class Half implements HalfMessageHandle {
         final List<Decision> decisions = new ArrayList<>();
         final Queue<TernMQException> failures = new ArrayDeque<>();
 
@@ -78,7 +78,7 @@ class EngineTransactionTest {
         }
 
         @Override
-        public CompletableFuture<Void> decide(Decision decision) {
+        public CompletableFuture<Void> end(Decision decision) {
             decisions.add(decision);
             TernMQException failure = failures.poll();
             return failure == null ? CompletableFuture.completedFuture(null) : CompletableFuture.failedFuture(failure);

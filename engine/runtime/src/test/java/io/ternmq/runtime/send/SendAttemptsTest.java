@@ -42,7 +42,7 @@ class SendAttemptsTest {
             return nowNs;
         }
     };
-    private final Routes routes = new Routes(engine);
+    private final SendGate sendGate = new SendGate(engine);
     private SendPlan plan = SendPlan.of(List.of()).withSelector((message, partitions) -> partitions.get(0));
 
     @BeforeEach
@@ -75,7 +75,7 @@ class SendAttemptsTest {
     void whoWaitsForAnotherAttemptInVainIsToldWhyTheLastOneFailed() {
         UnavailableException full = new UnavailableException("memory: full");
         SendAttempts<SendReceipt> attempts = new SendAttempts<>(
-                routes, plan, Message.to("orders"), partition -> CompletableFuture.failedFuture(full));
+                sendGate, plan, Message.to("orders"), partition -> CompletableFuture.failedFuture(full));
         assertThatThrownBy(() -> attempts.startAndWait(Duration.ofMillis(1)))
                 .isInstanceOf(OutcomeUnknownException.class)
                 .hasMessageContaining("memory: full")
@@ -100,7 +100,7 @@ class SendAttemptsTest {
         };
         impatient.partitions(CompletableFuture.completedFuture(List.of(FIRST, SECOND)));
         SendReceipt receipt = new SendAttempts<>(
-                        new Routes(impatient), plan.withSelector(selector), message, partition -> {
+                        new SendGate(impatient), plan.withSelector(selector), message, partition -> {
                             tried.add(partition);
                             return answers.remove();
                         })
@@ -146,7 +146,7 @@ class SendAttemptsTest {
         impatient.partitions(CompletableFuture.completedFuture(List.of(FIRST, SECOND)));
         Message bound = Message.to("orders").key("42");
         Partition last = new SendAttempts<>(
-                        new Routes(impatient), plan.withSelector(QueueSelectors.byKey()), bound, partition -> {
+                        new SendGate(impatient), plan.withSelector(QueueSelectors.byKey()), bound, partition -> {
                             tried.add(partition);
                             return tried.size() == 1
                                     ? CompletableFuture.failedFuture(new UnavailableException("gone"))
@@ -176,7 +176,7 @@ class SendAttemptsTest {
     @Test
     void closingWaitsForWhatIsUnderWay() throws InterruptedException {
         CompletableFuture<SendReceipt> send = send("m");
-        Thread closing = new Thread(routes::close);
+        Thread closing = new Thread(sendGate::close);
         closing.start();
         await().until(() -> closing.getState() == Thread.State.TIMED_WAITING);
         assertThat(send).isNotDone();
@@ -243,9 +243,9 @@ class SendAttemptsTest {
 
     @Test
     void anInterruptedCallerIsToldWhatIsKnownAtOnce() {
-        routes.close();
+        sendGate.close();
         SendAttempts<SendReceipt> late =
-                new SendAttempts<>(routes, plan, Message.to("orders"), partition -> new CompletableFuture<>());
+                new SendAttempts<>(sendGate, plan, Message.to("orders"), partition -> new CompletableFuture<>());
         Thread.currentThread().interrupt();
         try {
             assertThatThrownBy(() -> late.startAndWait(Duration.ofSeconds(10))).isInstanceOf(ClosedException.class);
@@ -283,7 +283,7 @@ class SendAttemptsTest {
     void closingFailsWhatWaitsToBeTriedAgain() {
         CompletableFuture<SendReceipt> send = send("m");
         engine.sent.get(0).answer().completeExceptionally(new BusyException("full"));
-        routes.close();
+        sendGate.close();
         assertThat(failure(send)).isInstanceOf(ClosedException.class);
     }
 
@@ -297,7 +297,7 @@ class SendAttemptsTest {
         };
         closed.partitions(CompletableFuture.completedFuture(List.of(FIRST)));
         CompletableFuture<SendReceipt> send = new SendAttempts<SendReceipt>(
-                        new Routes(closed),
+                        new SendGate(closed),
                         plan,
                         Message.to("orders"),
                         partition -> CompletableFuture.failedFuture(new UnavailableException("gone")))
@@ -324,7 +324,7 @@ class SendAttemptsTest {
     }
 
     private CompletableFuture<SendReceipt> send(OutgoingMessage out) {
-        return new SendAttempts<>(routes, plan, out.message(), partition -> engine.send(partition, out)).start();
+        return new SendAttempts<>(sendGate, plan, out.message(), partition -> engine.send(partition, out)).start();
     }
 
     private static Throwable failure(CompletableFuture<?> send) {

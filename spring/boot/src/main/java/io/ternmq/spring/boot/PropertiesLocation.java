@@ -65,11 +65,11 @@ final class PropertiesLocation implements QueueLocation {
         }
     }
 
-    private static Tls tls(ConnectionProperties.Tls said) {
+    private static Tls tls(ConnectionProperties.Tls configured) {
         return new Tls(
-                Optional.ofNullable(said.trusted()),
-                Optional.ofNullable(said.certificate()),
-                Optional.ofNullable(said.key()),
-                said.verifiesHost());
+                Optional.ofNullable(configured.trusted()),
+                Optional.ofNullable(configured.certificate()),
+                Optional.ofNullable(configured.key()),
+                configured.verifiesHost());
     }
 }

@@ -37,22 +37,22 @@ public final class TernMQAutoConfiguration {
     private static final int VIRTUAL_THREADS_SINCE = 21;
 
     private final ListableBeanFactory beans;
-    private final Queues queues;
+    private final QueueFactory queueFactory;
 
     TernMQAutoConfiguration(
             ListableBeanFactory beans,
             Environment environment,
-            ConnectionProperties first,
+            ConnectionProperties defaultProperties,
             TernMQProperties properties) {
         QueueLocation location =
                 beans.getBeanProvider(QueueLocation.class).getIfUnique(() -> new PropertiesLocation(beans));
         this.beans = beans;
-        this.queues = new Queues(
-                beans, location, first, properties.connections(), applicationName(environment, "spring-application"));
+        this.queueFactory = new QueueFactory(
+                beans, location, defaultProperties, properties.connections(), applicationName(environment, "spring-application"));
     }
 
-    private static String applicationName(Environment environment, String otherwise) {
-        return environment.getProperty("spring.application.name", otherwise);
+    private static String applicationName(Environment environment, String fallback) {
+        return environment.getProperty("spring.application.name", fallback);
     }
 
     @Bean
@@ -60,7 +60,7 @@ public final class TernMQAutoConfiguration {
     @Conditional(DefaultQueueCondition.class)
     @ConditionalOnMissingBean
     TernMQ ternMQ() {
-        return queues.open("");
+        return queueFactory.open("");
     }
 
     @Bean
@@ -68,35 +68,35 @@ public final class TernMQAutoConfiguration {
     @ConditionalOnBean(TernMQ.class)
     @ConditionalOnMissingBean
     TernTemplate ternTemplate(TernMQ queue) {
-        return queues.template("", queue);
+        return queueFactory.template("", queue);
     }
 
     TernMQ namedQueue(String connection) {
-        return queues.open(connection);
+        return queueFactory.open(connection);
     }
 
     /** Looks up the queue bean first, so that it is open before its template is created. */
     TernTemplate namedTemplate(String connection) {
-        return queues.template(
+        return queueFactory.template(
                 connection, BeanFactoryAnnotationUtils.qualifiedBeanOfType(beans, TernMQ.class, connection));
     }
 
     @Bean
     @ConditionalOnMissingBean
     static ListenerDefaults ternListenerDefaults(TernMQProperties properties, Environment environment) {
-        TernMQProperties.Consumer said = properties.consumer();
-        TernMQProperties.Retry retry = said.retry();
+        TernMQProperties.Consumer configured = properties.consumer();
+        TernMQProperties.Retry retry = configured.retry();
         return new ListenerDefaults(
-                said.group() != null ? said.group() : applicationName(environment, ""),
-                said.autoStartup(),
-                Optional.ofNullable(said.concurrency()),
-                Optional.ofNullable(said.lane()),
+                configured.group() != null ? configured.group() : applicationName(environment, ""),
+                configured.autoStartup(),
+                Optional.ofNullable(configured.concurrency()),
+                Optional.ofNullable(configured.lane()),
                 RetryRules.of(
                         Optional.ofNullable(retry.delay()),
                         retry.multiplier(),
                         Optional.ofNullable(retry.maxDelay()),
                         Optional.ofNullable(retry.attempts())),
-                said.closeTimeout(),
+                configured.closeTimeout(),
                 virtualThreads(environment));
     }
 

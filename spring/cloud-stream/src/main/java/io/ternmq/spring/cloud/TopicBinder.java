@@ -14,13 +14,13 @@ import org.springframework.messaging.MessageChannel;
 import org.springframework.messaging.MessageHandler;
 
 /** Binds channels to topics. */
-final class TopicBinder extends AbstractMessageChannelBinder<ConsumerProperties, ProducerProperties, Topics> {
+final class TopicBinder extends AbstractMessageChannelBinder<ConsumerProperties, ProducerProperties, TopicProvisioner> {
 
     private final TernMQ queue;
     private final TernListenerRegistry listeners;
 
     TopicBinder(TernMQ queue, TernListenerRegistry listeners) {
-        super(BinderHeaders.STANDARD_HEADERS, new Topics());
+        super(BinderHeaders.STANDARD_HEADERS, new TopicProvisioner());
         this.queue = queue;
         this.listeners = listeners;
     }
@@ -29,7 +29,7 @@ final class TopicBinder extends AbstractMessageChannelBinder<ConsumerProperties,
     protected MessageHandler createProducerMessageHandler(
             ProducerDestination destination, ProducerProperties properties, @Nullable MessageChannel errors) {
         return message -> {
-            var unused = queue.send(Headers.outgoing(destination.getName(), message));
+            var unused = queue.send(StreamMessageMapper.outgoing(destination.getName(), message));
         };
     }
 

@@ -45,9 +45,9 @@ final class TopicEndpoint extends MessageProducerSupport {
 
     private void consume(ConsumerBuilder consumer) {
         if (properties.isBatchMode()) {
-            consumer.onBatch(topic, Filter.all(), BATCH_MAX, messages -> sendMessage(Headers.incoming(messages)));
+            consumer.onBatch(topic, Filter.all(), BATCH_MAX, messages -> sendMessage(StreamMessageMapper.incoming(messages)));
         } else {
-            consumer.on(topic, message -> sendMessage(Headers.incoming(message)));
+            consumer.on(topic, message -> sendMessage(StreamMessageMapper.incoming(message)));
         }
         consumer.concurrency(properties.getConcurrency())
                 .retry(Retry.exponential(

@@ -31,8 +31,8 @@ final class AnnotatedListener {
 
     private final TernListener annotation;
     private final Method declared;
-    private final Expressions said;
-    private final ListenerTerms terms;
+    private final Expressions expressions;
+    private final ListenerDefinition definition;
     private final List<String> topics;
     private final List<Consumer<ConsumerBuilder>> settings = new ArrayList<>();
 
@@ -48,31 +48,31 @@ final class AnnotatedListener {
             Method declared,
             Function<Boolean, ListenerMethod> methods,
             String defaultId,
-            Expressions said,
+            Expressions expressions,
             ListenerDefaults defaults) {
         this.annotation = annotation;
         this.declared = declared;
-        this.said = said;
-        this.topics = said.texts(annotation.topics());
+        this.expressions = expressions;
+        this.topics = expressions.texts(annotation.topics());
         require(!topics.isEmpty(), "no topic (expected: @TernListener(topics = …))");
         Filter filter = filter();
-        this.terms = new ListenerTerms(
-                said.text(annotation.id(), defaultId),
-                said.text(annotation.connection()),
-                said.text(annotation.group(), defaults.group()),
+        this.definition = new ListenerDefinition(
+                expressions.text(annotation.id(), defaultId),
+                expressions.text(annotation.connection()),
+                expressions.text(annotation.group(), defaults.group()),
                 Set.copyOf(topics),
                 topics.stream().sorted().toList() + " with the filter '" + filter.expression() + "'",
                 annotation.broadcast(),
-                said.flag("autoStartup", annotation.autoStartup()).orElse(defaults.autoStartup()));
+                expressions.flag("autoStartup", annotation.autoStartup()).orElse(defaults.autoStartup()));
         require(
-                !terms.group().isEmpty(),
+                !definition.group().isEmpty(),
                 "no group (expected: @TernListener(group = …), or ternmq.consumer.group, or spring.application.name)");
         readCalls(filter, methods);
         readSettings(defaults);
     }
 
-    ListenerTerms terms() {
-        return terms;
+    ListenerDefinition definition() {
+        return definition;
     }
 
     void applyTo(ConsumerBuilder consumer) {
@@ -80,8 +80,8 @@ final class AnnotatedListener {
     }
 
     private Filter filter() {
-        String tags = said.text(annotation.tags());
-        String sql = said.text(annotation.sql());
+        String tags = expressions.text(annotation.tags());
+        String sql = expressions.text(annotation.sql());
         require(tags.isEmpty() || sql.isEmpty(), "tags and sql (expected: one of them; SQL knows the tag as TAGS)");
         if (!sql.isEmpty()) {
             return Filter.sql(sql);
@@ -96,17 +96,17 @@ final class AnnotatedListener {
     }
 
     private void readCalls(Filter filter, Function<Boolean, ListenerMethod> methods) {
-        int batch = said.number("batch", annotation.batch()).orElse(0);
+        int batch = expressions.number("batch", annotation.batch()).orElse(0);
         ListenerMethod method = methods.apply(batch != 0);
         ListenerCalls calls = new ListenerCalls(
                 method,
-                said.duration("acknowledgeWithin", annotation.acknowledgeWithin())
+                expressions.duration("acknowledgeWithin", annotation.acknowledgeWithin())
                         .orElse(ListenerCalls.ACKNOWLEDGE_WITHIN),
                 List.of(annotation.retry().only()));
         if (method.responds()) {
             require(batch == 0, "a return value for a batch (expected: void, or no batch)");
             require(!method.arguments().acknowledges(), "a return value and an Acknowledgement (expected: one of them)");
-            topics.forEach(topic -> settings.add(consumer -> consumer.answer(topic, filter, calls::answer)));
+            topics.forEach(topic -> settings.add(consumer -> consumer.answer(topic, filter, calls::respond)));
         } else if (batch != 0) {
             require(batch >= 1 && batch <= BATCH_MAX, "batch: " + batch + " (expected: 1 to " + BATCH_MAX + ")");
             topics.forEach(topic -> settings.add(consumer -> consumer.onBatch(topic, filter, batch, calls::handle)));
@@ -116,18 +116,18 @@ final class AnnotatedListener {
     }
 
     private void readSettings(ListenerDefaults defaults) {
-        Retry retry = RetryRules.of(annotation.retry(), said, defaults.retry())
-                .deadLetterOn(AwaitedWord.GivenUpException.class);
+        Retry retry = RetryRules.of(annotation.retry(), expressions, defaults.retry())
+                .deadLetterOn(PendingAcknowledgement.DeadLetterRequestedException.class);
         settings.add(consumer -> consumer.retry(retry));
-        said.number("concurrency", annotation.concurrency())
+        expressions.number("concurrency", annotation.concurrency())
                 .ifPresent(count -> settings.add(consumer -> consumer.concurrency(count)));
-        said.duration("invisible", annotation.invisible())
+        expressions.duration("invisible", annotation.invisible())
                 .ifPresent(time -> settings.add(consumer -> consumer.invisible(time)));
-        said.read("startAt", annotation.startAt(), "earliest or latest", AnnotatedListener::startAt)
+        expressions.read("startAt", annotation.startAt(), "earliest or latest", AnnotatedListener::startAt)
                 .ifPresent(start -> settings.add(consumer -> consumer.startAt(start)));
-        said.bean("executor", annotation.executor(), Executor.class)
+        expressions.bean("executor", annotation.executor(), Executor.class)
                 .ifPresent(executor -> settings.add(consumer -> consumer.executor(executor)));
-        String lane = said.text(annotation.lane());
+        String lane = expressions.text(annotation.lane());
         if (!lane.isEmpty()) {
             settings.add(consumer -> consumer.lane(lane));
         }
@@ -143,9 +143,9 @@ final class AnnotatedListener {
         return StartAt.valueOf(text.toUpperCase(Locale.ROOT));
     }
 
-    private void require(boolean condition, String otherwise) {
+    private void require(boolean condition, String error) {
         if (!condition) {
-            throw new IllegalArgumentException(otherwise);
+            throw new IllegalArgumentException(error);
         }
     }
 }

@@ -49,7 +49,7 @@ final class BodyReaders {
         }
         if (raw == Message.class || raw == GenericMessage.class) {
             Function<ReceivedMessage, Object> payload = of(parameter, type.getGeneric(0));
-            return message -> new GenericMessage<>(payload.apply(message), Headers.of(message));
+            return message -> new GenericMessage<>(payload.apply(message), ListenerHeaders.of(message));
         }
         if (raw == Optional.class) {
             Function<ReceivedMessage, Object> value = of(parameter, type.getGeneric(0));
@@ -65,7 +65,7 @@ final class BodyReaders {
             return message.body();
         }
         if (custom != null) {
-            Message<byte[]> bytes = new GenericMessage<>(message.body(), Headers.of(message));
+            Message<byte[]> bytes = new GenericMessage<>(message.body(), ListenerHeaders.of(message));
             Object converted = custom instanceof SmartMessageConverter smart
                     ? smart.fromMessage(bytes, raw, target)
                     : custom.fromMessage(bytes, raw);
@@ -120,7 +120,7 @@ final class BodyReaders {
                 checks.validate(body, result);
             }
             if (result.hasErrors()) {
-                throw new MethodArgumentNotValidException(Headers.with(message), parameter, result);
+                throw new MethodArgumentNotValidException(ListenerHeaders.with(message), parameter, result);
             }
             return body;
         };

@@ -35,9 +35,9 @@ final class Expressions {
         return value == null ? "" : value.toString().strip();
     }
 
-    String text(String attribute, String otherwise) {
+    String text(String attribute, String defaultValue) {
         String text = text(attribute);
-        return text.isEmpty() ? otherwise : text;
+        return text.isEmpty() ? defaultValue : text;
     }
 
     <T> Optional<T> bean(String attribute, String value, Class<T> type) {
@@ -48,7 +48,7 @@ final class Expressions {
         try {
             return Optional.of(beans.getBean(name, type));
         } catch (NoSuchBeanDefinitionException | BeanNotOfRequiredTypeException e) {
-            throw refused(attribute, name, "the name of a bean of type " + type.getSimpleName(), e);
+            throw invalid(attribute, name, "the name of a bean of type " + type.getSimpleName(), e);
         }
     }
 
@@ -96,11 +96,11 @@ final class Expressions {
         try {
             return Optional.of(reader.apply(text));
         } catch (IllegalArgumentException e) {
-            throw refused(name, text, expected, e);
+            throw invalid(name, text, expected, e);
         }
     }
 
-    private InvalidListenerException refused(String name, String text, String expected, RuntimeException cause) {
+    private InvalidListenerException invalid(String name, String text, String expected, RuntimeException cause) {
         return new InvalidListenerException(
                 method, new IllegalArgumentException(name + ": '" + text + "' (expected: " + expected + ")", cause));
     }

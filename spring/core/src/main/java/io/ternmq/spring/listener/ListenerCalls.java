@@ -33,7 +33,7 @@ final class ListenerCalls {
         Object unused = call(message);
     }
 
-    Object answer(ReceivedMessage request) throws Exception {
+    Object respond(ReceivedMessage request) throws Exception {
         Object response = call(request);
         return response == null ? NO_BODY : response;
     }
@@ -78,7 +78,7 @@ final class ListenerCalls {
 
     private @Nullable Object call(Object input) throws Exception {
         try {
-            AwaitedWord acknowledgement = new AwaitedWord();
+            PendingAcknowledgement acknowledgement = new PendingAcknowledgement();
             Object result = method.call(method.arguments().of(input, acknowledgement));
             if (method.arguments().acknowledges()) {
                 acknowledgement.await(acknowledgeWithin);

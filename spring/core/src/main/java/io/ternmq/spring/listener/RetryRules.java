@@ -19,7 +19,7 @@ public final class RetryRules {
     private static final int STEPS_MAX = 40;
 
     /** Failures that a retry cannot fix. */
-    private static final List<Class<? extends Throwable>> HOPELESS = List.of(
+    private static final List<Class<? extends Throwable>> NON_RETRIABLE = List.of(
             BodyConversionException.class,
             MessageConversionException.class,
             MethodArgumentNotValidException.class,
@@ -41,8 +41,8 @@ public final class RetryRules {
             Optional<Duration> delay, double multiplier, Optional<Duration> maxDelay, Optional<Integer> attempts) {
         Retry retry = delay.map(first -> new Retry(delays(first, multiplier, maxDelay), 0, List.of()))
                 .orElseGet(Retry::classic);
-        for (Class<? extends Throwable> hopeless : HOPELESS) {
-            retry = retry.deadLetterOn(hopeless);
+        for (Class<? extends Throwable> type : NON_RETRIABLE) {
+            retry = retry.deadLetterOn(type);
         }
         return attempts.isPresent() ? retry.attempts(attempts.get()) : retry;
     }

@@ -12,33 +12,33 @@ import org.jspecify.annotations.Nullable;
 /** Controls one listener at run time. Thread-safe. */
 public final class TernListenerContainer {
 
-    private final ListenerTerms terms;
-    private final Supplier<Subscription> starts;
+    private final ListenerDefinition definition;
+    private final Supplier<Subscription> starter;
     private final Supplier<Admin> admin;
     private @Nullable Subscription subscription;
     private Set<String> topics;
     private boolean running;
     private boolean paused;
 
-    TernListenerContainer(ListenerTerms terms, Supplier<Subscription> starts, Supplier<Admin> admin) {
+    TernListenerContainer(ListenerDefinition definition, Supplier<Subscription> starter, Supplier<Admin> admin) {
         this.admin = admin;
-        this.topics = terms.topics();
-        this.terms = terms;
-        this.starts = starts;
+        this.topics = definition.topics();
+        this.definition = definition;
+        this.starter = starter;
     }
 
-    ListenerTerms terms() {
-        return terms;
+    ListenerDefinition definition() {
+        return definition;
     }
 
     /** Returns the listener's id. */
     public String id() {
-        return terms.id();
+        return definition.id();
     }
 
     /** Returns the consumer group. */
     public String group() {
-        return terms.group();
+        return definition.group();
     }
 
     /**
@@ -50,7 +50,7 @@ public final class TernListenerContainer {
     public synchronized void start() {
         if (!running) {
             if (!paused) {
-                subscription = begun();
+                subscription = subscribe();
             }
             running = true;
         }
@@ -58,13 +58,13 @@ public final class TernListenerContainer {
 
     /** Stops receiving, waits for running calls, releases unhandled messages and leaves the group. Idempotent. */
     public void stop() {
-        Subscription ended = leave();
+        Subscription ended = detach();
         if (ended != null) {
             ended.close(); // outside the lock, because a running call may query the listener's state
         }
     }
 
-    private synchronized @Nullable Subscription leave() {
+    private synchronized @Nullable Subscription detach() {
         Subscription ended = subscription;
         subscription = null;
         running = false;
@@ -85,13 +85,13 @@ public final class TernListenerContainer {
         if (subscription != null) {
             subscription.resume();
         } else if (running) {
-            subscription = begun();
+            subscription = subscribe();
         }
     }
 
-    private Subscription begun() {
+    private Subscription subscribe() {
         try {
-            Subscription started = starts.get();
+            Subscription started = starter.get();
             topics = started.topics();
             return started;
         } catch (IllegalArgumentException | InvalidRequestException | UnsupportedException e) {
@@ -120,7 +120,7 @@ public final class TernListenerContainer {
         Set<String> consumed;
         synchronized (this) {
             current = subscription;
-            consumed = terms.isBroadcast() ? Set.of() : topics;
+            consumed = definition.isBroadcast() ? Set.of() : topics;
         }
         if (current != null) {
             return current.lag();

@@ -34,11 +34,11 @@ public final class TernListenerProcessor implements BeanPostProcessor, BeanFacto
     private @Nullable ListenerMethods methods;
 
     /** Listener beans that were created before all singletons were instantiated. */
-    private final List<Found> found = new ArrayList<>();
+    private final List<ListenerBean> found = new ArrayList<>();
 
     private final Map<List<String>, DeadLetterRouter> deadLettersByConnectionAndGroup = new HashMap<>();
 
-    private record Found(
+    private record ListenerBean(
             Object bean,
             String beanName,
             Map<Method, TernListener> listeners,
@@ -60,7 +60,7 @@ public final class TernListenerProcessor implements BeanPostProcessor, BeanFacto
                     MethodIntrospector.selectMethods(type, (MethodIntrospector.MetadataLookup<TernDeadLetterHandler>)
                             method -> AnnotatedElementUtils.findMergedAnnotation(method, TernDeadLetterHandler.class));
             if (!listeners.isEmpty() || !deadLetterHandlers.isEmpty()) {
-                add(new Found(bean, beanName, listeners, deadLetterHandlers));
+                add(new ListenerBean(bean, beanName, listeners, deadLetterHandlers));
             }
         }
         return bean;
@@ -72,18 +72,18 @@ public final class TernListenerProcessor implements BeanPostProcessor, BeanFacto
                 && AnnotationUtils.isCandidateClass(type, List.of(TernListener.class, TernDeadLetterHandler.class));
     }
 
-    private synchronized void add(Found one) {
+    private synchronized void add(ListenerBean listenerBean) {
         if (methods == null) {
-            found.add(one);
+            found.add(listenerBean);
         } else {
-            register(one, methods);
+            register(listenerBean, methods);
         }
     }
 
     @Override
     public synchronized void afterSingletonsInstantiated() {
         methods = new ListenerMethods(factory());
-        for (Found each : found) {
+        for (ListenerBean each : found) {
             register(each, methods);
         }
         found.clear();
@@ -96,27 +96,27 @@ public final class TernListenerProcessor implements BeanPostProcessor, BeanFacto
         return beans;
     }
 
-    private void register(Found one, ListenerMethods makes) {
+    private void register(ListenerBean listenerBean, ListenerMethods methodFactory) {
         TernListenerRegistry registry = factory().getBean(TernListenerRegistry.class);
-        List<ListenerTerms> registered = new ArrayList<>();
-        one.listeners().forEach((method, annotation) -> {
-            AnnotatedListener listener = naming(
+        List<ListenerDefinition> registered = new ArrayList<>();
+        listenerBean.listeners().forEach((method, annotation) -> {
+            AnnotatedListener listener = withMethodName(
                     method,
                     () -> new AnnotatedListener(
                             annotation,
                             method,
-                            isBatch -> makes.of(one.bean(), one.beanName(), method, isBatch),
-                            one.beanName() + '.' + method.getName(),
+                            isBatch -> methodFactory.of(listenerBean.bean(), listenerBean.beanName(), method, isBatch),
+                            listenerBean.beanName() + '.' + method.getName(),
                             new Expressions(factory(), method),
                             registry.defaults()));
-            registry.register(listener.terms(), () -> start(registry, listener));
-            registered.add(listener.terms());
+            registry.register(listener.definition(), () -> start(registry, listener));
+            registered.add(listener.definition());
         });
-        one.deadLetterHandlers()
-                .forEach((method, annotation) -> registerDeadLetters(one, makes, method, annotation, registered));
+        listenerBean.deadLetterHandlers()
+                .forEach((method, annotation) -> registerDeadLetters(listenerBean, methodFactory, method, annotation, registered));
     }
 
-    private static <T> T naming(Method method, Supplier<T> reader) {
+    private static <T> T withMethodName(Method method, Supplier<T> reader) {
         try {
             return reader.get();
         } catch (IllegalArgumentException e) {
@@ -125,42 +125,42 @@ public final class TernListenerProcessor implements BeanPostProcessor, BeanFacto
     }
 
     private static Subscription start(TernListenerRegistry registry, AnnotatedListener listener) {
-        var consumer = registry.queue(listener.terms().connection())
-                .consumer(listener.terms().group());
+        var consumer = registry.queue(listener.definition().connection())
+                .consumer(listener.definition().group());
         listener.applyTo(registry.defaults().applyTo(consumer));
         return consumer.start();
     }
 
     private void registerDeadLetters(
-            Found one,
-            ListenerMethods makes,
+            ListenerBean listenerBean,
+            ListenerMethods methodFactory,
             Method method,
             TernDeadLetterHandler annotation,
-            List<ListenerTerms> listeners) {
+            List<ListenerDefinition> listeners) {
         List<String> named = new Expressions(factory(), method).texts(annotation.groups());
         Set<String> groups = new LinkedHashSet<>(
-                named.isEmpty() ? listeners.stream().map(ListenerTerms::group).toList() : named);
+                named.isEmpty() ? listeners.stream().map(ListenerDefinition::group).toList() : named);
         if (groups.isEmpty()) {
             throw new InvalidListenerException(
                     method
                             + ": no group whose dead letters it could handle (expected: a @TernListener in the same class, or groups)");
         }
         ListenerCalls calls = new ListenerCalls(
-                naming(method, () -> makes.of(one.bean(), one.beanName(), method, false)),
+                withMethodName(method, () -> methodFactory.of(listenerBean.bean(), listenerBean.beanName(), method, false)),
                 ListenerCalls.ACKNOWLEDGE_WITHIN,
                 List.of());
         for (String group : groups) {
-            List<ListenerTerms> own = listeners.stream()
+            List<ListenerDefinition> own = listeners.stream()
                     .filter(each -> each.group().equals(group))
                     .toList();
             Set<String> topics = named.isEmpty()
                     ? own.stream().flatMap(each -> each.topics().stream()).collect(Collectors.toSet())
                     : Set.of();
             String connection = Stream.concat(own.stream(), listeners.stream())
-                    .map(ListenerTerms::connection)
+                    .map(ListenerDefinition::connection)
                     .findFirst()
                     .orElse("");
-            String id = one.beanName() + '.' + method.getName() + (groups.size() == 1 ? "" : "." + group);
+            String id = listenerBean.beanName() + '.' + method.getName() + (groups.size() == 1 ? "" : "." + group);
             routeDeadLetters(id, connection, group, router -> router.add(method, topics, calls));
         }
     }
@@ -176,7 +176,7 @@ public final class TernListenerProcessor implements BeanPostProcessor, BeanFacto
         DeadLetterRouter router = new DeadLetterRouter(group, topic -> registry.consumes(connection, group, topic));
         addRoute.accept(router);
         deadLettersByConnectionAndGroup.put(List.of(connection, group), router);
-        ListenerTerms terms = new ListenerTerms(
+        ListenerDefinition definition = new ListenerDefinition(
                 id,
                 connection,
                 group + "-dead-letters",
@@ -184,10 +184,10 @@ public final class TernListenerProcessor implements BeanPostProcessor, BeanFacto
                 "the dead letters of '" + group + "'",
                 false,
                 registry.defaults().autoStartup());
-        registry.register(terms, () -> {
+        registry.register(definition, () -> {
             TernMQ queue = registry.queue(connection);
             return registry.defaults()
-                    .applyTo(queue.consumer(terms.group()))
+                    .applyTo(queue.consumer(definition.group()))
                     .on(queue.admin().deadLetterTopic(group), router::handle)
                     .start();
         });

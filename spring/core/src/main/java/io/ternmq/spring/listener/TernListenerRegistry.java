@@ -45,7 +45,7 @@ public final class TernListenerRegistry implements SmartLifecycle, DisposableBea
 
     private final BeanFactory beans;
     private final ListenerDefaults defaults;
-    private final LateStarts lateStarts = new LateStarts();
+    private final ListenerStartRetries startRetries = new ListenerStartRetries();
     private final Map<String, TernListenerContainer> containers = new LinkedHashMap<>();
     private volatile boolean running;
     private @Nullable CountDownLatch stopped;
@@ -89,24 +89,24 @@ public final class TernListenerRegistry implements SmartLifecycle, DisposableBea
      */
     public TernListenerContainer register(
             String connection, String id, String group, Consumer<ConsumerBuilder> consumer) {
-        ListenerTerms terms =
-                new ListenerTerms(id, connection, group, Set.of(), "what was registered as '" + id + "'", false, true);
-        return register(terms, () -> {
+        ListenerDefinition definition =
+                new ListenerDefinition(id, connection, group, Set.of(), "what was registered as '" + id + "'", false, true);
+        return register(definition, () -> {
             ConsumerBuilder builder = defaults.applyTo(queue(connection).consumer(group));
             consumer.accept(builder);
             return builder.start();
         });
     }
 
-    /** @param starts creates the subscription each time the listener is started */
-    TernListenerContainer register(ListenerTerms terms, Supplier<Subscription> starts) {
+    /** @param starter creates the subscription each time the listener is started */
+    TernListenerContainer register(ListenerDefinition definition, Supplier<Subscription> starter) {
         TernListenerContainer container = new TernListenerContainer(
-                terms, starts, () -> queue(terms.connection()).admin());
+                definition, starter, () -> queue(definition.connection()).admin());
         synchronized (containers) {
-            containers.values().forEach(known -> known.terms().requireFits(terms));
-            containers.put(terms.id(), container);
+            containers.values().forEach(known -> known.definition().requireCompatible(definition));
+            containers.put(definition.id(), container);
         }
-        if (running && terms.autoStartup()) {
+        if (running && definition.autoStartup()) {
             start(container);
         }
         return container;
@@ -114,10 +114,10 @@ public final class TernListenerRegistry implements SmartLifecycle, DisposableBea
 
     boolean consumes(String connection, String group, String topic) {
         return listeners().stream()
-                .map(TernListenerContainer::terms)
-                .anyMatch(terms -> terms.connection().equals(connection)
-                        && terms.group().equals(group)
-                        && terms.topics().contains(topic));
+                .map(TernListenerContainer::definition)
+                .anyMatch(definition -> definition.connection().equals(connection)
+                        && definition.group().equals(group)
+                        && definition.topics().contains(topic));
     }
 
     /**
@@ -134,7 +134,7 @@ public final class TernListenerRegistry implements SmartLifecycle, DisposableBea
         if (removed == null) {
             return false;
         }
-        lateStarts.forget(removed);
+        startRetries.cancel(removed);
         removed.stop();
         return true;
     }
@@ -183,7 +183,7 @@ public final class TernListenerRegistry implements SmartLifecycle, DisposableBea
      * @return the queue of its connection
      */
     public TernMQ queue(TernListenerContainer listener) {
-        return queue(listener.terms().connection());
+        return queue(listener.definition().connection());
     }
 
     /** Returns all listeners in registration order. */
@@ -198,7 +198,7 @@ public final class TernListenerRegistry implements SmartLifecycle, DisposableBea
         running = true;
         keepAlive();
         listeners().stream()
-                .filter(container -> container.terms().autoStartup())
+                .filter(container -> container.definition().autoStartup())
                 .forEach(this::start);
     }
 
@@ -227,7 +227,7 @@ public final class TernListenerRegistry implements SmartLifecycle, DisposableBea
             container.start();
         } catch (UnavailableException e) {
             LOG.warn("The {} will start once its queue is reachable: {}", container, e.getMessage());
-            lateStarts.add(container);
+            startRetries.add(container);
         }
     }
 
@@ -247,7 +247,7 @@ public final class TernListenerRegistry implements SmartLifecycle, DisposableBea
         if (stopped != null) {
             stopped.countDown();
         }
-        lateStarts.forgetAll();
+        startRetries.cancelAll();
         ExecutorService threads = Executors.newCachedThreadPool(task -> new Thread(task, "ternmq-listeners-stop"));
         List<CompletableFuture<Void>> stopping = new ArrayList<>();
         for (TernListenerContainer container : listeners()) {
@@ -279,6 +279,6 @@ public final class TernListenerRegistry implements SmartLifecycle, DisposableBea
         if (stopped != null) { // stop() is not called if the application failed to start
             stopped.countDown();
         }
-        lateStarts.close();
+        startRetries.close();
     }
 }

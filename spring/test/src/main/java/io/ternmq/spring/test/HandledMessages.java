@@ -67,7 +67,7 @@ public final class HandledMessages implements ConsumeInterceptor {
         return next(failures, group, TIMEOUT, "No listener failed");
     }
 
-    private <T> T next(Map<String, BlockingQueue<T>> from, String group, Duration timeout, String otherwise) {
+    private <T> T next(Map<String, BlockingQueue<T>> from, String group, Duration timeout, String error) {
         try {
             T next = of(from, group).poll(timeout.toMillis(), TimeUnit.MILLISECONDS);
             if (next != null) {
@@ -76,7 +76,7 @@ public final class HandledMessages implements ConsumeInterceptor {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-        throw new AssertionError(otherwise + " in group '" + group + "' within " + timeout + ". Handled: " + handled
+        throw new AssertionError(error + " in group '" + group + "' within " + timeout + ". Handled: " + handled
                 + ", failed: " + failures
                 + ". The test clock is manual: delayed messages and retries need TestClock.advance");
     }

@@ -11,12 +11,12 @@ import org.springframework.core.annotation.Order;
 final class TernTestConfiguration {
 
     @Bean
-    ClockOfAll ternTestClock() {
-        return new ClockOfAll();
+    CompositeTestClock ternTestClock() {
+        return new CompositeTestClock();
     }
 
     @Bean
-    TestQueues ternTestQueues(BeanFactory beans, ClockOfAll clock) {
+    TestQueues ternTestQueues(BeanFactory beans, CompositeTestClock clock) {
         return new TestQueues(beans, clock);
     }
 

@@ -33,11 +33,11 @@ final class TestQueues implements QueueLocation {
     private static final int DISCARD_ROUNDS_MAX = 5;
 
     private final BeanFactory beans;
-    private final ClockOfAll clocks;
+    private final CompositeTestClock clocks;
     private final Map<String, TestQueue> queues = new ConcurrentHashMap<>();
     private volatile boolean isTestRunning;
 
-    TestQueues(BeanFactory beans, ClockOfAll clocks) {
+    TestQueues(BeanFactory beans, CompositeTestClock clocks) {
         this.beans = beans;
         this.clocks = clocks;
     }

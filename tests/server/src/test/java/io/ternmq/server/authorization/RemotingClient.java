@@ -6,11 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ternmq.Credentials;
 import io.ternmq.client.wire.Call;
-import io.ternmq.client.wire.Connection;
+import io.ternmq.client.wire.ServerConnection;
 import io.ternmq.client.wire.ConnectionLimits;
 import io.ternmq.client.wire.ConnectionSettings;
 import io.ternmq.client.wire.Connections;
-import io.ternmq.client.wire.PushAnswer;
+import io.ternmq.client.wire.PushResponse;
 import io.ternmq.protocol.message.MessageProperties;
 import io.ternmq.protocol.remoting.HostPort;
 import io.ternmq.protocol.remoting.RequestCode;
@@ -25,7 +25,7 @@ import org.agrona.concurrent.SystemNanoClock;
 /** Signed remoting requests on one connection, without a client library's retries. */
 final class RemotingClient implements AutoCloseable {
     private final Connections connections;
-    private final Connection connection;
+    private final ServerConnection serverConnection;
     private final List<String> pushed = new CopyOnWriteArrayList<>();
 
     RemotingClient(SecuredServer server, Credentials user) {
@@ -39,10 +39,10 @@ final class RemotingClient implements AutoCloseable {
         }) {
             connections.on(code, (from, request) -> {
                 pushed.add(request.body().toString(ISO_8859_1));
-                return PushAnswer.DONE;
+                return PushResponse.OK;
             });
         }
-        connection = connections.to(HostPort.parse(server.fixture.address()).orElseThrow());
+        serverConnection = connections.to(HostPort.parse(server.fixture.address()).orElseThrow());
     }
 
     static Call call(int code, String topic, String group) {
@@ -55,7 +55,7 @@ final class RemotingClient implements AutoCloseable {
     /** Completes with the response's body, or with the word "rejected" if the user lacks a right. */
     CompletableFuture<String> start(Call call) {
         return call.to(
-                connection,
+                serverConnection,
                 response -> response.code() == ResponseCode.NO_PERMISSION
                         ? Transport.REJECTED
                         : "code " + response.code() + ": " + response.body().toString(ISO_8859_1));
@@ -63,7 +63,7 @@ final class RemotingClient implements AutoCloseable {
 
     long number(int code, String topic, String group, String field) {
         return call(code, topic, group)
-                .expect(connection, response -> response.getLong(field))
+                .expect(serverConnection, response -> response.getLong(field))
                 .join();
     }
 
@@ -86,7 +86,7 @@ final class RemotingClient implements AutoCloseable {
         String body = "{\"clientID\": \"%s\", \"%s\": [{\"groupName\": \"%s\"}]}".formatted(clientId, role, group);
         call(RequestCode.HEART_BEAT, "none", "none")
                 .body(body.getBytes(UTF_8))
-                .expect(connection)
+                .expect(serverConnection)
                 .join();
     }
 
@@ -103,7 +103,7 @@ final class RemotingClient implements AutoCloseable {
                 .field("h", 0)
                 .field("i", new String(MessageProperties.format(properties), UTF_8))
                 .body(body.getBytes(UTF_8))
-                .to(connection, response -> response.code())
+                .to(serverConnection, response -> response.code())
                 .join();
     }
 

@@ -26,14 +26,14 @@ class ClusterAddTest {
         var ports = NodePorts.find(2);
         String added = "127.0.0.1:" + ports.get(1);
         try (ClusteredServer first = start("first", ports.get(0), "cluster.nodes=127.0.0.1:" + ports.get(0))) {
-            String known = first.place().cluster().own().toString();
+            String known = first.config().cluster().own().toString();
             CompletableFuture<Integer> ended = CompletableFuture.supplyAsync(
                     () -> tern.run("cluster", "add", added, "--node", known), task -> new Thread(task).start());
             await().atMost(LONGEST).until(() -> tern.err().contains("--port " + ports.get(1) + " --join " + known));
             try (ClusteredServer second = start("second", ports.get(1), "cluster.join=" + known)) {
                 assertThat(ended.get(LONGEST.toMinutes(), TimeUnit.MINUTES)).isZero();
                 assertThat(tern.out())
-                        .isEqualTo(second.place().cluster().own() + " belongs to the cluster" + System.lineSeparator());
+                        .isEqualTo(second.config().cluster().own() + " belongs to the cluster" + System.lineSeparator());
             }
         }
     }

@@ -27,7 +27,7 @@ final class CommandRun {
         err = new StringWriter();
         return Main.run(
                 List.of(arguments),
-                new Console(in, new PrintWriter(out), new PrintWriter(err), false, false, OutputReader.SURE));
+                new Console(in, new PrintWriter(out), new PrintWriter(err), false, false, OutputReader.IMMEDIATE));
     }
 
     String out() {

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ternmq.server.ServerFixture;
 import io.ternmq.server.ServerSetting;
-import io.ternmq.server.Settings;
+import io.ternmq.server.ServerConfig;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,8 +33,8 @@ class DeploymentFilesTest {
             Map<?, ?> services = map(documents(FOLDER.resolve(file)).get(0), "services");
             assertThat(services).isNotEmpty();
             for (Object service : services.values()) {
-                Settings settings = settings(list(service, "command"));
-                assertThat(portsForClients(settings))
+                ServerConfig serverConfig = settings(list(service, "command"));
+                assertThat(portsForClients(serverConfig))
                         .as(file)
                         .containsAll(list(service, "ports").stream()
                                 .map(port -> port.substring(port.lastIndexOf(':') + 1))
@@ -51,10 +51,10 @@ class DeploymentFilesTest {
         List<Object> all = documents(FOLDER.resolve("kubernetes/ternmq.yaml"));
         Object pod = map(map(find(all, "StatefulSet"), "spec"), "template").get("spec");
         Object container = ((List<?>) map(pod).get("containers")).get(0);
-        Settings settings = settings(list(container, "args"));
-        Set<Integer> forClients = portsForClients(settings);
+        ServerConfig serverConfig = settings(list(container, "args"));
+        Set<Integer> forClients = portsForClients(serverConfig);
         Set<Integer> opened = new TreeSet<>(forClients);
-        opened.add(settings.get(ServerSetting.BROKER_PORT) + 1);
+        opened.add(serverConfig.get(ServerSetting.BROKER_PORT) + 1);
         assertThat(ports(container, "containerPort")).isEqualTo(opened);
         assertThat(ports(map(find(all, "Service"), "spec"), "port")).isEqualTo(forClients);
         List<?> ingress = (List<?>) map(find(all, "NetworkPolicy"), "spec").get("ingress");
@@ -108,22 +108,22 @@ class DeploymentFilesTest {
     }
 
     /** @throws io.ternmq.server.SettingException when there is no such setting */
-    private static Settings settings(List<String> options) {
+    private static ServerConfig settings(List<String> options) {
         List<String> filled = options.stream()
                 .map(option -> option.replaceAll("\\$\\{\\w+:-([^}]*)}", "$1").replaceAll("\\$\\((\\w+)\\)", "x"))
                 .toList();
         return ServerArguments.parse(filled).settings();
     }
 
-    private static Set<Integer> portsForClients(Settings settings) {
-        int broker = settings.get(ServerSetting.BROKER_PORT);
+    private static Set<Integer> portsForClients(ServerConfig serverConfig) {
+        int broker = serverConfig.get(ServerSetting.BROKER_PORT);
         Set<Integer> ports = new TreeSet<>(List.of(
-                settings.get(ServerSetting.NAME_SERVER_PORT),
+                serverConfig.get(ServerSetting.NAME_SERVER_PORT),
                 broker,
                 broker - 2,
-                settings.get(ServerSetting.GRPC_PORT)));
-        ports.addAll(settings.get(ServerSetting.HTTP_PORTS).ports());
-        ports.addAll(settings.get(ServerSetting.MQTT_PORTS).ports());
+                serverConfig.get(ServerSetting.GRPC_PORT)));
+        ports.addAll(serverConfig.get(ServerSetting.HTTP_PORTS).ports());
+        ports.addAll(serverConfig.get(ServerSetting.MQTT_PORTS).ports());
         return ports;
     }
 

@@ -3,7 +3,7 @@ package io.ternmq.server.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ternmq.client.wire.Call;
-import io.ternmq.client.wire.Connection;
+import io.ternmq.client.wire.ServerConnection;
 import io.ternmq.client.wire.ConnectionLimits;
 import io.ternmq.client.wire.ConnectionSettings;
 import io.ternmq.client.wire.Connections;
@@ -169,7 +169,7 @@ class DlqCommandsTest {
                 new PrintWriter(new StringWriter()),
                 true,
                 false,
-                OutputReader.SURE);
+                OutputReader.IMMEDIATE);
         return Main.run(List.of("dlq", "purge", group, "--connect", server.address()), console);
     }
 
@@ -178,7 +178,7 @@ class DlqCommandsTest {
         List<String> ids = new ArrayList<>();
         HostPort address = HostPort.parse(server.address()).orElseThrow();
         try (var connections = new Connections(SETTINGS, SystemNanoClock.INSTANCE)) {
-            Connection broker = connections.to(address);
+            ServerConnection broker = connections.to(address);
             String heartbeat = "{\"clientID\":\"test\",\"consumerDataSet\":[{\"groupName\":\"" + group + "\"}]}";
             Awaiting.get(new Call(RequestCode.HEART_BEAT, "join", TIMEOUT.toMillis())
                     .body(heartbeat.getBytes(StandardCharsets.UTF_8))

@@ -3,7 +3,7 @@ package io.ternmq.server.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ternmq.client.json.JsonObject;
-import io.ternmq.server.client.ReceivedMessage;
+import io.ternmq.server.client.MessageDetails;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -12,7 +12,7 @@ class MessageFormatTest {
 
     @Test
     void showsTextAsText() {
-        ReceivedMessage message = message("grüß\tGott".getBytes(StandardCharsets.UTF_8));
+        MessageDetails message = message("grüß\tGott".getBytes(StandardCharsets.UTF_8));
         assertThat(MessageFormat.line(message, false))
                 .isEqualTo("3/7  1970-01-01T00:00:02Z  ID  tag=paid  keys=42 43  retries=1  grüß\tGott");
         JsonObject json = JsonObject.read(MessageFormat.json(message));
@@ -23,7 +23,7 @@ class MessageFormatTest {
 
     @Test
     void showsBytesAsHexAndAsBase64() {
-        ReceivedMessage message = message(new byte[] {(byte) 0xFF, 0, 1});
+        MessageDetails message = message(new byte[] {(byte) 0xFF, 0, 1});
         assertThat(MessageFormat.line(message, false)).endsWith("  0xff0001");
         assertThat(JsonObject.read(MessageFormat.json(message)).text("bodyBase64", ""))
                 .isEqualTo("/wAB");
@@ -40,9 +40,9 @@ class MessageFormatTest {
                 .endsWith("  0x1b5b6d");
     }
 
-    private static ReceivedMessage message(byte[] body) {
+    private static MessageDetails message(byte[] body) {
         Map<String, String> properties = Map.of("UNIQ_KEY", "ID", "TAGS", "paid", "KEYS", "42 43");
-        return new ReceivedMessage(
-                "T", 3, 7, "00", 1_000, 2_000, 1, properties, body, new ReceivedMessage.Stored(0, 0, body));
+        return new MessageDetails(
+                "T", 3, 7, "00", 1_000, 2_000, 1, properties, body, new MessageDetails.Raw(0, 0, body));
     }
 }

@@ -12,21 +12,21 @@ class PaceTest {
 
     @Test
     void thingsHappenEvenlyAndNotEarlier() {
-        var pace = new Pace(2, () -> nowNs.addAndGet(100_000_000));
-        pace.await();
+        var pacingLimiter = new PacingLimiter(2, () -> nowNs.addAndGet(100_000_000));
+        pacingLimiter.await();
         long firstNs = nowNs.get();
-        pace.await();
+        pacingLimiter.await();
         assertThat(nowNs.get() - firstNs).isBetween(400_000_000L, 600_000_000L);
     }
 
     @Test
     void whatTookLongerIsNotCaughtUpWith() {
-        var pace = new Pace(2, () -> nowNs.addAndGet(100_000_000));
-        pace.await();
+        var pacingLimiter = new PacingLimiter(2, () -> nowNs.addAndGet(100_000_000));
+        pacingLimiter.await();
         nowNs.addAndGet(10_000_000_000L);
-        pace.await();
+        pacingLimiter.await();
         long lateNs = nowNs.get();
-        pace.await();
+        pacingLimiter.await();
         assertThat(nowNs.get() - lateNs).isGreaterThanOrEqualTo(400_000_000L);
     }
 }

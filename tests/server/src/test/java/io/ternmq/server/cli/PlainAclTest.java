@@ -57,7 +57,7 @@ class PlainAclTest {
                                         "application",
                                         "grants",
                                         "topic:orders=send,receive topic:payments=send group:billing=receive")));
-        assertThat(read.notes()).hasSize(1).first().asString().contains("globalWhiteRemoteAddresses");
+        assertThat(read.warnings()).hasSize(1).first().asString().contains("globalWhiteRemoteAddresses");
         assertThat(read.users().toString()).doesNotContain("00123456");
     }
 

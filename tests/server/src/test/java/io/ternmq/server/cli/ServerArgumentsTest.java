@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ternmq.server.FlushMode;
 import io.ternmq.server.ServerSetting;
 import io.ternmq.server.SettingException;
-import io.ternmq.server.Settings;
+import io.ternmq.server.ServerConfig;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,45 +21,45 @@ class ServerArgumentsTest {
 
     @Test
     void listensOnTheClassicPortsOfLoopbackByDefault() {
-        Settings settings = parse();
-        assertThat(settings.get(ServerSetting.NAME_SERVER_PORT)).isEqualTo(9876);
-        assertThat(settings.get(ServerSetting.BROKER_PORT)).isEqualTo(10911);
-        assertThat(settings.get(ServerSetting.HOST)).isEqualTo("127.0.0.1");
-        assertThat(settings.get(ServerSetting.DATA_DIR)).isEqualTo("data");
+        ServerConfig serverConfig = parse();
+        assertThat(serverConfig.get(ServerSetting.NAME_SERVER_PORT)).isEqualTo(9876);
+        assertThat(serverConfig.get(ServerSetting.BROKER_PORT)).isEqualTo(10911);
+        assertThat(serverConfig.get(ServerSetting.HOST)).isEqualTo("127.0.0.1");
+        assertThat(serverConfig.get(ServerSetting.DATA_DIR)).isEqualTo("data");
     }
 
     @Test
     void putsEverythingOnTheOnePortThatIsAskedFor() {
-        Settings settings = parse("--port", "7000");
-        assertThat(settings.get(ServerSetting.NAME_SERVER_PORT)).isEqualTo(7000);
-        assertThat(settings.get(ServerSetting.BROKER_PORT)).isEqualTo(7000);
+        ServerConfig serverConfig = parse("--port", "7000");
+        assertThat(serverConfig.get(ServerSetting.NAME_SERVER_PORT)).isEqualTo(7000);
+        assertThat(serverConfig.get(ServerSetting.BROKER_PORT)).isEqualTo(7000);
     }
 
     @Test
     void leavesPortsWhereTheyWereSet() {
-        Settings settings = parse("--port", "7000", "--set", "mqtt.port=1883", "--set", "broker.port=7001");
-        assertThat(settings.get(ServerSetting.MQTT_PORTS).ports()).containsExactly(1883);
-        assertThat(settings.get(ServerSetting.MQTT_PORTS).yields()).isFalse();
-        assertThat(settings.get(ServerSetting.HTTP_PORTS).ports()).containsExactly(6997);
-        assertThat(settings.get(ServerSetting.BROKER_PORT)).isEqualTo(7000);
+        ServerConfig serverConfig = parse("--port", "7000", "--set", "mqtt.port=1883", "--set", "broker.port=7001");
+        assertThat(serverConfig.get(ServerSetting.MQTT_PORTS).ports()).containsExactly(1883);
+        assertThat(serverConfig.get(ServerSetting.MQTT_PORTS).allowsFallback()).isFalse();
+        assertThat(serverConfig.get(ServerSetting.HTTP_PORTS).ports()).containsExactly(6997);
+        assertThat(serverConfig.get(ServerSetting.BROKER_PORT)).isEqualTo(7000);
     }
 
     @Test
     void listensWhereAskedAndTellsClientsAnotherAddress() {
-        Settings settings = parse("--host", "0.0.0.0", "--advertise", "127.0.0.2");
-        assertThat(settings.get(ServerSetting.HOST)).isEqualTo("0.0.0.0");
-        assertThat(settings.get(ServerSetting.ADVERTISE)).isEqualTo("127.0.0.2");
+        ServerConfig serverConfig = parse("--host", "0.0.0.0", "--advertise", "127.0.0.2");
+        assertThat(serverConfig.get(ServerSetting.HOST)).isEqualTo("0.0.0.0");
+        assertThat(serverConfig.get(ServerSetting.ADVERTISE)).isEqualTo("127.0.0.2");
     }
 
     @Test
     void letsFlagsWinOverSetAndSetOverTheFileInAnyOrder() throws IOException {
         Path file =
                 Files.writeString(folder.resolve("t.properties"), "flush.mode=async\ndata.dir=a\nbroker.name=file\n");
-        Settings settings =
+        ServerConfig serverConfig =
                 parse("--data=c", "--set", "data.dir=b", "--set=broker.name=set", "--config", file.toString());
-        assertThat(settings.get(ServerSetting.DATA_DIR)).isEqualTo("c");
-        assertThat(settings.get(ServerSetting.BROKER_NAME)).isEqualTo("set");
-        assertThat(settings.get(ServerSetting.FLUSH)).isEqualTo(FlushMode.ASYNC);
+        assertThat(serverConfig.get(ServerSetting.DATA_DIR)).isEqualTo("c");
+        assertThat(serverConfig.get(ServerSetting.BROKER_NAME)).isEqualTo("set");
+        assertThat(serverConfig.get(ServerSetting.FLUSH)).isEqualTo(FlushMode.ASYNC);
     }
 
     @Test
@@ -99,7 +99,7 @@ class ServerArgumentsTest {
         assertThat(help.lines()).allSatisfy(line -> assertThat(line).hasSizeLessThanOrEqualTo(100));
     }
 
-    private static Settings parse(String... arguments) {
+    private static ServerConfig parse(String... arguments) {
         return ServerArguments.parse(List.of(arguments)).settings();
     }
 }

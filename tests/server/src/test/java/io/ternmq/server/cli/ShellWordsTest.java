@@ -17,20 +17,20 @@ class ShellWordsTest {
 
     @Property(tries = 500)
     void keepsEveryByte(@ForAll byte[] bytes) {
-        assertThat(ShellWords.bytes(ShellWords.decode(bytes))).isEqualTo(bytes);
+        assertThat(RawArguments.bytes(RawArguments.decode(bytes))).isEqualTo(bytes);
     }
 
     @Test
     void readsUtf8WhateverTheLocaleIs() {
-        assertThat(ShellWords.texts(words(UTF_8, "--key", "schlüssel"), US_ASCII))
+        assertThat(RawArguments.texts(words(UTF_8, "--key", "schlüssel"), US_ASCII))
                 .containsExactly("--key", "schlüssel");
-        assertThat(ShellWords.texts(words(UTF_8, "--key", "schlüssel"), ISO_8859_1))
+        assertThat(RawArguments.texts(words(UTF_8, "--key", "schlüssel"), ISO_8859_1))
                 .containsExactly("--key", "schlüssel");
     }
 
     @Test
     void readsOtherTextInTheLocalesCharset() {
-        assertThat(ShellWords.texts(words(ISO_8859_1, "--key", "schlüssel"), ISO_8859_1))
+        assertThat(RawArguments.texts(words(ISO_8859_1, "--key", "schlüssel"), ISO_8859_1))
                 .containsExactly("--key", "schlüssel");
     }
 
@@ -38,14 +38,14 @@ class ShellWordsTest {
     void keepsTheBytesOfABody() {
         for (List<byte[]> words :
                 List.of(words(ISO_8859_1, "--body", "Grüße"), words(ISO_8859_1, "x", "--body=Grüße"))) {
-            String body = ShellWords.texts(words, ISO_8859_1).get(1).replace("--body=", "");
-            assertThat(ShellWords.bytes(body)).isEqualTo("Grüße".getBytes(ISO_8859_1));
+            String body = RawArguments.texts(words, ISO_8859_1).get(1).replace("--body=", "");
+            assertThat(RawArguments.bytes(body)).isEqualTo("Grüße".getBytes(ISO_8859_1));
         }
     }
 
     @Test
     void namesWhatIsNoText() {
-        assertThatThrownBy(() -> ShellWords.texts(words(ISO_8859_1, "--tag", "bezahlt ü"), US_ASCII))
+        assertThatThrownBy(() -> RawArguments.texts(words(ISO_8859_1, "--tag", "bezahlt ü"), US_ASCII))
                 .isInstanceOf(UsageException.class)
                 .hasMessage("--tag: 'bezahlt \\xfc' (expected: text in UTF-8)");
     }

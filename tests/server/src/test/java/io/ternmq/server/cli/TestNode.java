@@ -3,7 +3,7 @@ package io.ternmq.server.cli;
 import static org.awaitility.Awaitility.await;
 
 import io.ternmq.server.ClusteredServer;
-import io.ternmq.server.Settings;
+import io.ternmq.server.ServerConfig;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
@@ -44,11 +44,11 @@ interface TestNode {
 
         /** @param interrupted polled at each step of the start; true aborts it there */
         InProcess(List<String> arguments, BooleanSupplier interrupted) {
-            Settings settings = ServerArguments.parse(arguments).settings();
+            ServerConfig serverConfig = ServerArguments.parse(arguments).settings();
             new Thread(() -> {
                         try {
                             server.complete(
-                                    ClusteredServer.start(settings, () -> stopped || interrupted.getAsBoolean()));
+                                    ClusteredServer.start(serverConfig, () -> stopped || interrupted.getAsBoolean()));
                         } catch (IOException | RuntimeException | Error e) {
                             server.completeExceptionally(e);
                         }

@@ -35,35 +35,35 @@ class GroupMemberTest {
 
     private final List<String> notices = new ArrayList<>();
     private ServerFixture server;
-    private Servers servers;
+    private AdminConnection adminConnection;
 
     @BeforeEach
     void start() {
         server = ServerFixture.start(folder);
         HostPort address = new HostPort("127.0.0.1", server.server().nameServerPort());
-        servers = new Servers(new Servers.Terms(
+        adminConnection = new AdminConnection(new AdminConnection.Options(
                 ServerList.of(List.of(address)),
                 TIMEOUT,
                 SystemEpochClock.INSTANCE,
                 SystemNanoClock.INSTANCE,
                 Optional.empty(),
                 Optional.empty()));
-        new Topics(servers).put("T", QUEUES);
+        new TopicAdminClient(adminConnection).put("T", QUEUES);
     }
 
     @AfterEach
     void stop() {
-        servers.close();
+        adminConnection.close();
         server.close();
     }
 
     @Test
     void twoMembersShareTheQueuesAndTheLastOneTakesAll() {
-        try (GroupMember first = member()) {
+        try (CliConsumer first = member()) {
             first.join();
             send(QUEUES);
             assertThat(bodies(first)).hasSize(QUEUES);
-            try (GroupMember second = member()) {
+            try (CliConsumer second = member()) {
                 second.join();
                 await().atMost(PATIENCE).untilAsserted(() -> {
                     send(QUEUES);
@@ -83,16 +83,16 @@ class GroupMemberTest {
     @Test
     void whatWasNotDoneComesAgain() {
         send(1);
-        try (GroupMember member = member()) {
+        try (CliConsumer member = member()) {
             member.join();
             assertThat(member.next(TIMEOUT)).isNotNull();
         }
-        try (GroupMember member = member()) {
+        try (CliConsumer member = member()) {
             member.join();
             assertThat(member.next(TIMEOUT)).isNotNull();
-            member.done();
+            member.acknowledge();
         }
-        try (GroupMember member = member()) {
+        try (CliConsumer member = member()) {
             member.join();
             assertThat(member.next(SHORT)).isNull();
         }
@@ -101,17 +101,17 @@ class GroupMemberTest {
     @Test
     void followsAResetWhileItRuns() {
         send(QUEUES);
-        try (GroupMember member = member()) {
+        try (CliConsumer member = member()) {
             member.join();
             assertThat(bodies(member)).hasSize(QUEUES);
-            new Groups(servers).reset("G", "T", Instant.EPOCH);
+            new GroupAdminClient(adminConnection).reset("G", "T", Instant.EPOCH);
             assertThat(bodies(member)).hasSize(QUEUES);
         }
     }
 
     @Test
     void wakesUpForWhateverComesWhileItWaits() throws Exception {
-        try (GroupMember member = member()) {
+        try (CliConsumer member = member()) {
             member.join();
             assertThat(member.next(SHORT)).isNull();
             var sender = new Thread(() -> send(1));
@@ -125,7 +125,7 @@ class GroupMemberTest {
 
     @Test
     void goesOnAfterTheServerWasRestarted() {
-        try (GroupMember member = member()) {
+        try (CliConsumer member = member()) {
             member.join();
             assertThat(member.next(SHORT)).isNull();
             int port = server.server().brokerPort();
@@ -137,15 +137,15 @@ class GroupMemberTest {
         }
     }
 
-    private GroupMember member() {
-        var wish = new GroupMember.Wish("G", "T", Filter.all(), StartAt.EARLIEST);
-        return new GroupMember(new Servers(servers.terms()), wish, notices::add);
+    private CliConsumer member() {
+        var subscription = new CliConsumer.Subscription("G", "T", Filter.all(), StartAt.EARLIEST);
+        return new CliConsumer(new AdminConnection(adminConnection.options()), subscription, notices::add);
     }
 
     /** Everything until nothing more comes for a while. */
-    private static List<String> bodies(GroupMember member) {
+    private static List<String> bodies(CliConsumer member) {
         List<String> bodies = new ArrayList<>();
-        ReceivedMessage message = member.next(SHORT.multipliedBy(4));
+        MessageDetails message = member.next(SHORT.multipliedBy(4));
         while (message != null) {
             bodies.add(message.queueId() + "/" + message.queueOffset());
             message = member.next(SHORT.multipliedBy(4));
@@ -154,9 +154,9 @@ class GroupMemberTest {
     }
 
     private void send(int count) {
-        var sender = new MessageSender(servers, "T");
+        var sender = new MessageSender(adminConnection, "T");
         for (int i = 0; i < count; i++) {
-            sender.send(new OutgoingMessage("T", Map.of(), ("m" + i).getBytes(StandardCharsets.UTF_8)));
+            sender.send(new CliMessage("T", Map.of(), ("m" + i).getBytes(StandardCharsets.UTF_8)));
         }
     }
 }

@@ -19,8 +19,8 @@ class QueueProgressTest {
         assertThat(progress.endPull(ticket)).isTrue();
         progress.pulledTo(7, 2);
         assertThat(progress.mayPull(0)).isFalse();
-        progress.taken();
-        progress.taken();
+        progress.onDelivered();
+        progress.onDelivered();
         assertThat(progress.mayPull(0)).isTrue();
         assertThat(progress.pullOffset()).isEqualTo(7);
     }
@@ -45,7 +45,7 @@ class QueueProgressTest {
     @Test
     void dropsAnAnswerFromWhereItNoLongerIs() {
         Object ticket = progress.beginPull();
-        progress.moveTo(2);
+        progress.seek(2);
         assertThat(progress.endPull(ticket)).isFalse();
         assertThat(progress.pullOffset()).isEqualTo(2);
         assertThat(progress.offsetToCommit()).isEqualTo(2);
@@ -53,7 +53,7 @@ class QueueProgressTest {
 
     @Test
     void pausesAfterAFailure() {
-        progress.pullAgainAt(1_000);
+        progress.retryAt(1_000);
         assertThat(progress.mayPull(999)).isFalse();
         assertThat(progress.mayPull(1_000)).isTrue();
     }

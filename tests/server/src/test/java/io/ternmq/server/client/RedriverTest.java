@@ -17,7 +17,7 @@ class RedriverTest {
                 Map.of("RETRY_TOPIC", "orders", "ORIGIN_MESSAGE_ID", "1", "RECONSUME_TIME", "3", "DELAY", "5"));
         properties.putAll(Map.of("DLQ_ORIGIN_TOPIC", "orders", "DLQ_ORIGIN_MESSAGE_ID", "1", "REAL_TOPIC", "%RETRY%g"));
 
-        OutgoingMessage again = Redriver.again(message(properties), "orders");
+        CliMessage again = Redriver.toRedriveMessage(message(properties), "orders");
 
         assertThat(again.topic()).isEqualTo("orders");
         assertThat(again.properties())
@@ -31,7 +31,7 @@ class RedriverTest {
 
     @Test
     void itsBodyStaysAsItWasCompressed() {
-        OutgoingMessage again = Redriver.again(message(Map.of()), "orders");
+        CliMessage again = Redriver.toRedriveMessage(message(Map.of()), "orders");
 
         assertThat(again.body()).containsExactly(9, 9);
         assertThat(again.flag()).isEqualTo(7);
@@ -46,10 +46,10 @@ class RedriverTest {
         assertThat(Redriver.originTopic(Map.of())).isEmpty();
     }
 
-    private static ReceivedMessage message(Map<String, String> properties) {
+    private static MessageDetails message(Map<String, String> properties) {
         int sysFlag =
                 SysFlag.COMPRESSED | SysFlag.COMPRESSION_LZ4 | SysFlag.TRANSACTION_COMMIT | SysFlag.BORN_HOST_IPV6;
-        var stored = new ReceivedMessage.Stored(7, sysFlag, new byte[] {9, 9});
-        return new ReceivedMessage("%DLQ%g", 0, 5, "0A", 1, 2, 3, properties, new byte[] {1}, stored);
+        var raw = new MessageDetails.Raw(7, sysFlag, new byte[] {9, 9});
+        return new MessageDetails("%DLQ%g", 0, 5, "0A", 1, 2, 3, properties, new byte[] {1}, raw);
     }
 }

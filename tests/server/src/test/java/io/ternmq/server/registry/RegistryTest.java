@@ -9,7 +9,7 @@ import io.ternmq.Message;
 import io.ternmq.TernMQ;
 import io.ternmq.TernMQBuilder;
 import io.ternmq.UnavailableException;
-import io.ternmq.registry.Registration;
+import io.ternmq.registry.RegistryRegistration;
 import io.ternmq.registry.RegistryAccess;
 import io.ternmq.registry.ServiceAddress;
 import io.ternmq.registry.ServiceInstance;
@@ -95,12 +95,12 @@ class RegistryTest {
             Map<String, String> access = Map.of("registry.credentials", etcd.secure());
             AtomicInteger port = new AtomicInteger(1);
             ServiceAddress address = ServiceAddress.parse(etcd.address());
-            Registration registration = Registration.start(
+            RegistryRegistration registryRegistration = RegistryRegistration.start(
                     address,
                     RegistryAccess.read(access),
                     Duration.ofSeconds(3),
                     () -> new ServiceInstance("127.0.0.1", port.get(), true, Map.of()));
-            try (registration) {
+            try (registryRegistration) {
                 await().atMost(PATIENCE).until(() -> etcd.hasKey("shop/127.0.0.1:1"));
 
                 etcd.addUser("newcomer");

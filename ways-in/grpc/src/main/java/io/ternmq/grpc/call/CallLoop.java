@@ -16,7 +16,7 @@ public final class CallLoop {
 
     private final EventLoop loop;
     private final ClientLoop shard;
-    private final Set<OutboundShare> unread = new LinkedHashSet<>();
+    private final Set<UnreadResponse> trackUnread = new LinkedHashSet<>();
 
     /**
      * Creates the loop's state.
@@ -45,15 +45,15 @@ public final class CallLoop {
         Future<?> unused = loop.schedule(work, delayMs, TimeUnit.MILLISECONDS);
     }
 
-    void unread(OutboundShare share) {
-        unread.add(share);
+    void trackUnread(UnreadResponse share) {
+        trackUnread.add(share);
     }
 
-    void read(OutboundShare share) {
-        unread.remove(share);
+    void untrack(UnreadResponse share) {
+        trackUnread.remove(share);
     }
 
     private void sweep(long stalledMs) {
-        List.copyOf(unread).forEach(share -> share.grownOlder(SWEEP_MS, stalledMs));
+        List.copyOf(trackUnread).forEach(share -> share.checkTimeout(SWEEP_MS, stalledMs));
     }
 }

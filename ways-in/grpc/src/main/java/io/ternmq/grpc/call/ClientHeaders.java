@@ -29,11 +29,11 @@ public record ClientHeaders(
     /**
      * Validates the headers.
      *
-     * @throws CallRefused if the client id is missing
+     * @throws CallRejectedException if the client id is missing
      */
     public void check() {
         if (clientId.isBlank()) {
-            throw new CallRefused(Code.CLIENT_ID_REQUIRED, "client id cannot be empty");
+            throw new CallRejectedException(Code.CLIENT_ID_REQUIRED, "client id cannot be empty");
         }
     }
 

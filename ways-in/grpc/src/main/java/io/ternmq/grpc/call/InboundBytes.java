@@ -36,7 +36,7 @@ public final class InboundBytes extends ServerStreamTracer.Factory {
 
     /** Returns whether new work should be rejected. */
     public boolean isBusy() {
-        if (!memory.hasRoom(MemoryUse.REQUESTS, 1)) {
+        if (!memory.hasCapacity(MemoryUse.REQUESTS, 1)) {
             String unused = memory.reportRejection(MemoryUse.REQUESTS);
             return true;
         }
@@ -45,18 +45,18 @@ public final class InboundBytes extends ServerStreamTracer.Factory {
 
     @Override
     public ServerStreamTracer newServerStreamTracer(String fullMethodName, Metadata headers) {
-        return new OfCall();
+        return new CallTracer();
     }
 
     /** Tracks the bytes of one call. For a client stream, only the incomplete message counts. */
-    private final class OfCall extends ServerStreamTracer {
-        private @Nullable CallConnection connection;
+    private final class CallTracer extends ServerStreamTracer {
+        private @Nullable GrpcConnection connection;
         private boolean isStream;
         private long held;
 
         @Override
         public void serverCallStarted(ServerCallInfo<?, ?> callInfo) {
-            connection = callInfo.getAttributes().get(CallConnection.KEY);
+            connection = callInfo.getAttributes().get(GrpcConnection.KEY);
             isStream = !callInfo.getMethodDescriptor().getType().clientSendsOneMessage();
         }
 

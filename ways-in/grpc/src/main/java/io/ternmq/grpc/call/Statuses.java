@@ -2,7 +2,7 @@ package io.ternmq.grpc.call;
 
 import apache.rocketmq.v2.Code;
 import apache.rocketmq.v2.Status;
-import io.ternmq.broker.command.Refusal;
+import io.ternmq.broker.command.ErrorCode;
 
 /** Builds response statuses that match those of RocketMQ's proxy. */
 public final class Statuses {
@@ -18,8 +18,8 @@ public final class Statuses {
     }
 
     /** Maps a broker error code to a gRPC protocol code. */
-    public static Code code(Refusal refusal) {
-        return switch (refusal) {
+    public static Code code(ErrorCode errorCode) {
+        return switch (errorCode) {
             case UNKNOWN_TOPIC -> Code.TOPIC_NOT_FOUND;
             case UNKNOWN_GROUP -> Code.CONSUMER_GROUP_NOT_FOUND;
             case UNKNOWN_MESSAGE -> Code.MESSAGE_NOT_FOUND;

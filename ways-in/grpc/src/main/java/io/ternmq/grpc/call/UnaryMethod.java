@@ -8,7 +8,7 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
-import io.ternmq.broker.command.RefusedException;
+import io.ternmq.broker.command.RejectedException;
 import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
@@ -28,7 +28,7 @@ public final class UnaryMethod<Q, R> implements ServerCallHandler<Q, R> {
     private static final int REQUESTS = 2;
 
     private final Function<Status, R> ofStatus;
-    private final BiConsumer<Call<R>, Q> handler;
+    private final BiConsumer<GrpcCall<R>, Q> handler;
 
     /**
      * Creates the handler.
@@ -36,49 +36,49 @@ public final class UnaryMethod<Q, R> implements ServerCallHandler<Q, R> {
      * @param method a method whose response has a status field
      * @param handler responds synchronously or asynchronously; its exceptions become error responses
      */
-    public UnaryMethod(MethodDescriptor<Q, R> method, BiConsumer<Call<R>, Q> handler) {
-        Message answer = (Message)
+    public UnaryMethod(MethodDescriptor<Q, R> method, BiConsumer<GrpcCall<R>, Q> handler) {
+        Message prototype = (Message)
                 ((MethodDescriptor.PrototypeMarshaller<R>) method.getResponseMarshaller()).getMessagePrototype();
-        FieldDescriptor field = answer.getDescriptorForType().findFieldByName("status");
+        FieldDescriptor field = prototype.getDescriptorForType().findFieldByName("status");
         this.ofStatus = status -> {
             @SuppressWarnings("unchecked") // A builder creates messages of its prototype's type.
-            R made = (R) answer.newBuilderForType().setField(field, status).build();
-            return made;
+            R response = (R) prototype.newBuilderForType().setField(field, status).build();
+            return response;
         };
         this.handler = handler;
     }
 
     @Override
     public ServerCall.Listener<Q> startCall(ServerCall<Q, R> serverCall, Metadata metadata) {
-        CallConnection connection =
-                Objects.requireNonNull(serverCall.getAttributes().get(CallConnection.KEY));
-        Call<R> call = new Call<>(serverCall, connection, ClientHeaders.read(metadata), ofStatus);
+        GrpcConnection connection =
+                Objects.requireNonNull(serverCall.getAttributes().get(GrpcConnection.KEY));
+        GrpcCall<R> grpcCall = new GrpcCall<>(serverCall, connection, ClientHeaders.read(metadata), ofStatus);
         serverCall.request(REQUESTS);
-        return new Listener(call, serverCall.getMethodDescriptor());
+        return new Listener(grpcCall, serverCall.getMethodDescriptor());
     }
 
-    private void handle(Call<R> call, Q request) {
+    private void handle(GrpcCall<R> grpcCall, Q request) {
         try {
-            call.headers().check();
-            call.identify();
-            handler.accept(call, request);
-        } catch (CallRefused refused) {
-            call.refuse(refused);
-        } catch (RefusedException why) {
-            call.refuse(why);
+            grpcCall.headers().check();
+            grpcCall.authenticate();
+            handler.accept(grpcCall, request);
+        } catch (CallRejectedException rejected) {
+            grpcCall.reject(rejected);
+        } catch (RejectedException rejection) {
+            grpcCall.reject(rejection);
         } catch (RuntimeException e) {
             LOG.error("Failed to handle a gRPC request", e);
-            call.fail();
+            grpcCall.fail();
         }
     }
 
     private final class Listener extends ServerCall.Listener<Q> {
-        private final Call<R> call;
+        private final GrpcCall<R> grpcCall;
         private final MethodDescriptor<Q, R> method;
         private @Nullable Q request;
 
-        Listener(Call<R> call, MethodDescriptor<Q, R> method) {
-            this.call = call;
+        Listener(GrpcCall<R> grpcCall, MethodDescriptor<Q, R> method) {
+            this.grpcCall = grpcCall;
             this.method = method;
         }
 
@@ -87,7 +87,7 @@ public final class UnaryMethod<Q, R> implements ServerCallHandler<Q, R> {
             if (request == null) {
                 request = message;
             } else {
-                call.end(io.grpc.Status.INVALID_ARGUMENT.withDescription("more than one request in a call"));
+                grpcCall.end(io.grpc.Status.INVALID_ARGUMENT.withDescription("more than one request in a call"));
             }
         }
 
@@ -96,29 +96,29 @@ public final class UnaryMethod<Q, R> implements ServerCallHandler<Q, R> {
             Q message = request;
             request = null; // Do not retain the request while the response is pending.
             if (message == null) {
-                call.end(io.grpc.Status.INVALID_ARGUMENT.withDescription("a call without a request"));
-            } else if (BoundedRequests.isRefused(method, message)) {
-                call.refuse(
+                grpcCall.end(io.grpc.Status.INVALID_ARGUMENT.withDescription("a call without a request"));
+            } else if (BoundedRequestMarshaller.isRejected(method, message)) {
+                grpcCall.reject(
                         Code.PAYLOAD_TOO_LARGE,
-                        "request: too many fields (expected: at most " + BoundedRequests.FIELDS_MAX + ")");
+                        "request: too many fields (expected: at most " + BoundedRequestMarshaller.FIELDS_MAX + ")");
             } else {
-                handle(call, message);
+                handle(grpcCall, message);
             }
         }
 
         @Override
         public void onReady() {
-            call.ready();
+            grpcCall.onReady();
         }
 
         @Override
         public void onCancel() {
-            call.lost();
+            grpcCall.onCancelled();
         }
 
         @Override
         public void onComplete() {
-            call.ended();
+            grpcCall.onEnded();
         }
     }
 }

@@ -5,9 +5,9 @@ import apache.rocketmq.v2.Code;
 import apache.rocketmq.v2.Resource;
 import apache.rocketmq.v2.Settings;
 import apache.rocketmq.v2.SubscriptionEntry;
-import io.ternmq.broker.member.Subscription;
-import io.ternmq.grpc.call.CallRefused;
-import io.ternmq.grpc.convert.Filters;
+import io.ternmq.broker.member.TopicSubscription;
+import io.ternmq.grpc.call.CallRejectedException;
+import io.ternmq.grpc.convert.FilterExpressions;
 import io.ternmq.grpc.convert.NameRules;
 import java.util.List;
 import java.util.Optional;
@@ -22,7 +22,7 @@ import java.util.stream.Collectors;
  * @param group its consumer group; empty for a producer
  * @param subscriptions its subscriptions
  */
-record ClientRole(ClientType type, Set<String> topics, Optional<String> group, List<Subscription> subscriptions) {
+record ClientRole(ClientType type, Set<String> topics, Optional<String> group, List<TopicSubscription> subscriptions) {
     private static final long TOPIC_BYTES = 64;
     private static final int MEMBERSHIP_BYTES = 1_024;
 
@@ -30,12 +30,12 @@ record ClientRole(ClientType type, Set<String> topics, Optional<String> group, L
      * Parses and validates settings.
      *
      * @param nowMs the subscription version; newer ones replace older ones
-     * @throws CallRefused if a name is invalid or the client type is not supported
+     * @throws CallRejectedException if a name is invalid or the client type is not supported
      */
     static ClientRole of(Settings settings, long nowMs) {
         ClientRole role = settings.hasPublishing() ? producer(settings) : consumer(settings, nowMs);
         if (role.type == ClientType.LITE_PUSH_CONSUMER || role.type == ClientType.LITE_SIMPLE_CONSUMER) {
-            throw new CallRefused(Code.UNSUPPORTED, "lite consumers are not supported");
+            throw new CallRejectedException(Code.UNSUPPORTED, "lite consumers are not supported");
         }
         return role;
     }
@@ -44,8 +44,8 @@ record ClientRole(ClientType type, Set<String> topics, Optional<String> group, L
     long chars() {
         long chars = group.map(String::length).orElse(0);
         chars += topics.stream().mapToLong(String::length).sum();
-        for (Subscription subscription : subscriptions) {
-            chars += subscription.topic().length() + subscription.expression().length();
+        for (TopicSubscription topicSubscription : subscriptions) {
+            chars += topicSubscription.topic().length() + topicSubscription.expression().length();
         }
         return chars;
     }
@@ -54,7 +54,7 @@ record ClientRole(ClientType type, Set<String> topics, Optional<String> group, L
     long heapBytes() {
         long bytes =
                 topics.stream().mapToLong(topic -> TOPIC_BYTES + topic.length()).sum();
-        return bytes + subscriptions.stream().mapToLong(Subscription::heldBytes).sum();
+        return bytes + subscriptions.stream().mapToLong(TopicSubscription::heldBytes).sum();
     }
 
     /** Returns an upper bound of {@link #heapBytes} plus the memory of its group memberships. */
@@ -80,7 +80,7 @@ record ClientRole(ClientType type, Set<String> topics, Optional<String> group, L
                 Optional.of(group),
                 entries.stream()
                         .map(entry ->
-                                Filters.subscription(NameRules.topic(entry.getTopic()), entry.getExpression(), nowMs))
+                                FilterExpressions.subscription(NameRules.topic(entry.getTopic()), entry.getExpression(), nowMs))
                         .toList());
     }
 }

@@ -5,13 +5,13 @@ import apache.rocketmq.v2.PrintThreadStackTraceCommand;
 import apache.rocketmq.v2.TelemetryCommand;
 import apache.rocketmq.v2.VerifyMessageCommand;
 import io.grpc.Status;
-import io.ternmq.broker.access.AskedConsumer;
+import io.ternmq.broker.access.InspectableConsumer;
 import io.ternmq.broker.account.Principal;
-import io.ternmq.broker.command.RefusedException;
+import io.ternmq.broker.command.RejectedException;
 import io.ternmq.broker.member.Member;
-import io.ternmq.grpc.call.CallConnection;
+import io.ternmq.grpc.call.GrpcConnection;
 import io.ternmq.grpc.call.ClientHeaders;
-import io.ternmq.grpc.convert.MessageViews;
+import io.ternmq.grpc.convert.MessageConverter;
 import io.ternmq.protocol.message.MessageRecord;
 import io.ternmq.protocol.remoting.RemotingVersion;
 import java.util.Iterator;
@@ -25,7 +25,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /** A client with an open telemetry stream, and its declared settings. Thread-safe. */
-public final class ClientSession implements AskedConsumer {
+public final class ClientSession implements InspectableConsumer {
     /** Maximum number of undeclared transaction topics tracked per client. */
     static final int TRANSACTION_TOPICS_MAX = 1_024;
 
@@ -34,8 +34,8 @@ public final class ClientSession implements AskedConsumer {
     private volatile Member member;
     private final Map<String, Boolean> transactionTopics = new LinkedHashMap<>(4, 0.75f, true);
     private volatile ClientRole role;
-    private volatile boolean hasLeft;
-    private final PendingQuestions questions = new PendingQuestions();
+    private volatile boolean isTerminated;
+    private final PendingTelemetryCommands pendingCommands = new PendingTelemetryCommands();
 
     ClientSession(ClientHeaders headers, TelemetryStream stream, ClientRole role, Principal principal) {
         this.stream = stream;
@@ -51,10 +51,10 @@ public final class ClientSession implements AskedConsumer {
     /**
      * Verifies the stream's own signature again, for a stream that was opened before its user existed. Any thread.
      *
-     * @throws RefusedException if the stream has no valid signature
+     * @throws RejectedException if the stream has no valid signature
      */
-    void authenticateAgain() {
-        Principal principal = stream.connection().principal(headers);
+    void reauthenticate() {
+        Principal principal = stream.connection().authenticate(headers);
         member = new Member(headers.clientId(), headers.language(), RemotingVersion.V5_5_0, this, principal);
     }
 
@@ -62,7 +62,7 @@ public final class ClientSession implements AskedConsumer {
         return role;
     }
 
-    void becomes(ClientRole newRole) {
+    void setRole(ClientRole newRole) {
         role = newRole;
     }
 
@@ -70,16 +70,16 @@ public final class ClientSession implements AskedConsumer {
      * Records a transactional send to a topic, which may be undeclared. Returns the least recently used topic if one
      * was evicted.
      */
-    Optional<String> sendsTransactions(String topic) {
+    Optional<String> addTransactionTopic(String topic) {
         synchronized (transactionTopics) {
             transactionTopics.put(topic, true);
             Iterator<String> leastRecent = transactionTopics.keySet().iterator();
             if (transactionTopics.size() <= TRANSACTION_TOPICS_MAX) {
                 return Optional.empty();
             }
-            String forgotten = leastRecent.next();
+            String evicted = leastRecent.next();
             leastRecent.remove();
-            return Optional.of(forgotten);
+            return Optional.of(evicted);
         }
     }
 
@@ -106,27 +106,27 @@ public final class ClientSession implements AskedConsumer {
 
     @Override
     public boolean isOpen() {
-        return !hasLeft && stream.isOpen();
+        return !isTerminated && stream.isOpen();
     }
 
-    public boolean isOver(CallConnection connection) {
+    public boolean usesConnection(GrpcConnection connection) {
         return stream.connection() == connection;
     }
 
     /** Marks the client as terminated. Its stream may stay open for a while. */
-    void leaves() {
-        hasLeft = true;
+    void markTerminated() {
+        isTerminated = true;
     }
 
     /** Sends a command if the stream is writable. {@code afterSend} always runs, on the stream's event loop. */
-    public void tell(TelemetryCommand command, Runnable told) {
+    public void send(TelemetryCommand command, Runnable afterSend) {
         inLoop(open -> {
             try {
                 if (open.isReady()) {
                     open.write(command);
                 }
             } finally {
-                told.run();
+                afterSend.run();
             }
         });
     }
@@ -151,45 +151,45 @@ public final class ClientSession implements AskedConsumer {
     }
 
     @Override
-    public void threadStack(Consumer<@Nullable String> answer) {
-        ask(
+    public void threadStack(Consumer<@Nullable String> callback) {
+        request(
                 nonce -> TelemetryCommand.newBuilder()
                         .setPrintThreadStackTraceCommand(
                                 PrintThreadStackTraceCommand.newBuilder().setNonce(nonce)),
-                command -> answer.accept(
+                command -> callback.accept(
                         command == null ? null : command.getThreadStackTrace().getThreadStackTrace()));
     }
 
     @Override
-    public void consume(byte[] record, Consumer<@Nullable Verdict> answer) {
+    public void consume(byte[] record, Consumer<@Nullable Verdict> callback) {
         MessageRecord view = new MessageRecord().wrap(new UnsafeBuffer(record), 0, record.length);
-        ask(
+        request(
                 nonce -> TelemetryCommand.newBuilder()
                         .setVerifyMessageCommand(VerifyMessageCommand.newBuilder()
                                 .setNonce(nonce)
-                                .setMessage(new MessageViews().sent(view))),
-                command -> answer.accept(
+                                .setMessage(new MessageConverter().sent(view))),
+                command -> callback.accept(
                         command == null ? null : verdict(command.getStatus().getCode())));
     }
 
     /** Handles a client's response. Event loop only. */
-    void answered(String nonce, TelemetryCommand command) {
-        questions.answered(nonce, command);
+    void onResponse(String nonce, TelemetryCommand command) {
+        pendingCommands.complete(nonce, command);
     }
 
     /** Called on the event loop when the stream has ended. */
-    void ended() {
-        questions.giveUpAll();
+    void onStreamEnded() {
+        pendingCommands.failAll();
     }
 
-    private void ask(Function<String, TelemetryCommand.Builder> question, Consumer<@Nullable TelemetryCommand> answer) {
+    private void request(Function<String, TelemetryCommand.Builder> commandFactory, Consumer<@Nullable TelemetryCommand> callback) {
         inLoop(open -> {
-            String nonce = open.isOpen() && open.isReady() ? questions.expect(answer) : null;
+            String nonce = open.isOpen() && open.isReady() ? pendingCommands.register(callback) : null;
             if (nonce == null) {
-                answer.accept(null);
+                callback.accept(null);
             } else {
-                open.write(question.apply(nonce).build());
-                open.connection().loop().later(PendingQuestions.ANSWER_MS_MAX, () -> questions.answered(nonce, null));
+                open.write(commandFactory.apply(nonce).build());
+                open.connection().loop().later(PendingTelemetryCommands.RESPONSE_TIMEOUT_MS, () -> pendingCommands.complete(nonce, null));
             }
         });
     }

@@ -34,13 +34,13 @@ public final class ClientSessions {
     }
 
     /** Returns whether the limits allow this client with that many additional characters of names and filters. */
-    boolean hasRoom(String clientId, long moreChars) {
-        boolean hasPlace = byId.size() < countMax || byId.containsKey(clientId);
-        return hasPlace && roleChars.get() + moreChars <= roleCharsMax;
+    boolean hasCapacity(String clientId, long moreChars) {
+        boolean hasSlot = byId.size() < countMax || byId.containsKey(clientId);
+        return hasSlot && roleChars.get() + moreChars <= roleCharsMax;
     }
 
     /** Adjusts the total length of names and filters. The argument may be negative. */
-    void named(long moreChars) {
+    void addRoleChars(long moreChars) {
         roleChars.addAndGet(moreChars);
     }
 

@@ -9,14 +9,14 @@ import io.grpc.ServerCallHandler;
 import io.grpc.Status;
 import io.ternmq.broker.access.Broker;
 import io.ternmq.broker.access.CreationRules;
-import io.ternmq.broker.access.GroupFounder;
+import io.ternmq.broker.access.GroupAutoCreator;
 import io.ternmq.broker.account.Principal;
 import io.ternmq.broker.catalog.GroupConfig;
-import io.ternmq.broker.command.RefusedException;
+import io.ternmq.broker.command.RejectedException;
 import io.ternmq.broker.memory.Charge;
 import io.ternmq.broker.memory.MemoryUse;
-import io.ternmq.grpc.call.CallConnection;
-import io.ternmq.grpc.call.CallRefused;
+import io.ternmq.grpc.call.GrpcConnection;
+import io.ternmq.grpc.call.CallRejectedException;
 import io.ternmq.grpc.call.ClientHeaders;
 import io.ternmq.grpc.call.Statuses;
 import java.util.List;
@@ -33,20 +33,20 @@ public final class TelemetryMethod implements ServerCallHandler<TelemetryCommand
 
     private final Broker broker;
     private final ClientSessions sessions;
-    private final Registration registration;
-    private final GroupFounder founder;
+    private final GroupRegistrar groupRegistrar;
+    private final GroupAutoCreator groupCreator;
 
     public TelemetryMethod(Broker broker, CreationRules creation, ClientSessions sessions) {
         this.broker = broker;
         this.sessions = sessions;
-        this.registration = new Registration(broker);
-        this.founder = new GroupFounder(broker, creation);
+        this.groupRegistrar = new GroupRegistrar(broker);
+        this.groupCreator = new GroupAutoCreator(broker, creation);
     }
 
     @Override
     public ServerCall.Listener<TelemetryCommand> startCall(
             ServerCall<TelemetryCommand, TelemetryCommand> call, Metadata metadata) {
-        CallConnection connection = Objects.requireNonNull(call.getAttributes().get(CallConnection.KEY));
+        GrpcConnection connection = Objects.requireNonNull(call.getAttributes().get(GrpcConnection.KEY));
         TelemetryStream stream = new TelemetryStream(call, connection);
         stream.begin();
         return new Listener(stream, ClientHeaders.read(metadata));
@@ -59,7 +59,7 @@ public final class TelemetryMethod implements ServerCallHandler<TelemetryCommand
         private @Nullable ClientSession session;
         private long roleChars;
         private final Charge roleCharge = broker.memory().newCharge(MemoryUse.SUBSCRIPTIONS);
-        private Principal principal = Principal.STRANGER;
+        private Principal principal = Principal.UNAUTHENTICATED;
 
         Listener(TelemetryStream stream, ClientHeaders headers) {
             this.stream = stream;
@@ -70,50 +70,50 @@ public final class TelemetryMethod implements ServerCallHandler<TelemetryCommand
         public void onMessage(TelemetryCommand command) {
             try {
                 headers.check();
-                principal = stream.connection().principal(headers);
+                principal = stream.connection().authenticate(headers);
                 if (command.hasSettings()) {
-                    take(command.getSettings());
+                    onSettings(command.getSettings());
                 } else {
-                    answered(command);
-                    stream.next();
+                    onResponse(command);
+                    stream.requestNext();
                 }
-            } catch (CallRefused refused) {
-                refuse(refused);
-            } catch (RefusedException refused) {
-                refuse(new CallRefused(Statuses.code(refused.refusal()), refused.detail()));
+            } catch (CallRejectedException rejection) {
+                reject(rejection);
+            } catch (RejectedException rejection) {
+                reject(new CallRejectedException(Statuses.code(rejection.errorCode()), rejection.detail()));
             }
         }
 
         @Override
         public void onReady() {
-            stream.ready();
+            stream.onReady();
         }
 
         @Override
         public void onHalfClose() {
             stream.end(Status.OK);
-            ended();
+            onEnded();
         }
 
         @Override
         public void onCancel() {
-            ended();
+            onEnded();
         }
 
         @Override
         public void onComplete() {
-            ended();
+            onEnded();
         }
 
-        private void answered(TelemetryCommand command) {
+        private void onResponse(TelemetryCommand command) {
             if (session != null && command.hasThreadStackTrace()) {
-                session.answered(command.getThreadStackTrace().getNonce(), command);
+                session.onResponse(command.getThreadStackTrace().getNonce(), command);
             } else if (session != null && command.hasVerifyMessageResult()) {
-                session.answered(command.getVerifyMessageResult().getNonce(), command);
+                session.onResponse(command.getVerifyMessageResult().getNonce(), command);
             }
         }
 
-        private void take(Settings settings) {
+        private void onSettings(Settings settings) {
             if (!settings.hasPublishing() && !settings.hasSubscription()) {
                 stream.end(Status.INVALID_ARGUMENT.withDescription(
                         "there is no publishing or subscription data in settings"));
@@ -125,19 +125,19 @@ public final class TelemetryMethod implements ServerCallHandler<TelemetryCommand
                 return;
             }
             ClientRole role = ClientRole.of(settings, broker.clock().time());
-            if (!sessions.hasRoom(headers.clientId(), role.chars() - roleChars)) {
+            if (!sessions.hasCapacity(headers.clientId(), role.chars() - roleChars)) {
                 stream.end(Status.RESOURCE_EXHAUSTED.withDescription("too many clients"));
                 return;
             }
             long knownBytes = session == null ? 0 : session.role().heapBytesWithMemberships();
-            if (!broker.memory().hasRoom(MemoryUse.SUBSCRIPTIONS, role.heapBytesWithMemberships() - knownBytes)) {
+            if (!broker.memory().hasCapacity(MemoryUse.SUBSCRIPTIONS, role.heapBytesWithMemberships() - knownBytes)) {
                 stream.end(Status.RESOURCE_EXHAUSTED.withDescription(
                         broker.memory().reportRejection(MemoryUse.SUBSCRIPTIONS)));
                 return;
             }
             List<String> groups = role.group().stream().toList();
-            groups.forEach(principal::toReceive);
-            founder.found(stream.connection().loop().replies(), groups, () -> begin(role, settings));
+            groups.forEach(principal::requireReceive);
+            groupCreator.createMissing(stream.connection().loop().replies(), groups, () -> begin(role, settings));
         }
 
         private void begin(ClientRole role, Settings settings) {
@@ -147,56 +147,56 @@ public final class TelemetryMethod implements ServerCallHandler<TelemetryCommand
             join(role);
             stream.write(TelemetryCommand.newBuilder()
                     .setStatus(Statuses.OK)
-                    .setSettings(answer(settings))
+                    .setSettings(responseSettings(settings))
                     .build());
-            stream.next();
+            stream.requestNext();
         }
 
         /** A client may send new settings on the same stream; it then keeps its session. */
         private void join(ClientRole role) {
-            sessions.named(role.chars() - roleChars);
+            sessions.addRoleChars(role.chars() - roleChars);
             roleChars = role.chars();
             roleCharge.resize(role.heapBytes());
             if (session != null && session.isOpen()) {
-                registration.becomes(session, role);
+                groupRegistrar.updateRole(session, role);
                 return;
             }
-            ClientSession begun = new ClientSession(headers, stream, role, principal);
-            ClientSession replaced = sessions.put(begun);
+            ClientSession created = new ClientSession(headers, stream, role, principal);
+            ClientSession replaced = sessions.put(created);
             if (replaced != null) {
-                registration.leave(replaced);
+                groupRegistrar.leave(replaced);
             }
-            session = begun;
-            registration.join(begun);
+            session = created;
+            groupRegistrar.join(created);
         }
 
-        private Settings answer(Settings settings) {
+        private Settings responseSettings(Settings settings) {
             if (settings.hasPublishing()) {
-                return SettingsAnswer.ofProducer(settings);
+                return ClientSettingsResponse.ofProducer(settings);
             }
             String name = settings.getSubscription().getGroup().getName();
             GroupConfig group = broker.catalog().group(name);
-            return SettingsAnswer.ofConsumer(settings, group == null ? GroupConfig.of(name) : group);
+            return ClientSettingsResponse.ofConsumer(settings, group == null ? GroupConfig.of(name) : group);
         }
 
-        private void refuse(CallRefused refused) {
-            boolean isClients = refused.code().getNumber() < Code.INTERNAL_ERROR.getNumber();
+        private void reject(CallRejectedException rejection) {
+            boolean isClientError = rejection.code().getNumber() < Code.INTERNAL_ERROR.getNumber();
             stream.write(TelemetryCommand.newBuilder()
-                    .setStatus(Statuses.of(refused.code(), refused.reason()))
+                    .setStatus(Statuses.of(rejection.code(), rejection.reason()))
                     .build());
-            stream.end((isClients ? Status.INVALID_ARGUMENT : Status.UNIMPLEMENTED).withDescription(refused.reason()));
-            ended();
+            stream.end((isClientError ? Status.INVALID_ARGUMENT : Status.UNIMPLEMENTED).withDescription(rejection.reason()));
+            onEnded();
         }
 
-        private void ended() {
-            stream.ended();
-            sessions.named(-roleChars);
+        private void onEnded() {
+            stream.onEnded();
+            sessions.addRoleChars(-roleChars);
             roleChars = 0;
             roleCharge.resize(0);
             if (session != null) {
                 sessions.remove(session);
-                registration.leave(session);
-                session.ended();
+                groupRegistrar.leave(session);
+                session.onStreamEnded();
                 session = null;
             }
         }

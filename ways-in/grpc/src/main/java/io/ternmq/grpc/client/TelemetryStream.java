@@ -4,30 +4,30 @@ import apache.rocketmq.v2.TelemetryCommand;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
-import io.ternmq.grpc.call.CallConnection;
-import io.ternmq.grpc.call.OutboundShare;
+import io.ternmq.grpc.call.GrpcConnection;
+import io.ternmq.grpc.call.UnreadResponse;
 import org.jspecify.annotations.Nullable;
 
 /** The outbound side of a client's telemetry stream. Confined to the event loop, except for {@link #isOpen}. */
 final class TelemetryStream {
     private final ServerCall<TelemetryCommand, TelemetryCommand> call;
-    private final CallConnection connection;
-    private @Nullable OutboundShare unread;
+    private final GrpcConnection connection;
+    private @Nullable UnreadResponse unread;
     private boolean wantsNext;
-    private volatile boolean ended;
+    private volatile boolean onEnded;
 
-    TelemetryStream(ServerCall<TelemetryCommand, TelemetryCommand> call, CallConnection connection) {
+    TelemetryStream(ServerCall<TelemetryCommand, TelemetryCommand> call, GrpcConnection connection) {
         this.call = call;
         this.connection = connection;
     }
 
-    CallConnection connection() {
+    GrpcConnection connection() {
         return connection;
     }
 
     /** Callable from any thread. */
     boolean isOpen() {
-        return !ended && !call.isCancelled();
+        return !onEnded && !call.isCancelled();
     }
 
     void begin() {
@@ -36,7 +36,7 @@ final class TelemetryStream {
     }
 
     /** Requests the client's next command once the stream is writable, because each command gets a response. */
-    void next() {
+    void requestNext() {
         if (call.isReady()) {
             call.request(1);
         } else {
@@ -45,7 +45,7 @@ final class TelemetryStream {
     }
 
     /** Called when the stream becomes writable again. */
-    void ready() {
+    void onReady() {
         release();
         if (wantsNext) {
             wantsNext = false;
@@ -62,20 +62,20 @@ final class TelemetryStream {
         if (isOpen()) {
             call.sendMessage(command);
             if (!call.isReady() && unread == null) {
-                unread = new OutboundShare(connection, command.getSerializedSize());
+                unread = new UnreadResponse(connection, command.getSerializedSize());
             }
         }
     }
 
     void end(Status status) {
         if (isOpen()) {
-            ended = true;
+            onEnded = true;
             call.close(status, new Metadata());
         }
     }
 
-    void ended() {
-        ended = true;
+    void onEnded() {
+        onEnded = true;
         release();
     }
 

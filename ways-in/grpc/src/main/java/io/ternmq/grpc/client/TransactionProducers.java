@@ -7,18 +7,18 @@ import io.ternmq.broker.access.Broker;
  * their topics. Thread-safe.
  */
 public final class TransactionProducers {
-    private final Registration registration;
+    private final GroupRegistrar groupRegistrar;
     private final ClientSessions sessions;
 
     public TransactionProducers(Broker broker, ClientSessions sessions) {
-        this.registration = new Registration(broker);
+        this.groupRegistrar = new GroupRegistrar(broker);
         this.sessions = sessions;
     }
 
-    public void sends(String clientId, String topic) {
+    public void register(String clientId, String topic) {
         ClientSession session = sessions.get(clientId);
         if (session != null) {
-            registration.sendsTransactions(session, topic);
+            groupRegistrar.addTransactionTopic(session, topic);
         }
     }
 }

@@ -5,7 +5,7 @@ import apache.rocketmq.v2.Resource;
 import io.ternmq.broker.catalog.Catalog;
 import io.ternmq.broker.catalog.Names;
 import io.ternmq.broker.catalog.Topic;
-import io.ternmq.grpc.call.CallRefused;
+import io.ternmq.grpc.call.CallRejectedException;
 
 /** Validates the topic and group names in requests. */
 public final class NameRules {
@@ -14,17 +14,17 @@ public final class NameRules {
     /**
      * Returns the validated topic name, without checking that the topic exists.
      *
-     * @throws CallRefused if the name is invalid or that of a system topic
+     * @throws CallRejectedException if the name is invalid or that of a system topic
      */
     public static String topic(Resource topic) {
         String name = topic.getName();
         try {
             Names.checkTopic(name);
         } catch (IllegalArgumentException e) {
-            throw new CallRefused(Code.ILLEGAL_TOPIC, String.valueOf(e.getMessage()));
+            throw new CallRejectedException(Code.ILLEGAL_TOPIC, String.valueOf(e.getMessage()));
         }
         if (Names.isSystemTopic(name)) {
-            throw new CallRefused(
+            throw new CallRejectedException(
                     Code.ILLEGAL_TOPIC, "topic: " + name + " (expected: not a system topic)");
         }
         return name;
@@ -33,13 +33,13 @@ public final class NameRules {
     /**
      * Looks up a topic.
      *
-     * @throws CallRefused if the name is invalid or the topic does not exist
+     * @throws CallRejectedException if the name is invalid or the topic does not exist
      */
     public static Topic existing(Resource named, Catalog catalog) {
         String name = topic(named);
         Topic topic = catalog.topic(name);
         if (topic == null) {
-            throw new CallRefused(Code.TOPIC_NOT_FOUND, "the topic '" + name + "' does not exist");
+            throw new CallRejectedException(Code.TOPIC_NOT_FOUND, "the topic '" + name + "' does not exist");
         }
         return topic;
     }
@@ -47,14 +47,14 @@ public final class NameRules {
     /**
      * Returns the validated group name.
      *
-     * @throws CallRefused if the name is invalid
+     * @throws CallRejectedException if the name is invalid
      */
     public static String group(Resource group) {
         try {
             Names.checkGroup(group.getName());
             return group.getName();
         } catch (IllegalArgumentException e) {
-            throw new CallRefused(Code.ILLEGAL_CONSUMER_GROUP, String.valueOf(e.getMessage()));
+            throw new CallRejectedException(Code.ILLEGAL_CONSUMER_GROUP, String.valueOf(e.getMessage()));
         }
     }
 }

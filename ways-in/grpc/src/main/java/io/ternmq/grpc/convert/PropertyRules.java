@@ -2,7 +2,7 @@ package io.ternmq.grpc.convert;
 
 import apache.rocketmq.v2.Code;
 import io.netty.buffer.ByteBufUtil;
-import io.ternmq.grpc.call.CallRefused;
+import io.ternmq.grpc.call.CallRejectedException;
 import io.ternmq.protocol.message.PropertyNames;
 import io.ternmq.protocol.message.ReservedProperties;
 import java.util.Map;
@@ -24,7 +24,7 @@ public final class PropertyRules {
      * Returns whether this is a user property. The lane counts as one, because gRPC clients have no other way to set
      * it.
      */
-    public static boolean isUsers(String name) {
+    public static boolean isUserProperty(String name) {
         return name.equals(PropertyNames.LANE) || !ReservedProperties.contains(name);
     }
 
@@ -32,41 +32,41 @@ public final class PropertyRules {
      * Returns whether consumers see this among the user properties. As in RocketMQ, that includes the sharding key and
      * transaction id.
      */
-    static boolean isShown(String name) {
-        return isUsers(name) || isOfReceived(name);
+    static boolean isVisibleToConsumer(String name) {
+        return isUserProperty(name) || isReceiveOnly(name);
     }
 
     /**
      * Returns whether the property only describes a received message. It is ignored on send, so applications can
      * forward all properties.
      */
-    static boolean isOfReceived(String name) {
+    static boolean isReceiveOnly(String name) {
         return name.equals(PropertyNames.SHARDING_KEY) || name.equals(PropertyNames.TRANSACTION_ID);
     }
 
     /** Validates user properties and returns their total size in bytes. */
-    static int checkUsers(Map<String, String> properties) {
+    static int checkUserProperties(Map<String, String> properties) {
         if (properties.size() > COUNT_MAX) {
-            throw new CallRefused(Code.MESSAGE_PROPERTIES_TOO_LARGE, "too many user properties, max is " + COUNT_MAX);
+            throw new CallRejectedException(Code.MESSAGE_PROPERTIES_TOO_LARGE, "too many user properties, max is " + COUNT_MAX);
         }
         int bytes = 0;
         for (Map.Entry<String, String> property : properties.entrySet()) {
-            checkUsers(property.getKey(), property.getValue());
+            checkUserProperties(property.getKey(), property.getValue());
             bytes += bytes(property.getKey()) + bytes(property.getValue());
         }
         return bytes;
     }
 
-    private static void checkUsers(String name, String value) {
-        if (!isShown(name)) {
-            throw new CallRefused(Code.ILLEGAL_MESSAGE_PROPERTY_KEY, "property is used by system: " + name);
+    private static void checkUserProperties(String name, String value) {
+        if (!isVisibleToConsumer(name)) {
+            throw new CallRejectedException(Code.ILLEGAL_MESSAGE_PROPERTY_KEY, "property is used by system: " + name);
         }
         if (name.isEmpty() || hasControlCharacter(name)) {
-            throw new CallRefused(
+            throw new CallRejectedException(
                     Code.ILLEGAL_MESSAGE_PROPERTY_KEY, "the key of property cannot contain control character");
         }
         if (hasControlCharacter(value)) {
-            throw new CallRefused(
+            throw new CallRejectedException(
                     Code.ILLEGAL_MESSAGE_PROPERTY_KEY, "the value of property cannot contain control character");
         }
     }
@@ -76,35 +76,35 @@ public final class PropertyRules {
             return;
         }
         if (tag.isBlank()) {
-            throw new CallRefused(Code.ILLEGAL_MESSAGE_TAG, "tag cannot be the char sequence of whitespace");
+            throw new CallRejectedException(Code.ILLEGAL_MESSAGE_TAG, "tag cannot be the char sequence of whitespace");
         }
         if (tag.contains("|")) {
-            throw new CallRefused(Code.ILLEGAL_MESSAGE_TAG, "tag cannot contain '|'");
+            throw new CallRejectedException(Code.ILLEGAL_MESSAGE_TAG, "tag cannot contain '|'");
         }
         if (hasControlCharacter(tag)) {
-            throw new CallRefused(Code.ILLEGAL_MESSAGE_TAG, "tag cannot contain control character");
+            throw new CallRejectedException(Code.ILLEGAL_MESSAGE_TAG, "tag cannot contain control character");
         }
     }
 
     static void checkKey(String key) {
         if (!key.isEmpty() && key.isBlank()) {
-            throw new CallRefused(Code.ILLEGAL_MESSAGE_KEY, "key cannot be the char sequence of whitespace");
+            throw new CallRejectedException(Code.ILLEGAL_MESSAGE_KEY, "key cannot be the char sequence of whitespace");
         }
         if (hasControlCharacter(key)) {
-            throw new CallRefused(Code.ILLEGAL_MESSAGE_KEY, "key cannot contain control character");
+            throw new CallRejectedException(Code.ILLEGAL_MESSAGE_KEY, "key cannot contain control character");
         }
     }
 
     static void checkGroup(String group) {
         if (group.isBlank()) {
-            throw new CallRefused(
+            throw new CallRejectedException(
                     Code.ILLEGAL_MESSAGE_GROUP, "message group cannot be the char sequence of whitespace");
         }
         if (bytes(group) >= GROUP_BYTES_MAX) {
-            throw new CallRefused(Code.ILLEGAL_MESSAGE_GROUP, "message group exceed the max size " + GROUP_BYTES_MAX);
+            throw new CallRejectedException(Code.ILLEGAL_MESSAGE_GROUP, "message group exceed the max size " + GROUP_BYTES_MAX);
         }
         if (hasControlCharacter(group)) {
-            throw new CallRefused(Code.ILLEGAL_MESSAGE_GROUP, "message group cannot contain control character");
+            throw new CallRejectedException(Code.ILLEGAL_MESSAGE_GROUP, "message group cannot contain control character");
         }
     }
 

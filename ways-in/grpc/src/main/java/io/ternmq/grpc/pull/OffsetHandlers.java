@@ -10,11 +10,11 @@ import apache.rocketmq.v2.UpdateOffsetRequest;
 import apache.rocketmq.v2.UpdateOffsetResponse;
 import io.ternmq.broker.access.ConsumerRules;
 import io.ternmq.broker.receive.Offsets;
-import io.ternmq.broker.receive.Receiving;
+import io.ternmq.broker.receive.ConsumeService;
 import io.ternmq.broker.record.CommittedOffset;
-import io.ternmq.grpc.call.Call;
-import io.ternmq.grpc.call.CallAnswer;
-import io.ternmq.grpc.call.CallRefused;
+import io.ternmq.grpc.call.GrpcCall;
+import io.ternmq.grpc.call.CallCallback;
+import io.ternmq.grpc.call.CallRejectedException;
 import io.ternmq.grpc.call.Statuses;
 import io.ternmq.grpc.client.ClientSessions;
 import io.ternmq.grpc.convert.NameRules;
@@ -26,10 +26,10 @@ public final class OffsetHandlers {
     private final ClientSessions sessions;
     private final Offsets offsets;
 
-    public OffsetHandlers(Receiving receiving, ConsumerRules rules, ClientSessions sessions) {
+    public OffsetHandlers(ConsumeService consumeService, ConsumerRules rules, ClientSessions sessions) {
         this.rules = rules;
         this.sessions = sessions;
-        this.offsets = receiving.offsets();
+        this.offsets = consumeService.offsets();
     }
 
     /** Returns the queue's topic name, or rejects the call if the queue is not readable. */
@@ -38,30 +38,30 @@ public final class OffsetHandlers {
     }
 
     /** Commits a group's offset. Has no effect while other members consume the queue by lease. */
-    public void update(Call<UpdateOffsetResponse> call, UpdateOffsetRequest request) {
+    public void update(GrpcCall<UpdateOffsetResponse> grpcCall, UpdateOffsetRequest request) {
         String topic = topic(request.getMessageQueue());
         String group = rules.group(NameRules.group(request.getGroup())).name();
         if (request.getOffset() < 0) {
-            throw new CallRefused(Code.ILLEGAL_OFFSET, "offset: " + request.getOffset() + " (expected: 0..)");
+            throw new CallRejectedException(Code.ILLEGAL_OFFSET, "offset: " + request.getOffset() + " (expected: 0..)");
         }
         CommittedOffset offset =
                 new CommittedOffset(group, topic, request.getMessageQueue().getId(), request.getOffset());
-        call.isOf(sessions.get(call.id()));
-        offsets.commit(call, offset, new CallAnswer<>(call, noted -> call.succeed()));
+        grpcCall.setMember(sessions.get(grpcCall.id()));
+        offsets.commit(grpcCall, offset, new CallCallback<>(grpcCall, committed -> grpcCall.succeed()));
     }
 
     /** Returns a group's committed offset. */
-    public void get(Call<GetOffsetResponse> call, GetOffsetRequest request) {
+    public void get(GrpcCall<GetOffsetResponse> grpcCall, GetOffsetRequest request) {
         String topic = topic(request.getMessageQueue());
         int queueId = request.getMessageQueue().getId();
         String group = NameRules.group(request.getGroup());
-        offsets.committed(call, group, topic, queueId, new CallAnswer<>(call, offset -> {
+        offsets.committed(grpcCall, group, topic, queueId, new CallCallback<>(grpcCall, offset -> {
             if (offset == Offsets.NONE) {
-                call.refuse(
+                grpcCall.reject(
                         Code.OFFSET_NOT_FOUND,
                         "the group '" + group + "' has no offset for queue " + queueId + " of '" + topic + "'");
             } else {
-                call.answer(GetOffsetResponse.newBuilder()
+                grpcCall.respond(GetOffsetResponse.newBuilder()
                         .setStatus(Statuses.OK)
                         .setOffset(offset)
                         .build());
@@ -70,29 +70,29 @@ public final class OffsetHandlers {
     }
 
     /** Returns a queue's first offset, its end offset, or the first offset at or after a timestamp. */
-    public void query(Call<QueryOffsetResponse> call, QueryOffsetRequest request) {
+    public void query(GrpcCall<QueryOffsetResponse> grpcCall, QueryOffsetRequest request) {
         String topic = topic(request.getMessageQueue());
         int queueId = request.getMessageQueue().getId();
         switch (request.getQueryOffsetPolicy()) {
-            case BEGINNING -> answer(call, offsets.range(call, topic, queueId).begin());
-            case END -> answer(call, offsets.range(call, topic, queueId).end());
+            case BEGINNING -> respond(grpcCall, offsets.range(grpcCall, topic, queueId).begin());
+            case END -> respond(grpcCall, offsets.range(grpcCall, topic, queueId).end());
             case TIMESTAMP -> {
                 if (!request.hasTimestamp()) {
-                    throw new CallRefused(Code.BAD_REQUEST, "timestamp: missing (expected: a value, because the policy is TIMESTAMP)");
+                    throw new CallRejectedException(Code.BAD_REQUEST, "timestamp: missing (expected: a value, because the policy is TIMESTAMP)");
                 }
                 long timeMs = Times.ms(request.getTimestamp());
-                offsets.ofTime(call, topic, queueId, timeMs, new CallAnswer<>(call, offset -> answer(call, offset)));
+                offsets.ofTime(grpcCall, topic, queueId, timeMs, new CallCallback<>(grpcCall, offset -> respond(grpcCall, offset)));
             }
             case UNRECOGNIZED ->
-                throw new CallRefused(
+                throw new CallRejectedException(
                         Code.BAD_REQUEST,
                         "query offset policy: " + request.getQueryOffsetPolicyValue()
                                 + " (expected: BEGINNING, END or TIMESTAMP)");
         }
     }
 
-    private static void answer(Call<QueryOffsetResponse> call, long offset) {
-        call.answer(QueryOffsetResponse.newBuilder()
+    private static void respond(GrpcCall<QueryOffsetResponse> grpcCall, long offset) {
+        grpcCall.respond(QueryOffsetResponse.newBuilder()
                 .setStatus(Statuses.OK)
                 .setOffset(offset)
                 .build());

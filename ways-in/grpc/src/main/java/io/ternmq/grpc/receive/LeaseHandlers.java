@@ -11,15 +11,15 @@ import apache.rocketmq.v2.ForwardMessageToDeadLetterQueueRequest;
 import apache.rocketmq.v2.ForwardMessageToDeadLetterQueueResponse;
 import apache.rocketmq.v2.Resource;
 import apache.rocketmq.v2.Status;
-import io.ternmq.broker.command.RefusedException;
+import io.ternmq.broker.command.RejectedException;
 import io.ternmq.broker.lease.ChangedLease;
-import io.ternmq.broker.lease.LeaseAnswer;
+import io.ternmq.broker.lease.LeaseStatus;
 import io.ternmq.broker.lease.LeaseHandle;
 import io.ternmq.broker.receive.Settlement;
-import io.ternmq.broker.receive.Settling;
-import io.ternmq.grpc.call.Call;
-import io.ternmq.grpc.call.CallAnswer;
-import io.ternmq.grpc.call.CallRefused;
+import io.ternmq.broker.receive.SettlementService;
+import io.ternmq.grpc.call.GrpcCall;
+import io.ternmq.grpc.call.CallCallback;
+import io.ternmq.grpc.call.CallRejectedException;
 import io.ternmq.grpc.call.Statuses;
 import io.ternmq.grpc.convert.NameRules;
 import io.ternmq.grpc.convert.Times;
@@ -34,43 +34,43 @@ import org.jspecify.annotations.Nullable;
 public final class LeaseHandlers {
     private static final String EXPIRED = "receipt handle is expired";
 
-    private final Settling settling;
+    private final SettlementService settlementService;
 
-    public LeaseHandlers(Settling settling) {
-        this.settling = settling;
+    public LeaseHandlers(SettlementService settlementService) {
+        this.settlementService = settlementService;
     }
 
     /** Acknowledges messages. Each entry gets its own status. */
-    public void acknowledge(Call<AckMessageResponse> call, AckMessageRequest request) {
+    public void acknowledge(GrpcCall<AckMessageResponse> grpcCall, AckMessageRequest request) {
         String topic = NameRules.topic(request.getTopic());
         String group = NameRules.group(request.getGroup());
         int count = request.getEntriesCount();
         if (count > ReceiveLimits.ACKNOWLEDGED_COUNT_MAX) {
-            throw new CallRefused(
+            throw new CallRejectedException(
                     Code.BAD_REQUEST,
                     "entries: " + count + " (expected: at most " + ReceiveLimits.ACKNOWLEDGED_COUNT_MAX + ")");
         }
-        List<@Nullable ReceiptHandle> handles = new ArrayList<>(count);
+        List<@Nullable GrpcReceiptHandle> handles = new ArrayList<>(count);
         List<LeaseHandle> leases = new ArrayList<>(count);
         for (AckMessageEntry entry : request.getEntriesList()) {
-            ReceiptHandle handle = ReceiptHandle.decode(entry.getReceiptHandle());
+            GrpcReceiptHandle handle = GrpcReceiptHandle.decode(entry.getReceiptHandle());
             handles.add(handle);
             if (handle != null) {
                 leases.add(handle.lease(group, topic));
             }
         }
-        settling.settle(
-                call,
+        settlementService.settle(
+                grpcCall,
                 leases,
-                Settlement.DONE,
-                new CallAnswer<>(call, settled -> answer(call, request, handles, settled.iterator())));
+                Settlement.ACKNOWLEDGED,
+                new CallCallback<>(grpcCall, settled -> respond(grpcCall, request, handles, settled.iterator())));
     }
 
-    private static void answer(
-            Call<AckMessageResponse> call,
+    private static void respond(
+            GrpcCall<AckMessageResponse> grpcCall,
             AckMessageRequest request,
-            List<@Nullable ReceiptHandle> handles,
-            Iterator<Settling.Settled> settled) {
+            List<@Nullable GrpcReceiptHandle> handles,
+            Iterator<SettlementService.Settled> settled) {
         AckMessageResponse.Builder answer = AckMessageResponse.newBuilder();
         Set<Code> codes = EnumSet.noneOf(Code.class);
         for (int i = 0; i < handles.size(); i++) {
@@ -83,62 +83,62 @@ public final class LeaseHandlers {
                     .setStatus(status));
         }
         if (codes.isEmpty()) {
-            call.refuse(Code.INTERNAL_SERVER_ERROR, "ack message result is empty");
+            grpcCall.reject(Code.INTERNAL_SERVER_ERROR, "ack message result is empty");
             return;
         }
         Code code = codes.size() > 1 ? Code.MULTIPLE_RESULTS : codes.iterator().next();
-        call.answer(answer.setStatus(Statuses.of(code, code.name())).build());
+        grpcCall.respond(answer.setStatus(Statuses.of(code, code.name())).build());
     }
 
-    private static Status status(Settling.Settled settled) {
-        RefusedException refused = settled.refused();
-        return refused == null
+    private static Status status(SettlementService.Settled settled) {
+        RejectedException rejection = settled.rejection();
+        return rejection == null
                 ? status(settled.answer())
-                : Statuses.of(Statuses.code(refused.refusal()), refused.detail());
+                : Statuses.of(Statuses.code(rejection.errorCode()), rejection.detail());
     }
 
     /** Changes a lease's deadline, either to extend processing or to schedule a redelivery. */
-    public void change(Call<ChangeInvisibleDurationResponse> call, ChangeInvisibleDurationRequest request) {
+    public void change(GrpcCall<ChangeInvisibleDurationResponse> grpcCall, ChangeInvisibleDurationRequest request) {
         LeaseHandle lease = lease(request.getTopic(), request.getGroup(), request.getReceiptHandle());
-        ReceiptHandle handle = handle(request.getReceiptHandle());
+        GrpcReceiptHandle handle = handle(request.getReceiptHandle());
         long invisibleMs = Math.max(1, ReceiveLimits.invisible(Times.ms(request.getInvisibleDuration()), 0));
-        settling.settle(
-                call,
+        settlementService.settle(
+                grpcCall,
                 lease,
                 new Settlement.Extended(invisibleMs),
-                new CallAnswer<>(call, changed -> answer(call, handle, changed)));
+                new CallCallback<>(grpcCall, changed -> respond(grpcCall, handle, changed)));
     }
 
     /** Moves a message to the dead-letter queue. */
     public void forward(
-            Call<ForwardMessageToDeadLetterQueueResponse> call, ForwardMessageToDeadLetterQueueRequest request) {
+            GrpcCall<ForwardMessageToDeadLetterQueueResponse> grpcCall, ForwardMessageToDeadLetterQueueRequest request) {
         LeaseHandle lease = lease(request.getTopic(), request.getGroup(), request.getReceiptHandle());
-        settling.settle(
-                call,
+        settlementService.settle(
+                grpcCall,
                 lease,
-                Settlement.BURIED,
-                new CallAnswer<>(
-                        call,
-                        buried -> call.answer(ForwardMessageToDeadLetterQueueResponse.newBuilder()
-                                .setStatus(status(buried.answer()))
+                Settlement.DEAD_LETTERED,
+                new CallCallback<>(
+                        grpcCall,
+                        result -> grpcCall.respond(ForwardMessageToDeadLetterQueueResponse.newBuilder()
+                                .setStatus(status(result.status()))
                                 .build())));
     }
 
-    private static void answer(Call<ChangeInvisibleDurationResponse> call, ReceiptHandle handle, ChangedLease changed) {
-        if (changed.answer() != LeaseAnswer.DONE) {
-            call.refuse(Code.INVALID_RECEIPT_HANDLE, EXPIRED);
+    private static void respond(GrpcCall<ChangeInvisibleDurationResponse> grpcCall, GrpcReceiptHandle handle, ChangedLease changed) {
+        if (changed.status() != LeaseStatus.DONE) {
+            grpcCall.reject(Code.INVALID_RECEIPT_HANDLE, EXPIRED);
             return;
         }
-        ReceiptHandle renewed =
-                new ReceiptHandle(handle.isOfRetryTopic(), handle.queueId(), handle.offset(), changed.popTimeMs());
-        call.answer(ChangeInvisibleDurationResponse.newBuilder()
+        GrpcReceiptHandle renewed =
+                new GrpcReceiptHandle(handle.isOfRetryTopic(), handle.queueId(), handle.offset(), changed.popTimeMs());
+        grpcCall.respond(ChangeInvisibleDurationResponse.newBuilder()
                 .setStatus(Statuses.OK)
                 .setReceiptHandle(renewed.encode())
                 .build());
     }
 
-    private static Status status(LeaseAnswer answer) {
-        return answer == LeaseAnswer.DONE ? Statuses.OK : Statuses.of(Code.INVALID_RECEIPT_HANDLE, EXPIRED);
+    private static Status status(LeaseStatus answer) {
+        return answer == LeaseStatus.DONE ? Statuses.OK : Statuses.of(Code.INVALID_RECEIPT_HANDLE, EXPIRED);
     }
 
     private static LeaseHandle lease(Resource topicName, Resource groupName, String receiptHandle) {
@@ -147,10 +147,10 @@ public final class LeaseHandlers {
         return handle(receiptHandle).lease(group, topic);
     }
 
-    private static ReceiptHandle handle(String text) {
-        ReceiptHandle handle = ReceiptHandle.decode(text);
+    private static GrpcReceiptHandle handle(String text) {
+        GrpcReceiptHandle handle = GrpcReceiptHandle.decode(text);
         if (handle == null) {
-            throw new CallRefused(Code.INVALID_RECEIPT_HANDLE, invalid(text).getMessage());
+            throw new CallRejectedException(Code.INVALID_RECEIPT_HANDLE, invalid(text).getMessage());
         }
         return handle;
     }

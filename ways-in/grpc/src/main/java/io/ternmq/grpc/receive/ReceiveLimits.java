@@ -1,7 +1,7 @@
 package io.ternmq.grpc.receive;
 
 import apache.rocketmq.v2.Code;
-import io.ternmq.grpc.call.CallRefused;
+import io.ternmq.grpc.call.CallRejectedException;
 
 /** The limits of receive requests: batch size, invisible time and long-poll time. */
 public final class ReceiveLimits {
@@ -10,18 +10,18 @@ public final class ReceiveLimits {
     /** Maximum stored bytes per response, unless the first message alone is larger. */
     public static final int BYTES_MAX = 256 * 1024;
     /** Maximum decompressed bytes per response, unless the first message alone is larger. */
-    static final int UNPACKED_BYTES_MAX = 2 * BYTES_MAX;
+    static final int DECOMPRESSED_BYTES_MAX = 2 * BYTES_MAX;
     /** Maximum compressed bytes that an event loop decompresses per response. More is left to a reader thread. */
-    static final int UNPACKED_HERE_MAX = 16 * 1024;
+    static final int EVENT_LOOP_DECOMPRESS_BYTES_MAX = 16 * 1024;
     /** Maximum long-poll time. */
     static final long WAIT_MS_MAX = 60_000;
     /** A long poll ends this long before the call's deadline. */
-    static final long WAIT_ENDS_EARLY_MS = 200;
+    static final long DEADLINE_MARGIN_MS = 200;
     /**
      * The deadline margin for a request without a long-poll timeout: half the official clients' request timeout, as in
      * RocketMQ's proxy.
      */
-    static final long UNSAID_WAIT_ENDS_EARLY_MS = 1_500;
+    static final long DEFAULT_WAIT_DEADLINE_MARGIN_MS = 1_500;
     /** Minimum invisible time, as in RocketMQ's proxy. Gives the client time to acknowledge. */
     static final long INVISIBLE_MS_MIN = 10_000;
     /** Maximum invisible time, unless the lease is renewed. */
@@ -43,14 +43,14 @@ public final class ReceiveLimits {
     /**
      * Validates an invisible time.
      *
-     * @throws CallRefused if it is out of range
+     * @throws CallRejectedException if it is out of range
      */
     static long invisible(long ms, long minMs) {
         if (ms < minMs) {
-            throw new CallRefused(Code.ILLEGAL_INVISIBLE_TIME, "the invisibleTime is too small. min is " + minMs);
+            throw new CallRejectedException(Code.ILLEGAL_INVISIBLE_TIME, "the invisibleTime is too small. min is " + minMs);
         }
         if (ms > INVISIBLE_MS_MAX) {
-            throw new CallRefused(
+            throw new CallRejectedException(
                     Code.ILLEGAL_INVISIBLE_TIME, "the invisibleTime is too large. max is " + INVISIBLE_MS_MAX);
         }
         return ms;
@@ -59,16 +59,16 @@ public final class ReceiveLimits {
     /**
      * Returns the effective long-poll time.
      *
-     * @param wantedMs the requested time
+     * @param requestedMs the requested time
      * @param remainingMs the time until the call's deadline
-     * @throws CallRefused if the deadline is too close for a response
+     * @throws CallRejectedException if the deadline is too close for a response
      */
-    public static long wait(long wantedMs, long remainingMs) {
-        if (remainingMs <= WAIT_ENDS_EARLY_MS) {
-            throw new CallRefused(
+    public static long wait(long requestedMs, long remainingMs) {
+        if (remainingMs <= DEADLINE_MARGIN_MS) {
+            throw new CallRejectedException(
                     Code.ILLEGAL_POLLING_TIME,
                     "The deadline time remaining is not enough for polling, please check network condition");
         }
-        return Math.max(0, Math.min(Math.min(wantedMs, WAIT_MS_MAX), remainingMs - WAIT_ENDS_EARLY_MS));
+        return Math.max(0, Math.min(Math.min(requestedMs, WAIT_MS_MAX), remainingMs - DEADLINE_MARGIN_MS));
     }
 }

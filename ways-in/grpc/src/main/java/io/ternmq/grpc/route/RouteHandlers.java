@@ -13,15 +13,15 @@ import apache.rocketmq.v2.QueryAssignmentResponse;
 import apache.rocketmq.v2.QueryRouteRequest;
 import apache.rocketmq.v2.QueryRouteResponse;
 import io.netty.util.NetUtil;
-import io.ternmq.broker.access.OtherShard;
+import io.ternmq.broker.access.PeerShard;
 import io.ternmq.broker.access.WriteSwitch;
 import io.ternmq.broker.catalog.Catalog;
 import io.ternmq.broker.catalog.GroupConfig;
 import io.ternmq.broker.catalog.MessageType;
 import io.ternmq.broker.catalog.TopicConfig;
 import io.ternmq.broker.manage.ShardedTopics;
-import io.ternmq.grpc.call.Call;
-import io.ternmq.grpc.call.CallRefused;
+import io.ternmq.grpc.call.GrpcCall;
+import io.ternmq.grpc.call.CallRejectedException;
 import io.ternmq.grpc.call.Statuses;
 import io.ternmq.grpc.convert.MessageTypes;
 import io.ternmq.grpc.convert.NameRules;
@@ -45,7 +45,7 @@ public final class RouteHandlers {
     private final Catalog catalog;
     private final ShardedTopics topics;
     private final WriteSwitch writes;
-    private final Supplier<List<OtherShard>> otherShards;
+    private final Supplier<List<PeerShard>> otherShards;
     private final String brokerName;
     private final Endpoints advertised;
 
@@ -59,7 +59,7 @@ public final class RouteHandlers {
         this.catalog = shard.catalog();
         this.topics = new ShardedTopics(shard);
         this.writes = shard.writes();
-        this.otherShards = shard::otherShards;
+        this.otherShards = shard::peerShards;
         this.brokerName = brokerName;
         this.advertised = advertised;
     }
@@ -74,37 +74,37 @@ public final class RouteHandlers {
                 .build();
     }
 
-    public void route(Call<QueryRouteResponse> call, QueryRouteRequest request) {
-        call.principal().toSeeTopic(request.getTopic().getName());
+    public void route(GrpcCall<QueryRouteResponse> grpcCall, QueryRouteRequest request) {
+        grpcCall.principal().requireViewTopic(request.getTopic().getName());
         TopicConfig topic = NameRules.existing(request.getTopic(), catalog).config();
-        QueryRouteResponse.Builder answer = QueryRouteResponse.newBuilder().setStatus(Statuses.OK);
+        QueryRouteResponse.Builder response = QueryRouteResponse.newBuilder().setStatus(Statuses.OK);
         MessageQueue.Builder queue = MessageQueue.newBuilder().setTopic(request.getTopic());
         for (MessageType type : MessageType.acceptedBy(topic)) {
             queue.addAcceptMessageTypes(MessageTypes.of(type));
         }
         Broker broker = broker(request.getEndpoints());
-        topics.whenCopied(topic.name(), call::later, () -> {
-            addQueues(answer, queue.setBroker(broker), topic);
-            for (OtherShard shard : otherShards.get()) {
-                TopicConfig there = topics.configIn(shard.catalog(), topic.name());
-                if (there != null) {
-                    addQueues(answer, queue.setBroker(other(broker, shard)), there);
+        topics.whenReplicated(topic.name(), grpcCall::later, () -> {
+            addQueues(response, queue.setBroker(broker), topic);
+            for (PeerShard shard : otherShards.get()) {
+                TopicConfig peerConfig = topics.configIn(shard.catalog(), topic.name());
+                if (peerConfig != null) {
+                    addQueues(response, queue.setBroker(peerBroker(broker, shard)), peerConfig);
                 }
             }
-            call.answer(answer.build());
+            grpcCall.respond(response.build());
         });
     }
 
-    private void addQueues(QueryRouteResponse.Builder answer, MessageQueue.Builder queue, TopicConfig topic) {
+    private void addQueues(QueryRouteResponse.Builder response, MessageQueue.Builder queue, TopicConfig topic) {
         for (int id = 0; id < topic.queueCount(); id++) {
-            answer.addMessageQueues(queue.setId(id).setPermission(permission(topic, id)));
+            response.addMessageQueues(queue.setId(id).setPermission(permission(topic, id)));
         }
     }
 
     /** Returns the broker entry of a peer shard. Every node serves every shard, each on its own ports. */
-    private static Broker other(Broker broker, OtherShard shard) {
+    private static Broker peerBroker(Broker broker, PeerShard shard) {
         Endpoints.Builder endpoints = broker.getEndpoints().toBuilder();
-        endpoints.getAddressesBuilderList().forEach(address -> address.setPort(address.getPort() + shard.portsAbove()));
+        endpoints.getAddressesBuilderList().forEach(address -> address.setPort(address.getPort() + shard.portOffset()));
         return broker.toBuilder()
                 .setName(shard.brokerName())
                 .setEndpoints(endpoints)
@@ -112,23 +112,23 @@ public final class RouteHandlers {
     }
 
     /** Returns a consumer's assignment. Every consumer is assigned all queues. */
-    public void assignment(Call<QueryAssignmentResponse> call, QueryAssignmentRequest request) {
-        call.principal()
-                .toReceive(request.getTopic().getName(), request.getGroup().getName());
+    public void assignment(GrpcCall<QueryAssignmentResponse> grpcCall, QueryAssignmentRequest request) {
+        grpcCall.principal()
+                .requireReceive(request.getTopic().getName(), request.getGroup().getName());
         TopicConfig topic = NameRules.existing(request.getTopic(), catalog).config();
         GroupConfig group = catalog.group(NameRules.group(request.getGroup()));
         if (!io.ternmq.broker.catalog.Permission.isReadable(topic.permission())) {
-            throw new CallRefused(Code.FORBIDDEN, "no readable queue");
+            throw new CallRejectedException(Code.FORBIDDEN, "no readable queue");
         }
         List<Integer> ids = group != null && group.ordered()
                 ? IntStream.range(0, topic.readQueues()).boxed().toList()
                 : List.of(ANY_QUEUE);
         Broker broker = broker(request.getEndpoints());
-        topics.whenCopied(topic.name(), call::later, () -> assign(call, request, topic, ids, broker));
+        topics.whenReplicated(topic.name(), grpcCall::later, () -> assign(grpcCall, request, topic, ids, broker));
     }
 
     private void assign(
-            Call<QueryAssignmentResponse> call,
+            GrpcCall<QueryAssignmentResponse> grpcCall,
             QueryAssignmentRequest request,
             TopicConfig topic,
             List<Integer> ids,
@@ -136,31 +136,31 @@ public final class RouteHandlers {
         List<Broker> brokers = new ArrayList<>(List.of(broker));
         otherShards.get().stream()
                 .filter(shard -> topics.configIn(shard.catalog(), topic.name()) != null)
-                .forEach(shard -> brokers.add(other(broker, shard)));
+                .forEach(shard -> brokers.add(peerBroker(broker, shard)));
         MessageQueue.Builder queue =
                 MessageQueue.newBuilder().setTopic(request.getTopic()).setPermission(permission(topic, 0));
-        QueryAssignmentResponse.Builder answer =
+        QueryAssignmentResponse.Builder response =
                 QueryAssignmentResponse.newBuilder().setStatus(Statuses.OK);
         for (Broker each : brokers) {
             for (int id : ids) {
-                answer.addAssignments(Assignment.newBuilder()
+                response.addAssignments(Assignment.newBuilder()
                         .setMessageQueue(queue.setBroker(each).setId(id)));
             }
         }
-        call.answer(answer.build());
+        grpcCall.respond(response.build());
     }
 
-    private Broker broker(Endpoints reachedBy) {
-        if (reachedBy.getAddressesCount() > ADDRESSES_MAX || reachedBy.getSerializedSize() > ENDPOINTS_BYTES_MAX) {
-            throw new CallRefused(
+    private Broker broker(Endpoints clientEndpoints) {
+        if (clientEndpoints.getAddressesCount() > ADDRESSES_MAX || clientEndpoints.getSerializedSize() > ENDPOINTS_BYTES_MAX) {
+            throw new CallRejectedException(
                     Code.ILLEGAL_ACCESS_POINT,
-                    "endpoints: " + reachedBy.getAddressesCount() + " addresses, " + reachedBy.getSerializedSize()
+                    "endpoints: " + clientEndpoints.getAddressesCount() + " addresses, " + clientEndpoints.getSerializedSize()
                             + " bytes (expected: " + ADDRESSES_MAX + " and " + ENDPOINTS_BYTES_MAX + " at most)");
         }
         return Broker.newBuilder()
                 .setName(brokerName)
                 .setId(0)
-                .setEndpoints(reachedBy.getAddressesCount() == 0 ? advertised : reachedBy)
+                .setEndpoints(clientEndpoints.getAddressesCount() == 0 ? advertised : clientEndpoints)
                 .build();
     }
 

@@ -6,9 +6,9 @@ import apache.rocketmq.v2.MessageType;
 import apache.rocketmq.v2.Resource;
 import apache.rocketmq.v2.SendMessageRequest;
 import apache.rocketmq.v2.SendMessageResponse;
-import io.ternmq.broker.send.Sending;
-import io.ternmq.grpc.call.Call;
-import io.ternmq.grpc.call.CallRefused;
+import io.ternmq.broker.send.ProduceService;
+import io.ternmq.grpc.call.GrpcCall;
+import io.ternmq.grpc.call.CallRejectedException;
 import io.ternmq.grpc.call.InboundBytes;
 import io.ternmq.grpc.call.Statuses;
 import io.ternmq.grpc.client.TransactionProducers;
@@ -22,11 +22,11 @@ import org.agrona.concurrent.EpochClock;
  */
 public final class SendHandler {
     private final EpochClock clock;
-    private final Sending sending;
+    private final ProduceService produceService;
     private final String brokerName;
     private final InboundBytes inbound;
     private final TransactionProducers producers;
-    private final SendPace pace;
+    private final SendRateLimiter rateLimiter;
 
     /**
      * Creates the handler.
@@ -37,23 +37,23 @@ public final class SendHandler {
      */
     public SendHandler(
             EpochClock clock,
-            Sending sending,
+            ProduceService produceService,
             String brokerName,
             InboundBytes inbound,
             TransactionProducers producers) {
         this.clock = clock;
-        this.sending = sending;
+        this.produceService = produceService;
         this.brokerName = brokerName;
-        this.pace = new SendPace(clock);
+        this.rateLimiter = new SendRateLimiter(clock);
         this.inbound = inbound;
         this.producers = producers;
     }
 
-    public void send(Call<SendMessageResponse> call, SendMessageRequest request) {
+    public void send(GrpcCall<SendMessageResponse> grpcCall, SendMessageRequest request) {
         if (inbound.isBusy()) {
-            throw new CallRefused(Code.TOO_MANY_REQUESTS, Statuses.BUSY);
+            throw new CallRejectedException(Code.TOO_MANY_REQUESTS, Statuses.BUSY);
         }
-        pace.check(call);
+        rateLimiter.check(grpcCall);
         List<Message> messages = request.getMessagesList();
         String topic = topic(messages);
         boolean isHalf = messages.get(0).getSystemProperties().getMessageType() == MessageType.TRANSACTION;
@@ -61,21 +61,21 @@ public final class SendHandler {
                 .map(message -> message.getSystemProperties().getMessageId())
                 .toList();
         if (isHalf) {
-            producers.sends(call.id(), topic);
+            producers.register(grpcCall.id(), topic);
         }
-        sending.send(
-                call,
-                new MessagesDraft(topic, messages, request.getSerializedSize(), clock.time()),
-                new SentAnswer(call, pace, brokerName, ids, isHalf));
+        produceService.send(
+                grpcCall,
+                new GrpcProduceRequest(topic, messages, request.getSerializedSize(), clock.time()),
+                new GrpcSendResponder(grpcCall, rateLimiter, brokerName, ids, isHalf));
     }
 
     private static String topic(List<Message> messages) {
         if (messages.isEmpty()) {
-            throw new CallRefused(Code.MESSAGE_CORRUPTED, "no message to send");
+            throw new CallRejectedException(Code.MESSAGE_CORRUPTED, "no message to send");
         }
         Resource named = messages.get(0).getTopic();
         if (!messages.stream().allMatch(message -> message.getTopic().equals(named))) {
-            throw new CallRefused(Code.MESSAGE_CORRUPTED, "topic in message is not same");
+            throw new CallRejectedException(Code.MESSAGE_CORRUPTED, "topic in message is not same");
         }
         return NameRules.topic(named);
     }

@@ -27,17 +27,17 @@ public final class TlsContexts implements Supplier<SslContext> {
 
     @Override
     public synchronized SslContext get() {
-        ServerIdentity now = tls.identity(clock.time());
-        SslContext known = context;
-        if (known == null || !now.equals(identity)) {
-            known = make(now);
-            context = known;
-            identity = now;
+        ServerIdentity current = tls.identity(clock.time());
+        SslContext cached = context;
+        if (cached == null || !current.equals(identity)) {
+            cached = create(current);
+            context = cached;
+            identity = current;
         }
-        return known;
+        return cached;
     }
 
-    private static SslContext make(ServerIdentity identity) {
+    private static SslContext create(ServerIdentity identity) {
         SslContextBuilder builder =
                 SslContextBuilder.forServer(identity.key(), identity.chain().toArray(new X509Certificate[0]));
         if (!identity.clientAuthorities().isEmpty()) {

@@ -13,7 +13,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.ssl.SslContext;
 import io.netty.util.AsciiString;
-import io.ternmq.tls.TlsPreparation;
+import io.ternmq.tls.TlsInitializer;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
@@ -30,10 +30,10 @@ public final class TlsOrPlain implements InternalProtocolNegotiator.ProtocolNego
 
     private final Supplier<SslContext> context;
     private final InternalProtocolNegotiator.ProtocolNegotiator plain = InternalProtocolNegotiators.serverPlaintext();
-    private final Function<Channel, Attributes> arrival;
+    private final Function<Channel, Attributes> connectionAttributes;
 
     private final boolean isTlsRequired;
-    private final TlsPreparation preparation;
+    private final TlsInitializer preparation;
     private @Nullable SslContext usedContext;
     private InternalProtocolNegotiator.@Nullable ProtocolNegotiator tls;
 
@@ -42,18 +42,18 @@ public final class TlsOrPlain implements InternalProtocolNegotiator.ProtocolNego
      *
      * @param context supplies the context for each TLS connection
      * @param isTlsRequired whether plaintext connections are closed
-     * @param aside runs slow work off the event loops
-     * @param arrival creates the attributes of a new connection
+     * @param backgroundExecutor runs slow work off the event loops
+     * @param connectionAttributes creates the attributes of a new connection
      */
     public TlsOrPlain(
             Supplier<SslContext> context,
             boolean isTlsRequired,
-            Executor aside,
-            Function<Channel, Attributes> arrival) {
+            Executor backgroundExecutor,
+            Function<Channel, Attributes> connectionAttributes) {
         this.context = context;
         this.isTlsRequired = isTlsRequired;
-        this.arrival = arrival;
-        this.preparation = new TlsPreparation(this::tls, aside);
+        this.connectionAttributes = connectionAttributes;
+        this.preparation = new TlsInitializer(this::tls, backgroundExecutor);
         if (isTlsRequired) {
             preparation.begin();
         }
@@ -66,7 +66,7 @@ public final class TlsOrPlain implements InternalProtocolNegotiator.ProtocolNego
 
     @Override
     public ChannelHandler newHandler(GrpcHttp2ConnectionHandler grpcHandler) {
-        return new FirstByte(grpcHandler);
+        return new ProtocolDetector(grpcHandler);
     }
 
     @Override
@@ -87,11 +87,11 @@ public final class TlsOrPlain implements InternalProtocolNegotiator.ProtocolNego
 
     /** Waits for the first byte, then replaces itself with the TLS or plaintext handler. */
     @SuppressWarnings("FutureReturnValueIgnored") // Nothing depends on the result of closing.
-    private final class FirstByte extends ByteToMessageDecoder {
+    private final class ProtocolDetector extends ByteToMessageDecoder {
         private final GrpcHttp2ConnectionHandler grpcHandler;
-        private ProtocolNegotiationEvent begun = InternalProtocolNegotiationEvent.getDefault();
+        private ProtocolNegotiationEvent negotiationEvent = InternalProtocolNegotiationEvent.getDefault();
 
-        FirstByte(GrpcHttp2ConnectionHandler grpcHandler) {
+        ProtocolDetector(GrpcHttp2ConnectionHandler grpcHandler) {
             this.grpcHandler = grpcHandler;
         }
 
@@ -99,10 +99,10 @@ public final class TlsOrPlain implements InternalProtocolNegotiator.ProtocolNego
         public void userEventTriggered(ChannelHandlerContext context, Object event) throws Exception {
             if (event instanceof ProtocolNegotiationEvent negotiation) {
                 Attributes known = InternalProtocolNegotiationEvent.getAttributes(negotiation);
-                begun = InternalProtocolNegotiationEvent.withAttributes(
+                negotiationEvent = InternalProtocolNegotiationEvent.withAttributes(
                         negotiation,
                         known.toBuilder()
-                                .setAll(arrival.apply(context.channel()))
+                                .setAll(connectionAttributes.apply(context.channel()))
                                 .build());
             } else {
                 super.userEventTriggered(context, event);
@@ -117,12 +117,12 @@ public final class TlsOrPlain implements InternalProtocolNegotiator.ProtocolNego
                 context.close();
                 return;
             }
-            if (isTls && !preparation.isDone(context)) {
+            if (isTls && !preparation.ensureReady(context)) {
                 return;
             }
             ChannelHandler next = (isTls ? tls() : plain).newHandler(grpcHandler);
             context.pipeline().addAfter(context.name(), null, next);
-            context.fireUserEventTriggered(begun);
+            context.fireUserEventTriggered(negotiationEvent);
             context.pipeline().remove(this);
         }
     }

@@ -2,16 +2,16 @@ package io.ternmq.http.api;
 
 import io.ternmq.alert.AlertView;
 import io.ternmq.alert.Alerts;
-import io.ternmq.alert.Silence;
+import io.ternmq.alert.AlertSilence;
 import io.ternmq.alert.channel.Channel;
 import io.ternmq.alert.rule.AlertRule;
 import io.ternmq.alert.rule.Reading;
-import io.ternmq.alert.rule.Watch;
-import io.ternmq.http.call.Call;
+import io.ternmq.alert.rule.AlertMetric;
+import io.ternmq.http.call.HttpCall;
 import io.ternmq.http.call.Operation;
 import io.ternmq.http.call.Problem;
 import io.ternmq.http.call.ProblemException;
-import io.ternmq.http.call.Shape;
+import io.ternmq.http.call.ResponseSchema;
 import io.ternmq.http.call.TimeText;
 import java.time.Duration;
 import java.time.Instant;
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /** REST resource for active alerts, alert rules, notification channels and silences. */
 public final class AlertResource {
-    private static final String ALERTS = Call.BASE + "/alerts";
+    private static final String ALERTS = HttpCall.BASE + "/alerts";
     private static final String RULE = ALERTS + "/rules/{rule}";
     private static final String CHANNEL = ALERTS + "/channels/{channel}";
     private static final String SILENCE = ALERTS + "/silences/{silence}";
@@ -64,7 +64,7 @@ public final class AlertResource {
      */
     public record RuleJson(
             @Nullable String name,
-            @Nullable Watch watch,
+            @Nullable AlertMetric watch,
             @Nullable Long above,
             @Nullable List<String> of,
             @Nullable List<String> except,
@@ -79,25 +79,25 @@ public final class AlertResource {
                     rule.above(),
                     rule.of(),
                     rule.except(),
-                    TimeText.written(Duration.ofMillis(rule.forMs())),
-                    TimeText.written(Duration.ofMillis(rule.repeatMs())),
+                    TimeText.format(Duration.ofMillis(rule.forMs())),
+                    TimeText.format(Duration.ofMillis(rule.repeatMs())),
                     rule.channels(),
                     rule.enabled());
         }
 
-        AlertRule rule(String givenName) {
+        AlertRule rule(String ruleName) {
             if (watch == null) {
                 throw new ProblemException(
-                        Problem.wrongValue("watch", "missing", "a metric such as no-consumer"));
+                        Problem.invalidValue("watch", "missing", "a metric such as no-consumer"));
             }
             return new AlertRule(
-                    givenName,
+                    ruleName,
                     watch,
-                    Objects.requireNonNullElse(above, watch.aboveDefault()),
+                    Objects.requireNonNullElse(above, watch.defaultThreshold()),
                     Objects.requireNonNullElse(of, List.of()),
                     Objects.requireNonNullElse(except, List.of()),
-                    ms("lasting", lasting, 0),
-                    ms("repeat", repeat, AlertRule.REPEAT_MS),
+                    parseMs("lasting", lasting, 0),
+                    parseMs("repeat", repeat, AlertRule.REPEAT_MS),
                     Objects.requireNonNullElse(channels, List.of()),
                     Objects.requireNonNullElse(enabled, true));
         }
@@ -121,13 +121,13 @@ public final class AlertResource {
 
     /** An active silence, which suppresses notifications for matching rules and subjects. */
     public record SilenceJson(String id, String rule, String subject, Instant until, String reason) {
-        static SilenceJson of(Silence silence) {
+        static SilenceJson of(AlertSilence alertSilence) {
             return new SilenceJson(
-                    silence.id(),
-                    silence.rule(),
-                    silence.subject(),
-                    Instant.ofEpochMilli(silence.untilMs()),
-                    silence.reason());
+                    alertSilence.id(),
+                    alertSilence.rule(),
+                    alertSilence.subject(),
+                    Instant.ofEpochMilli(alertSilence.untilMs()),
+                    alertSilence.reason());
         }
     }
 
@@ -136,112 +136,112 @@ public final class AlertResource {
                 Operation.get(
                                 ALERTS + "/reading",
                                 "Returns this server's current sample of the metrics that alert rules evaluate.")
-                        .answers(Shape.of(Reading.class), call -> call.answer(alerts::reading)),
+                        .responds(ResponseSchema.of(Reading.class), httpCall -> httpCall.respond(alerts::reading)),
                 Operation.get(ALERTS, "Lists active alerts, oldest first.")
-                        .answers(
-                                Shape.list(AlertJson.class),
-                                call -> call.json(Map.of(
+                        .responds(
+                                ResponseSchema.list(AlertJson.class),
+                                httpCall -> httpCall.json(Map.of(
                                         "items",
                                         alerts.list().stream()
                                                 .map(AlertJson::of)
                                                 .toList()))),
                 Operation.get(ALERTS + "/rules", "Lists alert rules, including the built-in ones.")
-                        .answers(
-                                Shape.list(RuleJson.class),
-                                call -> call.json(Map.of(
+                        .responds(
+                                ResponseSchema.list(RuleJson.class),
+                                httpCall -> httpCall.json(Map.of(
                                         "items",
                                         alerts.rules().stream()
                                                 .map(RuleJson::of)
                                                 .toList()))),
                 Operation.get(RULE, "Shows a rule.")
-                        .answers(
-                                Shape.of(RuleJson.class),
-                                call -> call.json(RuleJson.of(alerts.rule(call.path("rule"))))),
+                        .responds(
+                                ResponseSchema.of(RuleJson.class),
+                                httpCall -> httpCall.json(RuleJson.of(alerts.rule(httpCall.path("rule"))))),
                 Operation.put(RULE, "Creates or replaces a rule.")
-                        .takes(RuleJson.class)
-                        .noted("alert rule set", "rule")
-                        .answers(Shape.of(RuleJson.class), call -> {
-                            AlertRule rule = call.body(RuleJson.class).rule(call.path("rule"));
-                            call.answer(desk -> RuleJson.of(alerts.putRule(rule)));
+                        .accepts(RuleJson.class)
+                        .audited("alert rule set", "rule")
+                        .responds(ResponseSchema.of(RuleJson.class), httpCall -> {
+                            AlertRule rule = httpCall.body(RuleJson.class).rule(httpCall.path("rule"));
+                            httpCall.respond(adminService -> RuleJson.of(alerts.putRule(rule)));
                         }),
                 Operation.delete(RULE, "Deletes a rule; a built-in rule is reset to its defaults.")
-                        .noted("alert rule delete", "rule")
-                        .answers(
-                                Shape.of(RuleJson.class),
-                                call -> call.answer(desk -> RuleJson.of(alerts.deleteRule(call.path("rule"))))),
+                        .audited("alert rule delete", "rule")
+                        .responds(
+                                ResponseSchema.of(RuleJson.class),
+                                httpCall -> httpCall.respond(adminService -> RuleJson.of(alerts.deleteRule(httpCall.path("rule"))))),
                 Operation.get(ALERTS + "/channels", "Lists notification channels, without their secrets.")
-                        .answers(
-                                Shape.list(ChannelJson.class),
-                                call -> call.json(Map.of(
+                        .responds(
+                                ResponseSchema.list(ChannelJson.class),
+                                httpCall -> httpCall.json(Map.of(
                                         "items",
                                         alerts.channels().stream()
                                                 .map(ChannelJson::of)
                                                 .toList()))),
                 Operation.get(CHANNEL, "Shows a channel without its secrets.")
-                        .answers(
-                                Shape.of(ChannelJson.class),
-                                call -> call.json(ChannelJson.of(alerts.channel(call.path("channel"))))),
+                        .responds(
+                                ResponseSchema.of(ChannelJson.class),
+                                httpCall -> httpCall.json(ChannelJson.of(alerts.channel(httpCall.path("channel"))))),
                 Operation.put(
                                 CHANNEL,
                                 "Creates or replaces a channel: webhook, e-mail, DingTalk, Feishu, WeCom or Slack.")
-                        .takes(ChannelBody.class)
-                        .notedWithoutDetails("alert channel set", "channel")
-                        .answers(Shape.of(ChannelJson.class), this::putChannel),
+                        .accepts(ChannelBody.class)
+                        .auditedWithoutDetails("alert channel set", "channel")
+                        .responds(ResponseSchema.of(ChannelJson.class), this::putChannel),
                 Operation.delete(CHANNEL, "Deletes a channel.")
-                        .noted("alert channel delete", "channel")
-                        .answers(
-                                Shape.of(ChannelJson.class),
-                                call -> call.answer(
-                                        desk -> ChannelJson.of(alerts.deleteChannel(call.path("channel"))))),
+                        .audited("alert channel delete", "channel")
+                        .responds(
+                                ResponseSchema.of(ChannelJson.class),
+                                httpCall -> httpCall.respond(
+                                        adminService -> ChannelJson.of(alerts.deleteChannel(httpCall.path("channel"))))),
                 Operation.post(CHANNEL + "/test", "Sends a test notification and returns the result.")
-                        .answers(
-                                Shape.of(TestResult.class),
-                                call -> call.then(
-                                        alerts.test(call.path("channel")),
-                                        problem -> call.json(new TestResult(
+                        .responds(
+                                ResponseSchema.of(TestResult.class),
+                                httpCall -> httpCall.then(
+                                        alerts.test(httpCall.path("channel")),
+                                        problem -> httpCall.json(new TestResult(
                                                 problem.isEmpty(), problem.isEmpty() ? null : problem)))),
                 Operation.get(ALERTS + "/silences", "Lists active silences.")
-                        .answers(
-                                Shape.list(SilenceJson.class),
-                                call -> call.json(Map.of(
+                        .responds(
+                                ResponseSchema.list(SilenceJson.class),
+                                httpCall -> httpCall.json(Map.of(
                                         "items",
                                         alerts.silences().stream()
                                                 .map(SilenceJson::of)
                                                 .toList()))),
                 Operation.post(ALERTS + "/silences", "Silences matching alerts for a period.")
-                        .takes(SilenceBody.class)
-                        .noted("alert silence", "")
-                        .answers(Shape.of(SilenceJson.class), this::silence),
+                        .accepts(SilenceBody.class)
+                        .audited("alert silence", "")
+                        .responds(ResponseSchema.of(SilenceJson.class), this::silence),
                 Operation.delete(SILENCE, "Ends a silence.")
-                        .noted("alert silence delete", "silence")
-                        .answers(
-                                Shape.of(SilenceJson.class),
-                                call -> call.answer(desk -> SilenceJson.of(alerts.unsilence(call.path("silence"))))));
+                        .audited("alert silence delete", "silence")
+                        .responds(
+                                ResponseSchema.of(SilenceJson.class),
+                                httpCall -> httpCall.respond(adminService -> SilenceJson.of(alerts.unsilence(httpCall.path("silence"))))));
     }
 
-    private void putChannel(Call call) {
-        String name = call.path("channel");
-        Channel channel = call.body(ChannelBody.class).channel(name, alerts.find(name));
-        call.answer(desk -> ChannelJson.of(alerts.putChannel(channel)));
+    private void putChannel(HttpCall httpCall) {
+        String name = httpCall.path("channel");
+        Channel channel = httpCall.body(ChannelBody.class).channel(name, alerts.find(name));
+        httpCall.respond(adminService -> ChannelJson.of(alerts.putChannel(channel)));
     }
 
-    private void silence(Call call) {
-        SilenceBody body = call.body(SilenceBody.class);
-        long timeMs = ms("lasting", Problem.needed("lasting", body.lasting, "a duration such as 2h"), 0);
-        call.answer(desk -> SilenceJson.of(alerts.silence(
+    private void silence(HttpCall httpCall) {
+        SilenceBody body = httpCall.body(SilenceBody.class);
+        long timeMs = parseMs("lasting", Problem.require("lasting", body.lasting, "a duration such as 2h"), 0);
+        httpCall.respond(adminService -> SilenceJson.of(alerts.silence(
                 Objects.requireNonNullElse(body.rule, "*"),
                 Objects.requireNonNullElse(body.subject, "*"),
                 timeMs,
                 Objects.requireNonNullElse(body.reason, ""))));
     }
 
-    private static long ms(String field, @Nullable String text, long otherwise) {
+    private static long parseMs(String field, @Nullable String text, long defaultMs) {
         if (text == null) {
-            return otherwise;
+            return defaultMs;
         }
         Duration duration = TimeText.duration(text);
         if (duration == null) {
-            throw new ProblemException(Problem.wrongValue(field, text, "a duration such as 5m or PT1H30M"));
+            throw new ProblemException(Problem.invalidValue(field, text, "a duration such as 5m or PT1H30M"));
         }
         return duration.toMillis();
     }

@@ -2,12 +2,12 @@ package io.ternmq.http.api;
 
 import io.ternmq.broker.manage.Backlog;
 import io.ternmq.broker.manage.DeadLetters;
-import io.ternmq.broker.manage.Desk;
+import io.ternmq.broker.manage.AdminService;
 import io.ternmq.broker.manage.MessageQuery;
 import io.ternmq.broker.manage.Page;
-import io.ternmq.http.call.Call;
+import io.ternmq.http.call.HttpCall;
 import io.ternmq.http.call.Operation;
-import io.ternmq.http.call.Shape;
+import io.ternmq.http.call.ResponseSchema;
 import io.ternmq.protocol.message.PropertyNames;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -24,10 +24,10 @@ public final class AttentionResource {
     /** Maximum number of issues returned, most severe first. */
     static final int ITEMS_MAX = 20;
 
-    private static final long NOBODY_MS_MIN = 60_000;
-    private static final long BEHIND_MS_MIN = 300_000;
+    private static final long NO_CONSUMER_MS_MIN = 60_000;
+    private static final long LAG_MS_MIN = 300_000;
     private static final int CHECKS_MIN = 3;
-    private static final int UNDECIDED_MAX = 100;
+    private static final int PENDING_MAX = 100;
 
     private final HealthResource health;
 
@@ -75,27 +75,27 @@ public final class AttentionResource {
 
     public List<Operation> operations() {
         return List.of(Operation.get(
-                        Call.BASE + "/attention",
+                        HttpCall.BASE + "/attention",
                         "Lists up to 20 issues that need attention, most severe first.")
-                .answers(Shape.list(Attention.class), call -> call.answerList(this::list)));
+                .responds(ResponseSchema.list(Attention.class), httpCall -> httpCall.respondList(this::list)));
     }
 
-    private List<Attention> list(Desk desk) {
+    private List<Attention> list(AdminService adminService) {
         List<Attention> all = new ArrayList<>();
-        for (String reason : health.health(desk).reasons()) {
+        for (String reason : health.health(adminService).reasons()) {
             all.add(new Attention(Kind.SERVER, Severity.BAD, null, null, 0, 0, reason));
         }
-        String open = health.openness();
-        if (open != null) {
-            all.add(new Attention(Kind.SERVER, Severity.WARN, null, null, 0, 0, open));
+        String openAccessWarning = health.openAccessWarning();
+        if (openAccessWarning != null) {
+            all.add(new Attention(Kind.SERVER, Severity.WARN, null, null, 0, 0, openAccessWarning));
         }
-        all.addAll(behind(desk));
-        all.addAll(dead(desk));
-        long undecided = desk.undecided().list(UNDECIDED_MAX).stream()
+        all.addAll(lagIssues(adminService));
+        all.addAll(deadLetterIssues(adminService));
+        long pending = adminService.pendingTransactions().list(PENDING_MAX).stream()
                 .filter(transaction -> transaction.checks() >= CHECKS_MIN)
                 .count();
-        if (undecided > 0) {
-            all.add(new Attention(Kind.UNDECIDED, Severity.WARN, null, null, undecided, 0, null));
+        if (pending > 0) {
+            all.add(new Attention(Kind.UNDECIDED, Severity.WARN, null, null, pending, 0, null));
         }
         return all.stream()
                 .sorted(Comparator.comparing(Attention::severity)
@@ -106,29 +106,29 @@ public final class AttentionResource {
     }
 
     /** Returns one issue per lagging group, with the topic on which it has waited longest. */
-    private static List<Attention> behind(Desk desk) {
+    private static List<Attention> lagIssues(AdminService adminService) {
         Map<String, Backlog.Lag> longest = new HashMap<>();
         Map<String, Long> messages = new HashMap<>();
-        for (Backlog.Lag lag : desk.backlog().recent().lags()) {
+        for (Backlog.Lag lag : adminService.backlog().recent().lags()) {
             if (!lag.isRetry() && lag.messages() > 0) {
                 messages.merge(lag.group(), lag.messages(), Long::sum);
                 longest.merge(lag.group(), lag, (one, other) -> one.waitingMs() < other.waitingMs() ? other : one);
             }
         }
         return longest.values().stream()
-                .filter(lag -> lag.waitingMs() >= NOBODY_MS_MIN)
+                .filter(lag -> lag.waitingMs() >= NO_CONSUMER_MS_MIN)
                 .sorted(Comparator.comparingLong(Backlog.Lag::waitingMs).reversed())
                 .limit(ITEMS_MAX)
-                .map(lag -> behind(desk, lag, messages.getOrDefault(lag.group(), 0L)))
-                .filter(thing -> thing.kind == Kind.NOBODY_CONSUMES || thing.seconds * 1_000 >= BEHIND_MS_MIN)
+                .map(lag -> lagIssues(adminService, lag, messages.getOrDefault(lag.group(), 0L)))
+                .filter(issue -> issue.kind == Kind.NOBODY_CONSUMES || issue.seconds * 1_000 >= LAG_MS_MIN)
                 .toList();
     }
 
-    private static Attention behind(Desk desk, Backlog.Lag lag, long messages) {
-        boolean nobody = desk.clients().consumerCount(lag.group()) == 0;
+    private static Attention lagIssues(AdminService adminService, Backlog.Lag lag, long messages) {
+        boolean hasNoConsumers = adminService.clients().consumerCount(lag.group()) == 0;
         return new Attention(
-                nobody ? Kind.NOBODY_CONSUMES : Kind.BEHIND,
-                nobody ? Severity.BAD : Severity.WARN,
+                hasNoConsumers ? Kind.NOBODY_CONSUMES : Kind.BEHIND,
+                hasNoConsumers ? Severity.BAD : Severity.WARN,
                 lag.group(),
                 lag.topic(),
                 messages,
@@ -136,19 +136,19 @@ public final class AttentionResource {
                 null);
     }
 
-    private static List<Attention> dead(Desk desk) {
-        return desk.deadLetters().summaries().stream()
+    private static List<Attention> deadLetterIssues(AdminService adminService) {
+        return adminService.deadLetters().summaries().stream()
                 .filter(group -> group.left() > 0)
                 .sorted(Comparator.comparingLong(DeadLetters.Summary::left).reversed())
                 .limit(ITEMS_MAX)
                 .map(group -> new Attention(
-                        Kind.DEAD_LETTERS, Severity.WARN, group.group(), null, group.left(), 0, reason(desk, group)))
+                        Kind.DEAD_LETTERS, Severity.WARN, group.group(), null, group.left(), 0, reason(adminService, group)))
                 .toList();
     }
 
     /** Returns the failure reason of the newest dead letter; null if the consumer gave none. */
-    private static @Nullable String reason(Desk desk, DeadLetters.Summary group) {
-        return desk
+    private static @Nullable String reason(AdminService adminService, DeadLetters.Summary group) {
+        return adminService
                 .deadLetters()
                 .list(group.group(), true, MessageQuery.Filter.ALL, Page.Request.first(1))
                 .items()

@@ -1,11 +1,11 @@
 package io.ternmq.http.api;
 
 import com.fasterxml.jackson.core.type.TypeReference;
-import io.ternmq.http.call.Call;
+import io.ternmq.http.call.HttpCall;
 import io.ternmq.http.call.Json;
 import io.ternmq.http.call.Operation;
 import io.ternmq.http.call.Parameter;
-import io.ternmq.http.call.Shape;
+import io.ternmq.http.call.ResponseSchema;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.LinkedHashMap;
@@ -32,27 +32,27 @@ public final class AuditResource {
     public record Deed(Instant time, String who, String action, String subject, Map<String, Object> details) {}
 
     public static List<Operation> operations() {
-        return List.of(Operation.get(Call.BASE + "/audit", "Lists audit log entries, newest first.")
-                .with(TEXT, Call.CURSOR, Call.LIMIT)
-                .answers(Shape.page(Deed.class), call -> {
-                    String text = call.get(TEXT);
-                    var page = call.page();
-                    call.answerPage(
-                            desk -> desk.audit().list(text, page).map(line -> deed(line.body(), line.stored())));
+        return List.of(Operation.get(HttpCall.BASE + "/audit", "Lists audit log entries, newest first.")
+                .with(TEXT, HttpCall.CURSOR, HttpCall.LIMIT)
+                .responds(ResponseSchema.page(Deed.class), httpCall -> {
+                    String text = httpCall.get(TEXT);
+                    var page = httpCall.page();
+                    httpCall.respondPage(
+                            adminService -> adminService.audit().list(text, page).map(line -> parseEntry(line.body(), line.stored())));
                 }));
     }
 
-    private static Deed deed(byte[] line, Instant stored) {
+    private static Deed parseEntry(byte[] line, Instant stored) {
         try {
             Map<String, Object> members = Json.mapper().readValue(line, MEMBERS);
             members.remove("when");
-            return new Deed(stored, take(members, "who"), take(members, "action"), take(members, "subject"), members);
+            return new Deed(stored, removeText(members, "who"), removeText(members, "action"), removeText(members, "subject"), members);
         } catch (IOException other) {
             return new Deed(stored, "?", "?", "", Map.of());
         }
     }
 
-    private static String take(Map<String, Object> members, String name) {
+    private static String removeText(Map<String, Object> members, String name) {
         return Objects.toString(members.remove(name), "");
     }
 }

@@ -55,46 +55,46 @@ public record ChannelBody(
                 json.to());
     }
 
-    Channel channel(String givenName, @Nullable Channel before) {
+    Channel channel(String channelName, @Nullable Channel existing) {
         if (kind == null) {
             throw new ProblemException(
-                    Problem.wrongValue("kind", "missing", "webhook, email, dingtalk, feishu, wecom or slack"));
+                    Problem.invalidValue("kind", "missing", "webhook, email, dingtalk, feishu, wecom or slack"));
         }
         MailServer mail = kind == ChannelKind.EMAIL ? mail() : null;
-        String address = kind == ChannelKind.EMAIL ? null : given(url);
-        String newSecret = given(secret);
-        if (before != null && before.kind() == kind) {
-            address = address == null || address.equals(before.shownUrl()) ? before.url() : address;
-            if (secret == null && Objects.equals(address, before.url()) && isSameServer(mail, before.mail())) {
-                newSecret = before.secret();
+        String address = kind == ChannelKind.EMAIL ? null : emptyToNull(url);
+        String newSecret = emptyToNull(secret);
+        if (existing != null && existing.kind() == kind) {
+            address = address == null || address.equals(existing.shownUrl()) ? existing.url() : address;
+            if (secret == null && Objects.equals(address, existing.url()) && isSameServer(mail, existing.mail())) {
+                newSecret = existing.secret();
             }
         }
         return new Channel(
-                givenName, kind, address, newSecret, given(keyword), mail, Objects.requireNonNullElse(enabled, true));
+                channelName, kind, address, newSecret, emptyToNull(keyword), mail, Objects.requireNonNullElse(enabled, true));
     }
 
     /** A stored password is never sent to a different mail server than the one it was set for. */
-    private static boolean isSameServer(@Nullable MailServer mail, @Nullable MailServer known) {
-        if (mail == null || known == null) {
+    private static boolean isSameServer(@Nullable MailServer mail, @Nullable MailServer existing) {
+        if (mail == null || existing == null) {
             return true;
         }
-        return mail.host().equals(known.host())
-                && mail.port() == known.port()
-                && mail.security() == known.security()
-                && Objects.equals(mail.user(), known.user());
+        return mail.host().equals(existing.host())
+                && mail.port() == existing.port()
+                && mail.security() == existing.security()
+                && Objects.equals(mail.user(), existing.user());
     }
 
     private MailServer mail() {
         return new MailServer(
-                Problem.needed("host", host, "the name of a mail server"),
+                Problem.require("host", host, "the name of a mail server"),
                 Objects.requireNonNullElse(port, MAIL_PORT),
                 Objects.requireNonNullElse(security, MailSecurity.STARTTLS),
-                given(user),
-                Problem.needed("from", from, "an address such as ops@example.org"),
+                emptyToNull(user),
+                Problem.require("from", from, "an address such as ops@example.org"),
                 Objects.requireNonNullElse(to, List.of()));
     }
 
-    private static @Nullable String given(@Nullable String text) {
+    private static @Nullable String emptyToNull(@Nullable String text) {
         return text == null || text.isEmpty() ? null : text;
     }
 }

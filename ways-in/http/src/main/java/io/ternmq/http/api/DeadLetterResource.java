@@ -5,14 +5,14 @@ import io.ternmq.broker.manage.Jobs;
 import io.ternmq.broker.manage.MessageQuery;
 import io.ternmq.broker.manage.Page;
 import io.ternmq.http.call.BodyText;
-import io.ternmq.http.call.Call;
+import io.ternmq.http.call.HttpCall;
 import io.ternmq.http.call.MessageJson;
 import io.ternmq.http.call.Operation;
 import io.ternmq.http.call.Parameter;
 import io.ternmq.http.call.Problem;
 import io.ternmq.http.call.ProblemException;
 import io.ternmq.http.call.RawJson;
-import io.ternmq.http.call.Shape;
+import io.ternmq.http.call.ResponseSchema;
 import io.ternmq.protocol.message.PropertyNames;
 import java.util.List;
 import java.util.Map;
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /** REST resource for dead letters and the jobs that redrive them in bulk. */
 public final class DeadLetterResource {
-    private static final String OF_GROUP = Call.BASE + "/groups/{group}/dead-letters";
+    private static final String OF_GROUP = HttpCall.BASE + "/groups/{group}/dead-letters";
     private static final int RATE_DEFAULT = 100;
 
     /** Maximum number of ids in one redrive request. */
@@ -91,31 +91,31 @@ public final class DeadLetterResource {
 
     public static List<Operation> operations() {
         return List.of(
-                Operation.get(Call.BASE + "/dead-letters", "Lists the groups that have dead letters, with counts.")
-                        .answers(
-                                Shape.list(DeadLetters.Summary.class),
-                                call -> call.answerList(
-                                        desk -> desk.deadLetters().summaries())),
+                Operation.get(HttpCall.BASE + "/dead-letters", "Lists the groups that have dead letters, with counts.")
+                        .responds(
+                                ResponseSchema.list(DeadLetters.Summary.class),
+                                httpCall -> httpCall.respondList(
+                                        adminService -> adminService.deadLetters().summaries())),
                 Operation.get(
-                                Call.BASE + "/dead-letters/messages",
+                                HttpCall.BASE + "/dead-letters/messages",
                                 "Browses the dead letters of all groups, newest first.")
-                        .with(GROUP, TAG, SQL, TEXT, MessageResource.ENCODING, Call.CURSOR, Call.LIMIT)
-                        .answers(Shape.page(DeadLetterJson.class), DeadLetterResource::search),
+                        .with(GROUP, TAG, SQL, TEXT, MessageResource.ENCODING, HttpCall.CURSOR, HttpCall.LIMIT)
+                        .responds(ResponseSchema.page(DeadLetterJson.class), DeadLetterResource::search),
                 Operation.get(
-                                Call.BASE + "/dead-letters/export",
+                                HttpCall.BASE + "/dead-letters/export",
                                 "Exports the dead letters of all groups or of one group to a file, newest first.")
-                        .with(GROUP, TAG, SQL, TEXT, Export.FORMAT, Export.COUNT_MAX)
-                        .answers(Export.SHAPE, call -> {
-                            String group = call.get(GROUP);
-                            MessageQuery.Filter filter = filter(call);
-                            new Export(
-                                            call,
-                                            new Export.Listing(
+                        .with(GROUP, TAG, SQL, TEXT, MessageExport.FORMAT, MessageExport.COUNT_MAX)
+                        .responds(MessageExport.SHAPE, httpCall -> {
+                            String group = httpCall.get(GROUP);
+                            MessageQuery.Filter filter = filter(httpCall);
+                            new MessageExport(
+                                            httpCall,
+                                            new MessageExport.Listing(
                                                     "/dead-letters/messages",
                                                     "",
                                                     List.of(GROUP, TAG, SQL, TEXT),
                                                     Map.of()),
-                                            (desk, page) -> desk.deadLetters()
+                                            (adminService, page) -> adminService.deadLetters()
                                                     .search(group, filter, page)
                                                     .map(DeadLetters.DeadLetter::message))
                                     .start("dead-letters");
@@ -128,104 +128,104 @@ public final class DeadLetterResource {
                                 TEXT,
                                 MessageResource.BODY_MAX,
                                 MessageResource.ENCODING,
-                                Call.CURSOR,
-                                Call.LIMIT)
-                        .answers(Shape.page(DeadLetterJson.class), DeadLetterResource::list),
+                                HttpCall.CURSOR,
+                                HttpCall.LIMIT)
+                        .responds(ResponseSchema.page(DeadLetterJson.class), DeadLetterResource::list),
                 Operation.get(OF_GROUP + "/{id}", "Shows a dead letter.")
                         .with(MessageResource.ENCODING)
-                        .answers(Shape.of(DeadLetterJson.class), DeadLetterResource::get),
+                        .responds(ResponseSchema.of(DeadLetterJson.class), DeadLetterResource::get),
                 Operation.post(
                                 OF_GROUP + "/{id}/redrive",
                                 "Redrives a dead letter to its original topic, with optional changes.")
-                        .takes(EditBody.class)
-                        .noted("dlq redrive", "group")
-                        .answers(Shape.of(DeadLetterJson.class), DeadLetterResource::redrive),
+                        .accepts(EditBody.class)
+                        .audited("dlq redrive", "group")
+                        .responds(ResponseSchema.of(DeadLetterJson.class), DeadLetterResource::redrive),
                 Operation.post(
                                 OF_GROUP + "/redrive",
                                 "Starts redriving a group's dead letters: the given ones, or all that were not redriven " + "yet. Returns a job that reports progress.")
-                        .takes(RedriveBody.class)
-                        .noted("dlq redrive", "group")
-                        .answers(Shape.of(Jobs.Job.class), DeadLetterResource::redriveAll),
+                        .accepts(RedriveBody.class)
+                        .audited("dlq redrive", "group")
+                        .responds(ResponseSchema.of(Jobs.Job.class), DeadLetterResource::redriveAll),
                 Operation.delete(OF_GROUP, "Deletes all dead letters of a group.")
-                        .noted("dlq purge", "group")
-                        .answers(
-                                Shape.of(DeadLetters.Summary.class),
-                                call -> call.answer(desk -> desk.deadLetters().purge(call.path("group")))),
-                Operation.get(Call.BASE + "/jobs", "Lists running and recently finished jobs.")
-                        .answers(
-                                Shape.list(Jobs.Job.class),
-                                call -> call.answerList(desk -> desk.jobs().list())),
-                Operation.get(Call.BASE + "/jobs/{job}", "Shows a job's progress.")
-                        .answers(Shape.of(Jobs.Job.class), call -> {
-                            long id = JOB.parse(call.path("job"));
-                            call.answer(desk -> desk.jobs().get(id));
+                        .audited("dlq purge", "group")
+                        .responds(
+                                ResponseSchema.of(DeadLetters.Summary.class),
+                                httpCall -> httpCall.respond(adminService -> adminService.deadLetters().purge(httpCall.path("group")))),
+                Operation.get(HttpCall.BASE + "/jobs", "Lists running and recently finished jobs.")
+                        .responds(
+                                ResponseSchema.list(Jobs.Job.class),
+                                httpCall -> httpCall.respondList(adminService -> adminService.jobs().list())),
+                Operation.get(HttpCall.BASE + "/jobs/{job}", "Shows a job's progress.")
+                        .responds(ResponseSchema.of(Jobs.Job.class), httpCall -> {
+                            long id = JOB.parse(httpCall.path("job"));
+                            httpCall.respond(adminService -> adminService.jobs().get(id));
                         }),
-                Operation.get(Call.BASE + "/jobs/{job}/outcomes", "Lists the outcomes of a job's first 1,000 steps.")
-                        .answers(Shape.list(Jobs.StepOutcome.class), call -> {
-                            long id = JOB.parse(call.path("job"));
-                            call.answerList(desk -> desk.jobs().outcomes(id));
+                Operation.get(HttpCall.BASE + "/jobs/{job}/outcomes", "Lists the outcomes of a job's first 1,000 steps.")
+                        .responds(ResponseSchema.list(Jobs.StepOutcome.class), httpCall -> {
+                            long id = JOB.parse(httpCall.path("job"));
+                            httpCall.respondList(adminService -> adminService.jobs().outcomes(id));
                         }),
-                Operation.delete(Call.BASE + "/jobs/{job}", "Stops a job. Completed steps are not undone.")
-                        .noted("job stop", "job")
-                        .answers(Shape.of(Jobs.Job.class), call -> {
-                            long id = JOB.parse(call.path("job"));
-                            call.answer(desk -> desk.stopJob(id));
+                Operation.delete(HttpCall.BASE + "/jobs/{job}", "Stops a job. Completed steps are not undone.")
+                        .audited("job stop", "job")
+                        .responds(ResponseSchema.of(Jobs.Job.class), httpCall -> {
+                            long id = JOB.parse(httpCall.path("job"));
+                            httpCall.respond(adminService -> adminService.stopJob(id));
                         }));
     }
 
-    private static MessageQuery.Filter filter(Call call) {
-        return new MessageQuery.Filter(call.get(TAG), call.get(SQL), call.get(TEXT));
+    private static MessageQuery.Filter filter(HttpCall httpCall) {
+        return new MessageQuery.Filter(httpCall.get(TAG), httpCall.get(SQL), httpCall.get(TEXT));
     }
 
-    private static void search(Call call) {
-        BodyText.Encoding encoding = call.get(MessageResource.ENCODING);
-        String group = call.get(GROUP);
-        MessageQuery.Filter filter = filter(call);
-        Page.Request page = call.page();
-        call.answerPage(
-                desk -> desk.deadLetters().search(group, filter, page).map(dead -> DeadLetterJson.of(dead, encoding)));
+    private static void search(HttpCall httpCall) {
+        BodyText.Encoding encoding = httpCall.get(MessageResource.ENCODING);
+        String group = httpCall.get(GROUP);
+        MessageQuery.Filter filter = filter(httpCall);
+        Page.Request page = httpCall.page();
+        httpCall.respondPage(
+                adminService -> adminService.deadLetters().search(group, filter, page).map(dead -> DeadLetterJson.of(dead, encoding)));
     }
 
-    private static void list(Call call) {
-        BodyText.Encoding encoding = call.get(MessageResource.ENCODING);
-        MessageQuery.Filter filter = filter(call);
-        boolean newestFirst = call.get(ORDER, MessageResource.Order.NEWEST) == MessageResource.Order.NEWEST;
-        int bodyMax = call.get(MessageResource.BODY_MAX, Integer.MAX_VALUE);
-        Page.Request page = call.page();
-        call.ask(
-                desk -> desk.deadLetters().list(call.path("group"), newestFirst, filter, page, bodyMax),
-                found -> call.page(new Page<>(
+    private static void list(HttpCall httpCall) {
+        BodyText.Encoding encoding = httpCall.get(MessageResource.ENCODING);
+        MessageQuery.Filter filter = filter(httpCall);
+        boolean newestFirst = httpCall.get(ORDER, MessageResource.Order.NEWEST) == MessageResource.Order.NEWEST;
+        int bodyMax = httpCall.get(MessageResource.BODY_MAX, Integer.MAX_VALUE);
+        Page.Request page = httpCall.page();
+        httpCall.execute(
+                adminService -> adminService.deadLetters().list(httpCall.path("group"), newestFirst, filter, page, bodyMax),
+                found -> httpCall.page(new Page<>(
                         found.items().stream()
                                 .map(dead -> DeadLetterJson.of(dead, encoding))
                                 .toList(),
                         found.next())));
     }
 
-    private static void get(Call call) {
-        BodyText.Encoding encoding = call.get(MessageResource.ENCODING);
-        call.ask(
-                desk -> desk.deadLetters().get(call.path("group"), call.path("id")),
-                dead -> call.json(DeadLetterJson.of(dead, encoding)));
+    private static void get(HttpCall httpCall) {
+        BodyText.Encoding encoding = httpCall.get(MessageResource.ENCODING);
+        httpCall.execute(
+                adminService -> adminService.deadLetters().get(httpCall.path("group"), httpCall.path("id")),
+                dead -> httpCall.json(DeadLetterJson.of(dead, encoding)));
     }
 
-    private static void redrive(Call call) {
-        DeadLetters.Edit edit = call.body(EditBody.class, EditBody.NOTHING).edit();
-        call.ask(
-                desk -> desk.deadLetters().redrive(call.path("group"), call.path("id"), edit),
-                dead -> call.json(DeadLetterJson.of(dead, null)));
+    private static void redrive(HttpCall httpCall) {
+        DeadLetters.Edit edit = httpCall.body(EditBody.class, EditBody.NOTHING).edit();
+        httpCall.execute(
+                adminService -> adminService.deadLetters().redrive(httpCall.path("group"), httpCall.path("id"), edit),
+                dead -> httpCall.json(DeadLetterJson.of(dead, null)));
     }
 
-    private static void redriveAll(Call call) {
-        RedriveBody asked = call.body(RedriveBody.class, RedriveBody.DEFAULT);
-        int perSecond = Objects.requireNonNullElse(asked.perSecond, RATE_DEFAULT);
-        List<String> ids = asked.ids;
+    private static void redriveAll(HttpCall httpCall) {
+        RedriveBody options = httpCall.body(RedriveBody.class, RedriveBody.DEFAULT);
+        int perSecond = Objects.requireNonNullElse(options.perSecond, RATE_DEFAULT);
+        List<String> ids = options.ids;
         if (ids != null && (ids.isEmpty() || ids.size() > IDS_MAX)) {
-            throw new ProblemException(Problem.wrongValue("ids", ids.size() + " ids", "1.." + IDS_MAX));
+            throw new ProblemException(Problem.invalidValue("ids", ids.size() + " ids", "1.." + IDS_MAX));
         }
-        call.ask(
-                desk -> ids == null
-                        ? desk.deadLetters().redriveAll(call.path("group"), perSecond, desk.jobs())
-                        : desk.deadLetters().redriveSome(call.path("group"), ids, perSecond, desk.jobs()),
-                job -> call.json(202, job));
+        httpCall.execute(
+                adminService -> ids == null
+                        ? adminService.deadLetters().redriveAll(httpCall.path("group"), perSecond, adminService.jobs())
+                        : adminService.deadLetters().redriveSome(httpCall.path("group"), ids, perSecond, adminService.jobs()),
+                job -> httpCall.json(202, job));
     }
 }

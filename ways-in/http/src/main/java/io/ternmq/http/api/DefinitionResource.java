@@ -7,16 +7,16 @@ import io.ternmq.alert.rule.AlertRule;
 import io.ternmq.broker.manage.Definitions;
 import io.ternmq.broker.manage.Definitions.GroupDefinition;
 import io.ternmq.broker.manage.Definitions.TopicDefinition;
-import io.ternmq.broker.manage.Desk;
+import io.ternmq.broker.manage.AdminService;
 import io.ternmq.broker.manage.ShardAccess;
-import io.ternmq.broker.schedule.Schedule;
-import io.ternmq.broker.schedule.Schedules;
+import io.ternmq.broker.schedule.ScheduleDefinition;
+import io.ternmq.broker.schedule.ScheduleService;
 import io.ternmq.http.api.AlertResource.RuleJson;
-import io.ternmq.http.call.Call;
+import io.ternmq.http.call.HttpCall;
 import io.ternmq.http.call.Operation;
 import io.ternmq.http.call.Problem;
 import io.ternmq.http.call.ProblemException;
-import io.ternmq.http.call.Shape;
+import io.ternmq.http.call.ResponseSchema;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -24,13 +24,13 @@ import org.jspecify.annotations.Nullable;
 
 /** REST resource that exports and imports topics, groups, schedules and alerts as one document. */
 public final class DefinitionResource {
-    private static final String DEFINITIONS = Call.BASE + "/definitions";
+    private static final String DEFINITIONS = HttpCall.BASE + "/definitions";
 
-    private final Schedules schedules;
+    private final ScheduleService scheduleService;
     private final Alerts alerts;
 
-    public DefinitionResource(Schedules schedules, Alerts alerts) {
-        this.schedules = schedules;
+    public DefinitionResource(ScheduleService scheduleService, Alerts alerts) {
+        this.scheduleService = scheduleService;
         this.alerts = alerts;
     }
 
@@ -61,23 +61,23 @@ public final class DefinitionResource {
                 Operation.get(
                                 DEFINITIONS,
                                 "Exports all topics, groups, schedules and alerts with their settings, without secrets.")
-                        .answers(Shape.of(Document.class), call -> call.answer(this::export)),
+                        .responds(ResponseSchema.of(Document.class), httpCall -> httpCall.respond(this::export)),
                 Operation.post(DEFINITIONS, "Imports a definitions document: creates or updates its entries and leaves everything " + "else unchanged.")
-                        .takes(Document.class)
-                        .noted("definitions import", "")
-                        .answers(Shape.of(Imported.class), call -> {
-                            Document document = call.body(Document.class);
-                            call.answer(desk -> read(desk, document));
+                        .accepts(Document.class)
+                        .audited("definitions import", "")
+                        .responds(ResponseSchema.of(Imported.class), httpCall -> {
+                            Document document = httpCall.body(Document.class);
+                            httpCall.respond(adminService -> importDocument(adminService, document));
                         }));
     }
 
-    private Document export(Desk desk) {
-        Definitions.Document known = desk.definitions().export();
+    private Document export(AdminService adminService) {
+        Definitions.Document exported = adminService.definitions().export();
         return new Document(
-                known.version(),
-                known.topics(),
-                known.groups(),
-                ShardAccess.await(schedules.list()).stream()
+                exported.version(),
+                exported.topics(),
+                exported.groups(),
+                ShardAccess.await(scheduleService.list()).stream()
                         .map(view -> ScheduleBody.of(view.schedule()))
                         .toList(),
                 alerts.channels().stream().map(ChannelBody::of).toList(),
@@ -85,17 +85,17 @@ public final class DefinitionResource {
     }
 
     /** Validates the document before changing anything. */
-    Imported read(Desk desk, Document document) {
-        List<Schedule> newSchedules = all(document.schedules).stream()
-                .map(schedule -> schedule.schedule(name(schedule.name())))
+    Imported importDocument(AdminService adminService, Document document) {
+        List<ScheduleDefinition> newSchedules = orEmpty(document.schedules).stream()
+                .map(schedule -> schedule.schedule(requireName(schedule.name())))
                 .toList();
-        List<AlertRule> rules = all(document.alertRules).stream()
-                .map(rule -> rule.rule(name(rule.name())))
+        List<AlertRule> rules = orEmpty(document.alertRules).stream()
+                .map(rule -> rule.rule(requireName(rule.name())))
                 .toList();
         List<String> skipped = new ArrayList<>();
         List<Channel> channels = new ArrayList<>();
-        for (ChannelBody body : all(document.alertChannels)) {
-            String name = name(body.name());
+        for (ChannelBody body : orEmpty(document.alertChannels)) {
+            String name = requireName(body.name());
             if (alerts.find(name) == null && body.kind() != ChannelKind.EMAIL) {
                 skipped.add("alert channel " + name + ": its address is a secret, so it must be set separately");
             } else {
@@ -103,10 +103,10 @@ public final class DefinitionResource {
             }
         }
         Definitions.Imported imported =
-                desk.definitions().read(new Definitions.Document(document.version, document.topics, document.groups));
+                adminService.definitions().importDocument(new Definitions.Document(document.version, document.topics, document.groups));
         for (int i = 0; i < newSchedules.size(); i++) {
-            boolean mayResume = all(document.schedules).get(i).paused() != null;
-            var unused = ShardAccess.await(schedules.put(newSchedules.get(i), mayResume));
+            boolean mayResume = orEmpty(document.schedules).get(i).paused() != null;
+            var unused = ShardAccess.await(scheduleService.put(newSchedules.get(i), mayResume));
         }
         channels.forEach(alerts::putChannel);
         int ruleCount = 0;
@@ -122,15 +122,15 @@ public final class DefinitionResource {
                 imported.topics(), imported.groups(), newSchedules.size(), channels.size(), ruleCount, skipped);
     }
 
-    private static <T> List<T> all(@Nullable List<T> given) {
-        return Objects.requireNonNullElse(given, List.of());
+    private static <T> List<T> orEmpty(@Nullable List<T> value) {
+        return Objects.requireNonNullElse(value, List.of());
     }
 
-    private static String name(@Nullable String given) {
-        if (given == null) {
+    private static String requireName(@Nullable String value) {
+        if (value == null) {
             throw new ProblemException(
-                    Problem.wrongValue("name", "missing", "a name for each schedule, rule and channel"));
+                    Problem.invalidValue("name", "missing", "a name for each schedule, rule and channel"));
         }
-        return given;
+        return value;
     }
 }

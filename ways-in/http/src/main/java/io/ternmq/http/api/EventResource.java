@@ -1,19 +1,19 @@
 package io.ternmq.http.api;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.ternmq.broker.command.RefusedException;
-import io.ternmq.broker.manage.Desk;
+import io.ternmq.broker.command.RejectedException;
+import io.ternmq.broker.manage.AdminService;
 import io.ternmq.broker.manage.MessageQuery;
 import io.ternmq.broker.manage.Messages;
 import io.ternmq.http.call.BodyText;
-import io.ternmq.http.call.Call;
+import io.ternmq.http.call.HttpCall;
 import io.ternmq.http.call.ClusterReader;
 import io.ternmq.http.call.Json;
 import io.ternmq.http.call.MessageJson;
 import io.ternmq.http.call.Operation;
 import io.ternmq.http.call.Parameter;
 import io.ternmq.http.call.Problem;
-import io.ternmq.http.call.Shape;
+import io.ternmq.http.call.ResponseSchema;
 import io.vertx.core.http.HttpServerResponse;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -29,7 +29,7 @@ public final class EventResource {
 
     private static final String EVENT_STREAM = "text/event-stream";
     private static final long EVERY_MS = 1_000;
-    private static final int FIGURES_EVERY = 2;
+    private static final int STATS_EVERY = 2;
     /** Maximum number of new messages per event; the rest follow in later events. */
     private static final int MESSAGES_MAX = 100;
 
@@ -54,58 +54,58 @@ public final class EventResource {
 
     public List<Operation> operations() {
         return List.of(Operation.get(
-                        Call.BASE + "/events",
+                        HttpCall.BASE + "/events",
                         "Streams events. Every two seconds: 'stats' with the response of /api/v1/stats, and " + "'topic' and 'group' for the requested topic and group. Every second: 'messages' with an " + "array of new messages, their bodies truncated to 4 KiB. The filters and encoding require" + " tail.")
                 .with(TOPIC, GROUP, TAIL, KEY, TAG, SQL, TEXT, MessageResource.ENCODING)
-                .answers(Shape.text(EVENT_STREAM), this::listen));
+                .responds(ResponseSchema.text(EVENT_STREAM), this::listen));
     }
 
-    private void listen(Call call) {
-        Stream stream = new Stream(call);
-        call.requireParametersRead();
-        if (call.isHead()) {
-            call.text(200, EVENT_STREAM, "");
+    private void listen(HttpCall httpCall) {
+        Stream stream = new Stream(httpCall);
+        httpCall.requireParametersRead();
+        if (httpCall.isHead()) {
+            httpCall.text(200, EVENT_STREAM, "");
             return;
         }
         if (streams.incrementAndGet() > STREAMS_MAX) {
             streams.decrementAndGet();
-            call.problem(Problem.of(
+            httpCall.problem(Problem.of(
                     429,
                     "busy",
                     "Too many event streams",
                     "streams: " + STREAMS_MAX + " are open (expected: fewer; close a page)"));
             return;
         }
-        HttpServerResponse response = call.response();
+        HttpServerResponse response = httpCall.response();
         response.setChunked(true)
                 .putHeader("Content-Type", EVENT_STREAM)
                 .putHeader("X-Accel-Buffering", "no") // otherwise nginx holds events back until its buffer is full
                 .putHeader("Content-Encoding", "identity"); // compression would delay each event until the next one
-        stream.tell();
-        long timer = call.loop().owner().setPeriodic(EVERY_MS, tick -> stream.tell());
-        call.whenEnded(() -> {
-            boolean unused = call.loop().owner().cancelTimer(timer);
+        stream.emit();
+        long timer = httpCall.loop().owner().setPeriodic(EVERY_MS, tick -> stream.emit());
+        httpCall.onEnd(() -> {
+            boolean unused = httpCall.loop().owner().cancelTimer(timer);
             streams.decrementAndGet();
         });
     }
 
     /** The event stream of one browser. Confined to the connection's event loop. */
     private final class Stream {
-        private final Call call;
+        private final HttpCall httpCall;
         private final @Nullable String topic;
         private final @Nullable String group;
         private final @Nullable MessageQuery tail;
         private final BodyText.@Nullable Encoding encoding;
         private String cursor = "";
         private int round;
-        private boolean isAsking;
+        private boolean isPolling;
 
-        Stream(Call call) {
-            this.call = call;
-            this.topic = call.get(TOPIC);
-            this.group = call.get(GROUP);
-            String tailed = call.get(TAIL);
-            this.encoding = tailed == null ? null : call.get(MessageResource.ENCODING);
+        Stream(HttpCall httpCall) {
+            this.httpCall = httpCall;
+            this.topic = httpCall.get(TOPIC);
+            this.group = httpCall.get(GROUP);
+            String tailed = httpCall.get(TAIL);
+            this.encoding = tailed == null ? null : httpCall.get(MessageResource.ENCODING);
             this.tail = tailed == null
                     ? null
                     : new MessageQuery(
@@ -115,56 +115,56 @@ public final class EventResource {
                             null,
                             null,
                             null,
-                            new MessageQuery.Filter(call.get(TAG), call.get(SQL), call.get(TEXT), call.get(KEY)),
+                            new MessageQuery.Filter(httpCall.get(TAG), httpCall.get(SQL), httpCall.get(TEXT), httpCall.get(KEY)),
                             BODY_BYTES_MAX);
         }
 
         /** Sends the events that are due. A slow browser skips stats updates but never misses messages. */
-        void tell() {
-            if (call.response().closed() || call.response().writeQueueFull() || endIfUnauthorized()) {
+        void emit() {
+            if (httpCall.response().closed() || httpCall.response().writeQueueFull() || endIfUnauthorized()) {
                 return;
             }
-            if (round++ % FIGURES_EVERY == 0) {
-                tell("stats", "/stats", "", server::stats);
+            if (round++ % STATS_EVERY == 0) {
+                emit("stats", "/stats", "", server::stats);
                 if (topic != null) {
-                    tell(
+                    emit(
                             "topic",
                             "/topics/{topic}",
                             topic,
-                            desk -> desk.topics().get(topic));
+                            adminService -> adminService.topics().get(topic));
                 }
                 if (group != null) {
-                    tell(
+                    emit(
                             "group",
                             "/groups/{group}",
                             group,
-                            desk -> desk.groups().get(group));
+                            adminService -> adminService.groups().get(group));
                 }
             }
-            if (tail != null && !isAsking) {
-                isAsking = true;
-                follow(tail);
+            if (tail != null && !isPolling) {
+                isPolling = true;
+                pollMessages(tail);
             }
         }
 
-        private void follow(MessageQuery followed) {
-            Consumer<Problem> otherwise = problem -> {
-                isAsking = false;
-                tellProblem(problem);
+        private void pollMessages(MessageQuery query) {
+            Consumer<Problem> onProblem = problem -> {
+                isPolling = false;
+                emitProblem(problem);
             };
-            ClusterReader cluster = call.cluster();
+            ClusterReader cluster = httpCall.cluster();
             if (cluster == null) {
-                call.ask(desk -> desk.messages().news(followed, cursor, MESSAGES_MAX), this::tellMessages, otherwise);
+                httpCall.execute(adminService -> adminService.messages().tail(query, cursor, MESSAGES_MAX), this::onLocalMessages, onProblem);
             } else {
-                call.then(
-                        cluster.get("/topics/{topic}/news", followed.topic(), newsAfter()), this::tellNews, otherwise);
+                httpCall.then(
+                        cluster.get("/topics/{topic}/news", query.topic(), pollQuery()), this::onClusterMessages, onProblem);
             }
         }
 
-        private void tellMessages(Messages.News news) {
-            isAsking = false;
-            cursor = news.cursor();
-            writeMessages(news.items().stream()
+        private void onLocalMessages(Messages.Tail tail) {
+            isPolling = false;
+            cursor = tail.cursor();
+            writeMessages(tail.items().stream()
                     .map(message -> MessageJson.of(message, transferEncoding()))
                     .toList());
         }
@@ -187,31 +187,31 @@ public final class EventResource {
         }
 
         /** @param path the API path that returns the same data for a cluster; {@code name} fills its placeholder */
-        private void tell(String event, String path, String name, Function<Desk, Object> figures) {
-            ClusterReader cluster = call.cluster();
+        private void emit(String event, String path, String name, Function<AdminService, Object> query) {
+            ClusterReader cluster = httpCall.cluster();
             if (cluster == null) {
-                call.ask(figures, value -> write(event, value), this::tellProblem);
+                httpCall.execute(query, value -> write(event, value), this::emitProblem);
             } else {
-                call.then(cluster.get(path, name, Map.of()), value -> write(event, value), this::tellProblem);
+                httpCall.then(cluster.get(path, name, Map.of()), value -> write(event, value), this::emitProblem);
             }
         }
 
         /** Reports a failure, such as a deleted topic, as an event. */
-        private void tellProblem(Problem problem) {
+        private void emitProblem(Problem problem) {
             write("problem", problem);
         }
 
-        private Map<String, String> newsAfter() {
-            Map<String, String> query = call.written(List.of(KEY, TAG, SQL, TEXT));
-            query.put("encoding", Parameter.word(transferEncoding()));
+        private Map<String, String> pollQuery() {
+            Map<String, String> query = httpCall.rawParameters(List.of(KEY, TAG, SQL, TEXT));
+            query.put("encoding", Parameter.apiName(transferEncoding()));
             query.put("cursor", cursor);
             query.put("limit", Integer.toString(MESSAGES_MAX));
             query.put("body-max", Integer.toString(BODY_BYTES_MAX));
             return query;
         }
 
-        private void tellNews(ObjectNode news) {
-            isAsking = false;
+        private void onClusterMessages(ObjectNode news) {
+            isPolling = false;
             cursor = news.path("cursor").asText();
             writeMessages(news.path("items")
                     .valueStream()
@@ -220,8 +220,8 @@ public final class EventResource {
         }
 
         private void write(String event, Object value) {
-            if (!call.response().closed() && !endIfUnauthorized()) {
-                var unused = call.response().write(format(event, value));
+            if (!httpCall.response().closed() && !endIfUnauthorized()) {
+                var unused = httpCall.response().write(format(event, value));
             }
         }
 
@@ -230,14 +230,14 @@ public final class EventResource {
          * ended.
          */
         private boolean endIfUnauthorized() {
-            if (call.response().ended()) {
+            if (httpCall.response().ended()) {
                 return true;
             }
             try {
-                call.client().principal().toLook();
+                httpCall.client().principal().requireRead();
                 return false;
-            } catch (RefusedException why) {
-                var unused = call.response().end(format("problem", Problem.of(why)));
+            } catch (RejectedException rejection) {
+                var unused = httpCall.response().end(format("problem", Problem.of(rejection)));
                 return true;
             }
         }

@@ -5,14 +5,14 @@ import io.ternmq.broker.manage.GroupView;
 import io.ternmq.broker.manage.Groups;
 import io.ternmq.broker.manage.InFlight;
 import io.ternmq.broker.manage.MemberView;
-import io.ternmq.broker.manage.Resets;
-import io.ternmq.http.call.Call;
-import io.ternmq.http.call.Needed;
+import io.ternmq.broker.manage.OffsetResets;
+import io.ternmq.http.call.HttpCall;
+import io.ternmq.http.call.RequiredRole;
 import io.ternmq.http.call.Operation;
 import io.ternmq.http.call.Parameter;
 import io.ternmq.http.call.Problem;
 import io.ternmq.http.call.ProblemException;
-import io.ternmq.http.call.Shape;
+import io.ternmq.http.call.ResponseSchema;
 import io.ternmq.http.call.TimeText;
 import java.time.Duration;
 import java.time.Instant;
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /** REST resource for consumer groups: settings, offsets, members, lanes and offset resets. */
 public final class GroupResource {
-    private static final String GROUPS = Call.BASE + "/groups";
+    private static final String GROUPS = HttpCall.BASE + "/groups";
     private static final String GROUP = GROUPS + "/{group}";
     private static final Parameter<String> TEXT = Parameter.text("text", "Only groups whose names contain this text.");
 
@@ -68,7 +68,7 @@ public final class GroupResource {
                         Duration delay = TimeText.duration(text);
                         if (delay == null) {
                             throw new ProblemException(
-                                    Problem.wrongValue("retryDelays", text, "durations such as 10s or PT1M"));
+                                    Problem.invalidValue("retryDelays", text, "durations such as 10s or PT1M"));
                         }
                         return delay.toMillis();
                     })
@@ -85,7 +85,7 @@ public final class GroupResource {
     public record ResetBody(
             @Nullable String topic,
             @Nullable Integer partition,
-            Resets.@Nullable Edge to,
+            OffsetResets.@Nullable Edge to,
             @Nullable Instant time,
             @Nullable Long offset,
             boolean preview) {}
@@ -107,116 +107,116 @@ public final class GroupResource {
     public static List<Operation> operations() {
         return List.of(
                 Operation.get(GROUPS, "Lists consumer groups with their lag.")
-                        .with(TEXT, SORT, Call.CURSOR, Call.LIMIT)
-                        .needs(Needed.LOGIN)
-                        .answers(Shape.page(GroupView.class), GroupResource::list),
+                        .with(TEXT, SORT, HttpCall.CURSOR, HttpCall.LIMIT)
+                        .requires(RequiredRole.LOGIN)
+                        .responds(ResponseSchema.page(GroupView.class), GroupResource::list),
                 Operation.get(GROUP, "Shows a group with its offsets in each partition.")
-                        .needs(Needed.LOGIN)
-                        .answers(
-                                Shape.of(GroupView.class),
-                                call -> call.answer(desk -> desk.groups().get(call.path("group")))),
+                        .requires(RequiredRole.LOGIN)
+                        .responds(
+                                ResponseSchema.of(GroupView.class),
+                                httpCall -> httpCall.respond(adminService -> adminService.groups().get(httpCall.path("group")))),
                 Operation.put(GROUP, "Creates a group, or updates the given properties.")
-                        .takes(GroupBody.class)
-                        .noted("group set", "group")
-                        .needs(Needed.LOGIN)
-                        .answers(Shape.of(GroupView.class), GroupResource::put),
+                        .accepts(GroupBody.class)
+                        .audited("group set", "group")
+                        .requires(RequiredRole.LOGIN)
+                        .responds(ResponseSchema.of(GroupView.class), GroupResource::put),
                 Operation.delete(GROUP, "Deletes a group and its offsets. Its dead letters are kept.")
-                        .noted("group delete", "group")
-                        .needs(Needed.LOGIN)
-                        .answers(
-                                Shape.of(GroupView.class),
-                                call -> call.answer(desk -> desk.groups().delete(call.path("group")))),
+                        .audited("group delete", "group")
+                        .requires(RequiredRole.LOGIN)
+                        .responds(
+                                ResponseSchema.of(GroupView.class),
+                                httpCall -> httpCall.respond(adminService -> adminService.groups().delete(httpCall.path("group")))),
                 Operation.get(GROUP + "/members", "Lists the connected members of a group.")
-                        .needs(Needed.LOGIN)
-                        .answers(
-                                Shape.list(MemberView.class),
-                                call -> call.answerList(desk -> desk.groups().members(call.path("group")))),
+                        .requires(RequiredRole.LOGIN)
+                        .responds(
+                                ResponseSchema.list(MemberView.class),
+                                httpCall -> httpCall.respondList(adminService -> adminService.groups().members(httpCall.path("group")))),
                 Operation.get(GROUP + "/lanes", "Lists the open lanes of a group.")
-                        .needs(Needed.LOGIN)
-                        .answers(
-                                Shape.list(Groups.LaneView.class),
-                                call -> call.answerList(desk -> desk.groups().lanes(call.path("group")))),
+                        .requires(RequiredRole.LOGIN)
+                        .responds(
+                                ResponseSchema.list(Groups.LaneView.class),
+                                httpCall -> httpCall.respondList(adminService -> adminService.groups().lanes(httpCall.path("group")))),
                 Operation.post(
                                 GROUP + "/reset",
                                 "Resets a group's offsets in a topic and notifies its members; with preview, only reports" + " the effect. Rejected while pull consumers that track their own offsets are connected.")
-                        .takes(ResetBody.class)
-                        .noted("group reset", "group")
-                        .needs(Needed.LOGIN)
-                        .answers(Shape.of(Resets.Reset.class), GroupResource::reset),
+                        .accepts(ResetBody.class)
+                        .audited("group reset", "group")
+                        .requires(RequiredRole.LOGIN)
+                        .responds(ResponseSchema.of(OffsetResets.Reset.class), GroupResource::reset),
                 Operation.post(GROUP + "/copy", "Copies another group's offsets to this group.")
-                        .takes(CopyBody.class)
-                        .noted("group copy", "group")
-                        .answers(Shape.of(GroupView.class), GroupResource::copy),
+                        .accepts(CopyBody.class)
+                        .audited("group copy", "group")
+                        .responds(ResponseSchema.of(GroupView.class), GroupResource::copy),
                 Operation.get(
                                 GROUP + "/in-flight",
                                 "Lists leased messages that are not acknowledged yet, oldest first, with the member that " + "holds each and since when.")
-                        .with(Call.LIMIT)
-                        .needs(Needed.LOGIN)
-                        .answers(Shape.list(InFlight.Given.class), call -> {
-                            int limit = call.get(Call.LIMIT, IN_FLIGHT_DEFAULT);
-                            call.answerList(desk -> desk.inFlight().list(call.path("group"), limit));
+                        .with(HttpCall.LIMIT)
+                        .requires(RequiredRole.LOGIN)
+                        .responds(ResponseSchema.list(InFlight.Given.class), httpCall -> {
+                            int limit = httpCall.get(HttpCall.LIMIT, IN_FLIGHT_DEFAULT);
+                            httpCall.respondList(adminService -> adminService.inFlight().list(httpCall.path("group"), limit));
                         }),
                 Operation.post(
                                 GROUP + "/skip",
                                 "Permanently skips a message that the group cannot process: one in flight, or the next " + "one of a partition.")
-                        .takes(SkipBody.class)
-                        .noted("group skip", "group")
-                        .needs(Needed.LOGIN)
-                        .answers(Shape.NOTHING, GroupResource::skip),
-                Operation.get(Call.BASE + "/connections", "Lists connected clients by group.")
-                        .with(ONLY_GROUP, Call.CURSOR, Call.LIMIT)
-                        .needs(Needed.LOGIN)
-                        .answers(Shape.page(MemberView.class), GroupResource::connections));
+                        .accepts(SkipBody.class)
+                        .audited("group skip", "group")
+                        .requires(RequiredRole.LOGIN)
+                        .responds(ResponseSchema.NOTHING, GroupResource::skip),
+                Operation.get(HttpCall.BASE + "/connections", "Lists connected clients by group.")
+                        .with(ONLY_GROUP, HttpCall.CURSOR, HttpCall.LIMIT)
+                        .requires(RequiredRole.LOGIN)
+                        .responds(ResponseSchema.page(MemberView.class), GroupResource::connections));
     }
 
-    private static void list(Call call) {
-        String text = call.get(TEXT, "");
-        Groups.Sort sort = call.get(SORT, Groups.Sort.NAME);
-        var page = call.page();
-        call.answerPage(desk -> desk.groups().list(text, sort, page));
+    private static void list(HttpCall httpCall) {
+        String text = httpCall.get(TEXT, "");
+        Groups.Sort sort = httpCall.get(SORT, Groups.Sort.NAME);
+        var page = httpCall.page();
+        httpCall.respondPage(adminService -> adminService.groups().list(text, sort, page));
     }
 
-    private static void put(Call call) {
-        Groups.Change change = call.body(GroupBody.class, GroupBody.NOTHING).change();
-        call.answer(desk -> desk.groups().put(call.path("group"), change));
+    private static void put(HttpCall httpCall) {
+        Groups.Change change = httpCall.body(GroupBody.class, GroupBody.NOTHING).change();
+        httpCall.respond(adminService -> adminService.groups().put(httpCall.path("group"), change));
     }
 
-    private static void copy(Call call) {
-        CopyBody body = call.body(CopyBody.class);
-        String from = Problem.needed("from", body.from, "the group to copy offsets from");
-        call.answer(desk -> {
-            GroupView unused = desk.groups().get(from); // rejects an unknown group
-            desk.resets().copy(from, call.path("group"), body.topic);
-            return desk.groups().get(call.path("group"));
+    private static void copy(HttpCall httpCall) {
+        CopyBody body = httpCall.body(CopyBody.class);
+        String from = Problem.require("from", body.from, "the group to copy offsets from");
+        httpCall.respond(adminService -> {
+            GroupView unused = adminService.groups().get(from); // rejects an unknown group
+            adminService.resets().copy(from, httpCall.path("group"), body.topic);
+            return adminService.groups().get(httpCall.path("group"));
         });
     }
 
-    private static void reset(Call call) {
-        ResetBody body = call.body(ResetBody.class);
-        String topic = Problem.needed("topic", body.topic, "the topic whose offsets to reset");
-        Resets.Target target = new Resets.Target(topic, body.partition, body.to, body.time, body.offset);
+    private static void reset(HttpCall httpCall) {
+        ResetBody body = httpCall.body(ResetBody.class);
+        String topic = Problem.require("topic", body.topic, "the topic whose offsets to reset");
+        OffsetResets.Target target = new OffsetResets.Target(topic, body.partition, body.to, body.time, body.offset);
         if (body.preview) {
-            call.doNotNote();
+            httpCall.skipAudit();
         }
-        call.answer(desk -> desk.resets().reset(call.path("group"), target, body.preview));
+        httpCall.respond(adminService -> adminService.resets().reset(httpCall.path("group"), target, body.preview));
     }
 
-    private static void skip(Call call) {
-        SkipBody body = call.body(SkipBody.class);
-        String topic = Problem.needed("topic", body.topic, "the message's topic");
-        int partition = Problem.needed("partition", body.partition, "its partition");
-        long offset = Problem.needed("offset", body.offset, "its offset");
-        call.ask(
-                desk -> {
-                    desk.inFlight().skip(call.path("group"), topic, partition, offset);
+    private static void skip(HttpCall httpCall) {
+        SkipBody body = httpCall.body(SkipBody.class);
+        String topic = Problem.require("topic", body.topic, "the message's topic");
+        int partition = Problem.require("partition", body.partition, "its partition");
+        long offset = Problem.require("offset", body.offset, "its offset");
+        httpCall.execute(
+                adminService -> {
+                    adminService.inFlight().skip(httpCall.path("group"), topic, partition, offset);
                     return true;
                 },
-                done -> call.done());
+                done -> httpCall.noContent());
     }
 
-    private static void connections(Call call) {
-        var page = call.page();
-        String group = call.get(ONLY_GROUP, "");
-        call.answerPage(desk -> desk.clients().list(group, page));
+    private static void connections(HttpCall httpCall) {
+        var page = httpCall.page();
+        String group = httpCall.get(ONLY_GROUP, "");
+        httpCall.respondPage(adminService -> adminService.clients().list(group, page));
     }
 }

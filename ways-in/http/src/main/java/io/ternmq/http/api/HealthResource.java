@@ -1,13 +1,13 @@
 package io.ternmq.http.api;
 
-import io.ternmq.broker.ShardFigures;
+import io.ternmq.broker.ShardStats;
 import io.ternmq.broker.access.Broker;
 import io.ternmq.broker.access.Follower;
-import io.ternmq.broker.manage.Desk;
-import io.ternmq.http.call.Call;
-import io.ternmq.http.call.Needed;
+import io.ternmq.broker.manage.AdminService;
+import io.ternmq.http.call.HttpCall;
+import io.ternmq.http.call.RequiredRole;
 import io.ternmq.http.call.Operation;
-import io.ternmq.http.call.Shape;
+import io.ternmq.http.call.ResponseSchema;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,25 +23,25 @@ public final class HealthResource {
     private static final long MIB = 1024 * 1024;
 
     /** A node without a heartbeat for longer than this is considered down rather than busy. */
-    private static final long NODE_SILENT_MS = 10_000;
+    private static final long NODE_UNREACHABLE_MS = 10_000;
 
-    private static final long NODE_BEHIND_BATCHES = 1_000;
+    private static final long NODE_LAG_BATCHES = 1_000;
 
     private final Broker broker;
-    private final Path folder;
+    private final Path dataDirectory;
     private final long reserveBytes;
-    private final boolean isReached;
+    private final boolean isRemotelyReachable;
 
     /**
-     * @param folder the data directory
+     * @param dataDirectory the data directory
      * @param reserveBytes sends are rejected when the data disk has less free space than this
-     * @param isReached whether other machines can connect
+     * @param isRemotelyReachable whether other machines can connect
      */
-    public HealthResource(Broker broker, Path folder, long reserveBytes, boolean isReached) {
+    public HealthResource(Broker broker, Path dataDirectory, long reserveBytes, boolean isRemotelyReachable) {
         this.broker = broker;
-        this.folder = folder;
+        this.dataDirectory = dataDirectory;
         this.reserveBytes = reserveBytes;
-        this.isReached = isReached;
+        this.isRemotelyReachable = isRemotelyReachable;
     }
 
     public enum Status {
@@ -62,54 +62,54 @@ public final class HealthResource {
     public List<Operation> operations() {
         return List.of(
                 Operation.get("/health/live", "Returns 200 while the process is responsive.")
-                        .needs(Needed.NOTHING) // probes do not authenticate
-                        .answers(Shape.of(Health.class), call -> call.json(new Health(Status.UP, List.of()))),
+                        .requires(RequiredRole.NOTHING) // probes do not authenticate
+                        .responds(ResponseSchema.of(Health.class), httpCall -> httpCall.json(new Health(Status.UP, List.of()))),
                 Operation.get(
                                 "/health/ready",
                                 "Returns 200 while the server accepts requests, otherwise 503. A full disk or corruption " + "does not make it unready, since consumers are still served.")
-                        .needs(Needed.NOTHING) // probes do not authenticate
-                        .answers(Shape.of(Health.class), this::ready),
+                        .requires(RequiredRole.NOTHING) // probes do not authenticate
+                        .responds(ResponseSchema.of(Health.class), this::ready),
                 Operation.get("/health", "Same as /health/ready.")
-                        .needs(Needed.NOTHING) // probes do not authenticate
-                        .answers(Shape.of(Health.class), this::ready),
-                Operation.get(Call.BASE + "/health", "Returns the server's health, with all reasons if it is unhealthy.")
-                        .answers(Shape.of(Health.class), this::details));
+                        .requires(RequiredRole.NOTHING) // probes do not authenticate
+                        .responds(ResponseSchema.of(Health.class), this::ready),
+                Operation.get(HttpCall.BASE + "/health", "Returns the server's health, with all reasons if it is unhealthy.")
+                        .responds(ResponseSchema.of(Health.class), this::details));
     }
 
-    private void ready(Call call) {
-        String stopped = broker.figures().stoppedReason();
-        call.json(stopped == null ? 200 : 503, new Health(stopped == null ? Status.UP : Status.DOWN, List.of()));
+    private void ready(HttpCall httpCall) {
+        String stopped = broker.stats().stoppedReason();
+        httpCall.json(stopped == null ? 200 : 503, new Health(stopped == null ? Status.UP : Status.DOWN, List.of()));
     }
 
-    private void details(Call call) {
-        call.ask(this::health, health -> {
-            String open = openness();
+    private void details(HttpCall httpCall) {
+        httpCall.execute(this::health, health -> {
+            String open = openAccessWarning();
             Health all = open == null || health.status == Status.DOWN
                     ? health
                     : new Health(
                             Status.DEGRADED,
                             Stream.concat(health.reasons.stream(), Stream.of(open))
                                     .toList());
-            call.json(all.status == Status.DOWN ? 503 : 200, all);
+            httpCall.json(all.status == Status.DOWN ? 503 : 200, all);
         });
     }
 
     /** Returns a warning if remote clients have unauthenticated full access, otherwise null. */
     @Nullable
-    String openness() {
-        return isReached && !broker.authentication().isRequired()
+    String openAccessWarning() {
+        return isRemotelyReachable && !broker.authentication().isRequired()
                 ? "no users: any client that can reach a RocketMQ port has full access; 'tern user create " + "admin --role admin --save admin.credentials' enables authentication"
                 : null;
     }
 
-    Health health(Desk desk) {
-        return health(desk.condition().figures());
+    Health health(AdminService adminService) {
+        return health(adminService.serverStats().stats());
     }
 
-    private Health health(ShardFigures figures) {
+    private Health health(ShardStats stats) {
         List<String> reasons = new ArrayList<>();
-        if (figures.stoppedReason() != null) {
-            reasons.add("stopped: " + figures.stoppedReason() + "; restart the server to recover");
+        if (stats.stoppedReason() != null) {
+            reasons.add("stopped: " + stats.stoppedReason() + "; restart the server to recover");
             return new Health(Status.DOWN, reasons);
         }
         String readOnly = broker.readOnlyReason();
@@ -120,8 +120,8 @@ public final class HealthResource {
         if (disk != null) {
             reasons.add(disk);
         }
-        if (figures.damageCount() > 0) {
-            reasons.add("corruption: " + figures.damageCount()
+        if (stats.corruptionCount() > 0) {
+            reasons.add("corruption: " + stats.corruptionCount()
                     + " ranges of the log are unreadable; see the server log for their positions");
         }
         for (Follower node : broker.followers()) {
@@ -131,7 +131,7 @@ public final class HealthResource {
             }
         }
         Optional.ofNullable(broker.authentication().keyProblem()).ifPresent(reasons::add);
-        if (broker.firstShard().isEmpty()) {
+        if (broker.metadataShard().isEmpty()) {
             Optional.ofNullable(broker.authentication().keyProblemOfOtherNodes())
                     .ifPresent(reasons::add);
         }
@@ -143,11 +143,11 @@ public final class HealthResource {
     }
 
     private static @Nullable String problem(Follower node) {
-        if (node.silentMs() > NODE_SILENT_MS) {
+        if (node.silentMs() > NODE_UNREACHABLE_MS) {
             return "cluster: the node " + node.address() + " has been unreachable for "
                     + TimeUnit.MILLISECONDS.toSeconds(node.silentMs()) + " s; restart or replace it";
         }
-        return node.behind() > NODE_BEHIND_BATCHES
+        return node.behind() > NODE_LAG_BATCHES
                 ? "cluster: the node " + node.address() + " lags by " + node.behind()
                         + " batches; if the lag does not shrink, its disk or network is too slow"
                 : null;
@@ -155,7 +155,7 @@ public final class HealthResource {
 
     private @Nullable String diskProblem() {
         try {
-            long freeBytes = Files.getFileStore(folder).getUsableSpace();
+            long freeBytes = Files.getFileStore(dataDirectory).getUsableSpace();
             if (freeBytes < reserveBytes) {
                 return "disk full: " + freeBytes / MIB + " MiB free (expected: at least " + reserveBytes / MIB
                         + "); messages are rejected until space is freed";
@@ -165,7 +165,7 @@ public final class HealthResource {
                             + reserveBytes / MIB
                     : null;
         } catch (IOException e) {
-            return "disk: " + folder + " cannot be checked: " + e.getMessage();
+            return "disk: " + dataDirectory + " cannot be checked: " + e.getMessage();
         }
     }
 }

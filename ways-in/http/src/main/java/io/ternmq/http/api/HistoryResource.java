@@ -1,21 +1,21 @@
 package io.ternmq.http.api;
 
-import io.ternmq.http.call.Call;
+import io.ternmq.http.call.HttpCall;
 import io.ternmq.http.call.Operation;
 import io.ternmq.http.call.Parameter;
 import io.ternmq.http.call.Problem;
 import io.ternmq.http.call.ProblemException;
-import io.ternmq.http.call.Shape;
-import io.ternmq.http.history.Figure;
+import io.ternmq.http.call.ResponseSchema;
+import io.ternmq.http.history.HistoryMetric;
 import io.ternmq.http.history.History;
 import java.time.Duration;
 import java.util.List;
 
 /** REST resource for the history of the key metrics. */
 public final class HistoryResource {
-    private static final Parameter<Figure> FIGURE = Parameter.oneOf(
+    private static final Parameter<HistoryMetric> FIGURE = Parameter.oneOf(
             "figure",
-            Figure.class,
+            HistoryMetric.class,
             "The metric: messages per second (sent, given), or the backlog in messages (lag) or " + "seconds (waiting).");
     private static final Parameter<String> TOPIC = Parameter.text("topic", "Only this topic.");
     private static final Parameter<String> GROUP = Parameter.text("group", "Only this group.");
@@ -48,22 +48,22 @@ public final class HistoryResource {
 
     public List<Operation> operations() {
         return List.of(Operation.get(
-                        Call.BASE + "/history",
+                        HttpCall.BASE + "/history",
                         "Returns a key metric over time, for charts without Grafana. There are no points for " + "periods when the server was down.")
                 .with(FIGURE, TOPIC, GROUP, OF, SPAN)
-                .answers(Shape.list(History.Point.class), this::points));
+                .responds(ResponseSchema.list(History.Point.class), this::points));
     }
 
-    private void points(Call call) {
-        Figure figure = call.get(FIGURE, Figure.SENT);
-        boolean isSent = figure == Figure.SENT;
-        String name = call.has(isSent ? TOPIC : GROUP) ? "" : call.get(OF, "");
+    private void points(HttpCall httpCall) {
+        HistoryMetric historyMetric = httpCall.get(FIGURE, HistoryMetric.SENT);
+        boolean isSent = historyMetric == HistoryMetric.SENT;
+        String name = httpCall.has(isSent ? TOPIC : GROUP) ? "" : httpCall.get(OF, "");
         History.Subject of =
-                new History.Subject(call.get(TOPIC, isSent ? name : ""), call.get(GROUP, isSent ? "" : name));
+                new History.Subject(httpCall.get(TOPIC, isSent ? name : ""), httpCall.get(GROUP, isSent ? "" : name));
         if (isSent && !of.group().isEmpty()) {
-            throw new ProblemException(Problem.wrongValue("group", of.group(), "none, since groups do not send"));
+            throw new ProblemException(Problem.invalidValue("group", of.group(), "none, since groups do not send"));
         }
-        Duration time = call.get(SPAN, Span.HOUR).time;
-        call.answerList(desk -> history.points(figure, of, time));
+        Duration time = httpCall.get(SPAN, Span.HOUR).time;
+        httpCall.respondList(adminService -> history.points(historyMetric, of, time));
     }
 }

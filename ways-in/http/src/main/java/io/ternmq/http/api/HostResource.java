@@ -1,8 +1,8 @@
 package io.ternmq.http.api;
 
-import io.ternmq.http.call.Call;
+import io.ternmq.http.call.HttpCall;
 import io.ternmq.http.call.Operation;
-import io.ternmq.http.call.Shape;
+import io.ternmq.http.call.ResponseSchema;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.management.ManagementFactory;
@@ -29,8 +29,8 @@ public final class HostResource {
     public record Host(long diskBytes, long diskFreeBytes, long heapBytes, long heapUsedBytes) {}
 
     public List<Operation> operations() {
-        return List.of(Operation.get(Call.BASE + "/host", "Returns the server's disk and memory usage.")
-                .answers(Shape.of(Host.class), call -> call.answer(desk -> host())));
+        return List.of(Operation.get(HttpCall.BASE + "/host", "Returns the server's disk and memory usage.")
+                .responds(ResponseSchema.of(Host.class), httpCall -> httpCall.respond(adminService -> host())));
     }
 
     private Host host() {

@@ -3,34 +3,34 @@ package io.ternmq.http.api;
 import io.ternmq.broker.account.Authentication;
 import io.ternmq.broker.account.Principal;
 import io.ternmq.broker.account.Role;
-import io.ternmq.http.call.Call;
-import io.ternmq.http.call.Needed;
+import io.ternmq.http.call.HttpCall;
+import io.ternmq.http.call.RequiredRole;
 import io.ternmq.http.call.Operation;
 import io.ternmq.http.call.Problem;
 import io.ternmq.http.call.ProblemException;
-import io.ternmq.http.call.Shape;
-import io.ternmq.http.guard.Sessions;
-import io.ternmq.http.guard.Token;
-import io.ternmq.http.guard.Visitors;
+import io.ternmq.http.call.ResponseSchema;
+import io.ternmq.http.guard.SessionCookies;
+import io.ternmq.http.guard.ServerToken;
+import io.ternmq.http.guard.HttpAuthenticator;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** REST resource for console login: exchanges a user's password or the server token for a session. */
 public final class LoginResource {
-    private static final String PATH = Call.BASE + "/login";
+    private static final String PATH = HttpCall.BASE + "/login";
     private static final int NAME_CHARS_MAX = 100;
 
-    private final Sessions sessions;
-    private final Visitors visitors;
-    private final @Nullable Token token;
+    private final SessionCookies sessionCookies;
+    private final HttpAuthenticator httpAuthenticator;
+    private final @Nullable ServerToken serverToken;
     private final Authentication authentication;
 
-    /** @param token the server token; null if only local clients can connect */
-    public LoginResource(Sessions sessions, Visitors visitors, @Nullable Token token, Authentication authentication) {
-        this.sessions = sessions;
-        this.visitors = visitors;
-        this.token = token;
+    /** @param serverToken the server token; null if only local clients can connect */
+    public LoginResource(SessionCookies sessionCookies, HttpAuthenticator httpAuthenticator, @Nullable ServerToken serverToken, Authentication authentication) {
+        this.sessionCookies = sessionCookies;
+        this.httpAuthenticator = httpAuthenticator;
+        this.serverToken = serverToken;
         this.authentication = authentication;
     }
 
@@ -71,54 +71,54 @@ public final class LoginResource {
     public List<Operation> operations() {
         return List.of(
                 Operation.get(PATH, "Returns the browser's current user, and whether login is required.")
-                        .needs(Needed.NOTHING)
-                        .answers(Shape.of(Session.class), this::show),
+                        .requires(RequiredRole.NOTHING)
+                        .responds(ResponseSchema.of(Session.class), this::show),
                 Operation.post(
                                 PATH,
                                 "Starts a 30-day session with a user's password or the server token, and sets a cookie.")
-                        .takes(LoginBody.class)
-                        .needs(Needed.NOTHING)
-                        .answers(Shape.of(Session.class), this::begin),
+                        .accepts(LoginBody.class)
+                        .requires(RequiredRole.NOTHING)
+                        .responds(ResponseSchema.of(Session.class), this::login),
                 Operation.delete(PATH, "Ends the session of a browser.")
-                        .needs(Needed.NOTHING)
-                        .answers(Shape.NOTHING, call -> {
-                            sessions.end(call);
-                            call.done();
+                        .requires(RequiredRole.NOTHING)
+                        .responds(ResponseSchema.NOTHING, httpCall -> {
+                            sessionCookies.end(httpCall);
+                            httpCall.noContent();
                         }));
     }
 
-    private void show(Call call) {
-        Principal who = call.client().principal();
-        call.json(session(who, call.who()));
+    private void show(HttpCall httpCall) {
+        Principal principal = httpCall.client().principal();
+        httpCall.json(session(principal, httpCall.callerName()));
     }
 
-    private Session session(Principal who, String name) {
+    private Session session(Principal principal, String name) {
         return new Session(
-                who.isKnown(),
+                principal.isAuthenticated(),
                 authentication.isRequired(),
-                token != null,
+                serverToken != null,
                 name.isEmpty() ? null : name,
-                who.isKnown() ? who.role() : null);
+                principal.isAuthenticated() ? principal.role() : null);
     }
 
-    private void begin(Call call) {
-        LoginBody login = call.body(LoginBody.class);
+    private void login(HttpCall httpCall) {
+        LoginBody login = httpCall.body(LoginBody.class);
         if (login.user != null && authentication.isRequired()) {
             String password = Objects.requireNonNullElse(login.password, "");
-            call.ask( // hashing a password takes about 100 ms
-                    desk -> authentication.login(call.client().address(), login.user, password), who -> {
-                        sessions.begin(new Sessions.Session(true, who.name()), call);
-                        call.json(session(who, who.name()));
+            httpCall.execute( // hashing a password takes about 100 ms
+                    adminService -> authentication.login(httpCall.client().address(), login.user, password), principal -> {
+                        sessionCookies.begin(new SessionCookies.Session(true, principal.name()), httpCall);
+                        httpCall.json(session(principal, principal.name()));
                     });
             return;
         }
-        boolean hasShown = token == null
+        boolean isAuthenticated = serverToken == null
                 ? !authentication.isRequired()
-                : token.is(Objects.requireNonNullElse(login.token, "").strip());
-        if (!hasShown) {
+                : serverToken.matches(Objects.requireNonNullElse(login.token, "").strip());
+        if (!isAuthenticated) {
             throw new ProblemException(
                     login.token == null
-                            ? visitors.unknown()
+                            ? httpAuthenticator.authenticationRequired()
                             : Problem.of(
                                     401,
                                     "token-wrong",
@@ -127,10 +127,10 @@ public final class LoginResource {
         }
         String name = Objects.requireNonNullElse(login.name, "").strip();
         if (name.length() > NAME_CHARS_MAX) {
-            throw new ProblemException(Problem.wrongValue(
+            throw new ProblemException(Problem.invalidValue(
                     "name", name.length() + " characters", "at most " + NAME_CHARS_MAX + " characters"));
         }
-        sessions.begin(new Sessions.Session(false, name), call);
-        call.json(session(Principal.OWNER, name));
+        sessionCookies.begin(new SessionCookies.Session(false, name), httpCall);
+        httpCall.json(session(Principal.OWNER, name));
     }
 }

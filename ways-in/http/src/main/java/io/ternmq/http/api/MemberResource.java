@@ -5,19 +5,19 @@ import io.ternmq.broker.access.ConsumerReport;
 import io.ternmq.broker.access.ConsumerRules;
 import io.ternmq.broker.access.ConsumerTrial;
 import io.ternmq.broker.assignment.Assignments;
-import io.ternmq.http.call.Call;
-import io.ternmq.http.call.Needed;
+import io.ternmq.http.call.HttpCall;
+import io.ternmq.http.call.RequiredRole;
 import io.ternmq.http.call.Operation;
 import io.ternmq.http.call.Parameter;
 import io.ternmq.http.call.Problem;
 import io.ternmq.http.call.ProblemException;
-import io.ternmq.http.call.Shape;
+import io.ternmq.http.call.ResponseSchema;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** REST resource that queries group members directly and sets their consumption mode. */
 public final class MemberResource {
-    private static final String GROUP = Call.BASE + "/groups/{group}";
+    private static final String GROUP = HttpCall.BASE + "/groups/{group}";
     private static final String MEMBER = GROUP + "/members/{client}";
     private static final Parameter<Boolean> THREADS =
             Parameter.flag("threads", "Also returns a thread dump, which takes longer.");
@@ -57,50 +57,50 @@ public final class MemberResource {
                                 MEMBER,
                                 "Queries a member's state: settings, subscriptions, per-partition state and throughput. " + "gRPC clients only report a thread dump.")
                         .with(THREADS)
-                        .answers(Shape.of(ConsumerReport.class), MemberResource::describe),
+                        .responds(ResponseSchema.of(ConsumerReport.class), MemberResource::describe),
                 Operation.post(
                                 MEMBER + "/consume",
                                 "Makes a member consume a message directly and returns the result. The group's offsets " + "are unchanged.")
-                        .takes(TrialBody.class)
-                        .noted("member consume", "group")
-                        .answers(Shape.of(ConsumerTrial.class), MemberResource::consume),
+                        .accepts(TrialBody.class)
+                        .audited("member consume", "group")
+                        .responds(ResponseSchema.of(ConsumerTrial.class), MemberResource::consume),
                 Operation.put(
                                 GROUP + "/mode",
                                 "Sets how a group's RocketMQ push consumers consume a topic: by offset (the default) or " + "by lease.")
-                        .takes(ModeBody.class)
-                        .noted("group mode", "group")
-                        .needs(Needed.LOGIN)
-                        .answers(Shape.NOTHING, this::mode));
+                        .accepts(ModeBody.class)
+                        .audited("group mode", "group")
+                        .requires(RequiredRole.LOGIN)
+                        .responds(ResponseSchema.NOTHING, this::mode));
     }
 
-    private static void describe(Call call) {
-        boolean withThreads = call.get(THREADS, false);
-        call.ask(
-                desk -> desk.members().describe(call.path("group"), call.path("client"), withThreads),
-                report -> call.then(report, call::json));
+    private static void describe(HttpCall httpCall) {
+        boolean withThreads = httpCall.get(THREADS, false);
+        httpCall.execute(
+                adminService -> adminService.members().describe(httpCall.path("group"), httpCall.path("client"), withThreads),
+                report -> httpCall.then(report, httpCall::json));
     }
 
-    private static void consume(Call call) {
-        TrialBody body = call.body(TrialBody.class);
+    private static void consume(HttpCall httpCall) {
+        TrialBody body = httpCall.body(TrialBody.class);
         if (body.topic == null || body.id == null) {
-            throw new ProblemException(Problem.wrongValue("topic, id", "missing", "both, of a message"));
+            throw new ProblemException(Problem.invalidValue("topic, id", "missing", "both, of a message"));
         }
-        call.ask(
-                desk -> desk.members().consume(call.path("group"), call.path("client"), body.topic, body.id),
-                trial -> call.then(trial, call::json));
+        httpCall.execute(
+                adminService -> adminService.members().consume(httpCall.path("group"), httpCall.path("client"), body.topic, body.id),
+                trial -> httpCall.then(trial, httpCall::json));
     }
 
-    private void mode(Call call) {
-        ModeBody body = call.body(ModeBody.class);
+    private void mode(HttpCall httpCall) {
+        ModeBody body = httpCall.body(ModeBody.class);
         if (body.topic == null || body.mode == null) {
-            throw new ProblemException(Problem.wrongValue("topic, mode", "missing", "both; offset or lease as mode"));
+            throw new ProblemException(Problem.invalidValue("topic, mode", "missing", "both; offset or lease as mode"));
         }
         assignments.set(
-                call.client(),
+                httpCall.client(),
                 body.topic,
-                call.path("group"),
+                httpCall.path("group"),
                 body.mode == Mode.LEASE ? "POP" : "PULL",
                 body.shared,
-                call.then(done -> call.done()));
+                httpCall.then(done -> httpCall.noContent()));
     }
 }

@@ -6,11 +6,11 @@ import io.ternmq.broker.manage.MessageView;
 import io.ternmq.broker.manage.Page;
 import io.ternmq.broker.manage.SentMessage;
 import io.ternmq.http.call.BodyText;
-import io.ternmq.http.call.Call;
+import io.ternmq.http.call.HttpCall;
 import io.ternmq.http.call.MessageJson;
 import io.ternmq.http.call.Operation;
 import io.ternmq.http.call.Parameter;
-import io.ternmq.http.call.Shape;
+import io.ternmq.http.call.ResponseSchema;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /** REST resource for browsing and looking up the messages of a topic. */
 public final class MessageResource {
-    static final String MESSAGES = Call.BASE + "/topics/{topic}/messages";
+    static final String MESSAGES = HttpCall.BASE + "/topics/{topic}/messages";
 
     static final Parameter<BodyText.Encoding> ENCODING = Parameter.oneOf(
             "encoding",
@@ -49,7 +49,7 @@ public final class MessageResource {
 
     /** With any of these, a search by key scans the topic instead of using the key index. */
     public static final List<Parameter<?>> SCANNING =
-            List.of(ORDER, PARTITION, OFFSET, FROM, TO, TAG, SQL, TEXT, Call.CURSOR);
+            List.of(ORDER, PARTITION, OFFSET, FROM, TO, TAG, SQL, TEXT, HttpCall.CURSOR);
 
     private MessageResource() {}
 
@@ -75,93 +75,93 @@ public final class MessageResource {
                                 TEXT,
                                 BODY_MAX,
                                 ENCODING,
-                                Call.CURSOR,
-                                Call.LIMIT)
-                        .answers(Shape.page(MessageJson.class), MessageResource::browse),
+                                HttpCall.CURSOR,
+                                HttpCall.LIMIT)
+                        .responds(ResponseSchema.page(MessageJson.class), MessageResource::browse),
                 Operation.get(
                                 MESSAGES + "/export",
                                 "Exports the matching messages of a topic to a file, in order.")
-                        .with(ORDER, PARTITION, OFFSET, FROM, TO, KEY, TAG, SQL, TEXT, Export.FORMAT, Export.COUNT_MAX)
-                        .answers(Export.SHAPE, call -> {
-                            MessageQuery query = query(call, BODY_BYTES_MAX);
-                            new Export(
-                                            call,
-                                            new Export.Listing(
+                        .with(ORDER, PARTITION, OFFSET, FROM, TO, KEY, TAG, SQL, TEXT, MessageExport.FORMAT, MessageExport.COUNT_MAX)
+                        .responds(MessageExport.SHAPE, httpCall -> {
+                            MessageQuery query = query(httpCall, BODY_BYTES_MAX);
+                            new MessageExport(
+                                            httpCall,
+                                            new MessageExport.Listing(
                                                     "/topics/{topic}/messages",
-                                                    call.path("topic"),
+                                                    httpCall.path("topic"),
                                                     List.of(PARTITION, OFFSET, FROM, TO, KEY, TAG, SQL, TEXT),
                                                     Map.of(
                                                             ORDER.name(),
-                                                            Parameter.word(
+                                                            Parameter.apiName(
                                                                     query.newestFirst()
                                                                             ? Order.NEWEST
                                                                             : Order.OLDEST))),
-                                            (desk, page) -> desk.messages().browse(query, page))
-                                    .start(call.path("topic"));
+                                            (adminService, page) -> adminService.messages().browse(query, page))
+                                    .start(httpCall.path("topic"));
                         }),
                 Operation.post(
                                 MESSAGES + "/{id}/resend",
                                 "Resends a message to all groups of its topic, with optional changes. Returns the " + "position of the new message.")
-                        .takes(DeadLetterResource.EditBody.class)
-                        .noted("message resend", "topic")
-                        .answers(Shape.of(SentMessage.class), call -> {
-                            DeadLetters.Edit edit = call.body(
+                        .accepts(DeadLetterResource.EditBody.class)
+                        .audited("message resend", "topic")
+                        .responds(ResponseSchema.of(SentMessage.class), httpCall -> {
+                            DeadLetters.Edit edit = httpCall.body(
                                             DeadLetterResource.EditBody.class, DeadLetterResource.EditBody.NOTHING)
                                     .edit();
-                            call.ask(
-                                    desk -> desk.resending().send(call.path("topic"), call.path("id"), edit),
-                                    sent -> call.json(201, sent));
+                            httpCall.execute(
+                                    adminService -> adminService.resender().send(httpCall.path("topic"), httpCall.path("id"), edit),
+                                    sent -> httpCall.json(201, sent));
                         }),
                 Operation.get(
                                 MESSAGES + "/{id}",
                                 "Shows a message by its message id or offset id.")
                         .with(ENCODING)
-                        .answers(Shape.of(MessageJson.class), MessageResource::get));
+                        .responds(ResponseSchema.of(MessageJson.class), MessageResource::get));
     }
 
-    private static void browse(Call call) {
-        String topic = call.path("topic");
-        BodyText.Encoding encoding = call.get(ENCODING);
-        Page.Request page = call.page();
-        int bodyMax = call.get(BODY_MAX, BODY_BYTES_MAX);
-        String key = call.get(KEY);
-        if (key != null && SCANNING.stream().noneMatch(call::has)) {
-            call.ask(
-                    desk -> new Page<>(desk.messages().byKey(topic, key, page.limit(), bodyMax), null),
-                    found -> page(call, found, encoding));
+    private static void browse(HttpCall httpCall) {
+        String topic = httpCall.path("topic");
+        BodyText.Encoding encoding = httpCall.get(ENCODING);
+        Page.Request page = httpCall.page();
+        int bodyMax = httpCall.get(BODY_MAX, BODY_BYTES_MAX);
+        String key = httpCall.get(KEY);
+        if (key != null && SCANNING.stream().noneMatch(httpCall::has)) {
+            httpCall.execute(
+                    adminService -> new Page<>(adminService.messages().byKey(topic, key, page.limit(), bodyMax), null),
+                    found -> page(httpCall, found, encoding));
             return;
         }
-        MessageQuery query = query(call, bodyMax);
-        call.ask(desk -> desk.messages().browse(query, page), found -> page(call, found, encoding));
+        MessageQuery query = query(httpCall, bodyMax);
+        httpCall.execute(adminService -> adminService.messages().browse(query, page), found -> page(httpCall, found, encoding));
     }
 
-    private static MessageQuery query(Call call, int bodyMax) {
-        Long offset = call.get(OFFSET);
-        Instant from = call.get(FROM);
-        Order order = call.get(ORDER, offset == null && from == null ? Order.NEWEST : Order.OLDEST);
+    private static MessageQuery query(HttpCall httpCall, int bodyMax) {
+        Long offset = httpCall.get(OFFSET);
+        Instant from = httpCall.get(FROM);
+        Order order = httpCall.get(ORDER, offset == null && from == null ? Order.NEWEST : Order.OLDEST);
         return new MessageQuery(
-                call.path("topic"),
-                call.get(PARTITION),
+                httpCall.path("topic"),
+                httpCall.get(PARTITION),
                 order == Order.NEWEST,
                 from,
-                call.get(TO),
+                httpCall.get(TO),
                 offset,
-                new MessageQuery.Filter(call.get(TAG), call.get(SQL), call.get(TEXT), call.get(KEY)),
+                new MessageQuery.Filter(httpCall.get(TAG), httpCall.get(SQL), httpCall.get(TEXT), httpCall.get(KEY)),
                 bodyMax);
     }
 
-    static void page(Call call, Page<MessageView> found, BodyText.@Nullable Encoding encoding) {
-        call.page(new Page<>(
+    static void page(HttpCall httpCall, Page<MessageView> found, BodyText.@Nullable Encoding encoding) {
+        httpCall.page(new Page<>(
                 found.items().stream()
                         .map(message -> MessageJson.of(message, encoding))
                         .toList(),
                 found.next()));
     }
 
-    private static void get(Call call) {
-        String topic = call.path("topic");
-        String id = call.path("id");
-        BodyText.Encoding encoding = call.get(ENCODING);
-        call.ask(desk -> desk.messages().get(topic, id), message -> call.json(MessageJson.of(message, encoding)));
+    private static void get(HttpCall httpCall) {
+        String topic = httpCall.path("topic");
+        String id = httpCall.path("id");
+        BodyText.Encoding encoding = httpCall.get(ENCODING);
+        httpCall.execute(adminService -> adminService.messages().get(topic, id), message -> httpCall.json(MessageJson.of(message, encoding)));
     }
 }

@@ -2,7 +2,7 @@ package io.ternmq.http.api;
 
 import io.ternmq.broker.schedule.CronForm;
 import io.ternmq.broker.schedule.MissedTicks;
-import io.ternmq.broker.schedule.Schedule;
+import io.ternmq.broker.schedule.ScheduleDefinition;
 import io.ternmq.broker.schedule.ScheduleView;
 import io.ternmq.broker.schedule.Timing;
 import io.ternmq.broker.schedule.Timing.Interval;
@@ -49,8 +49,8 @@ public record ScheduleBody(
         @Nullable Map<String, String> properties,
         @Nullable String orderingKey) {
 
-    static ScheduleBody of(Schedule schedule) {
-        ScheduleJson json = ScheduleJson.of(new ScheduleView(schedule, List.of(), 0, null, null));
+    static ScheduleBody of(ScheduleDefinition scheduleDefinition) {
+        ScheduleJson json = ScheduleJson.of(new ScheduleView(scheduleDefinition, List.of(), 0, null, null));
         return new ScheduleBody(
                 json.name(),
                 json.cron(),
@@ -69,43 +69,43 @@ public record ScheduleBody(
                 json.orderingKey());
     }
 
-    Schedule schedule(String givenName) {
-        if (name != null && !name.equals(givenName)) {
-            throw new ProblemException(Problem.wrongValue("name", name, "none, or " + givenName + " as in the path"));
+    ScheduleDefinition schedule(String scheduleName) {
+        if (name != null && !name.equals(scheduleName)) {
+            throw new ProblemException(Problem.invalidValue("name", name, "none, or " + scheduleName + " as in the path"));
         }
         Map<String, String> all = new LinkedHashMap<>(Objects.requireNonNullElse(properties, Map.of()));
         put(all, PropertyNames.KEYS, key);
         put(all, PropertyNames.TAGS, tag);
         put(all, PropertyNames.SHARDING_KEY, orderingKey);
-        return new Schedule(
-                givenName,
+        return new ScheduleDefinition(
+                scheduleName,
                 timing(),
                 Objects.requireNonNullElse(missed, MissedTicks.LATEST),
                 Objects.requireNonNullElse(paused, false),
-                Problem.needed("topic", topic, "the topic to send to"),
+                Problem.require("topic", topic, "the topic to send to"),
                 all,
                 BodyText.bytes(body, encoding));
     }
 
     private Timing timing() {
         if (every == null) {
-            String expression = Problem.needed("cron", cron, "a cron expression, or every with a duration such as 10m");
+            String expression = Problem.require("cron", cron, "a cron expression, or every with a duration such as 10m");
             requireAbsent("start", start, "cron");
-            return ScheduleResource.calendar(expression, form, timeZone);
+            return ScheduleResource.parseCron(expression, form, timeZone);
         }
         requireAbsent("every", cron == null ? null : every, "cron");
         requireAbsent("form", form, "every");
         requireAbsent("timeZone", timeZone, "every");
         Duration interval = TimeText.duration(every);
         if (interval == null) {
-            throw new ProblemException(Problem.wrongValue("every", every, "a duration such as 10m or PT1H30M"));
+            throw new ProblemException(Problem.invalidValue("every", every, "a duration such as 10m or PT1H30M"));
         }
         return new Interval(interval.toMillis(), start == null ? 0 : start.toEpochMilli());
     }
 
-    private static void requireAbsent(String field, @Nullable Object value, String given) {
+    private static void requireAbsent(String field, @Nullable Object value, String conflictingField) {
         if (value != null) {
-            throw new ProblemException(Problem.wrongValue(field, value.toString(), "none, as " + given + " is given"));
+            throw new ProblemException(Problem.invalidValue(field, value.toString(), "none, as " + conflictingField + " is given"));
         }
     }
 

@@ -3,7 +3,7 @@ package io.ternmq.http.api;
 import io.ternmq.broker.schedule.CronForm;
 import io.ternmq.broker.schedule.LastRun;
 import io.ternmq.broker.schedule.MissedTicks;
-import io.ternmq.broker.schedule.Schedule;
+import io.ternmq.broker.schedule.ScheduleDefinition;
 import io.ternmq.broker.schedule.ScheduleView;
 import io.ternmq.broker.schedule.Timing.Cron;
 import io.ternmq.broker.schedule.Timing.Interval;
@@ -48,21 +48,21 @@ public record ScheduleJson(
         @Nullable String waiting) {
 
     static ScheduleJson of(ScheduleView view) {
-        Schedule schedule = view.schedule();
-        Cron cron = schedule.timing() instanceof Cron given ? given : null;
-        Interval interval = schedule.timing() instanceof Interval given ? given : null;
-        Map<String, String> more = new LinkedHashMap<>(schedule.properties());
-        BodyText body = BodyText.of(schedule.body(), null);
+        ScheduleDefinition scheduleDefinition = view.schedule();
+        Cron cron = scheduleDefinition.timing() instanceof Cron given ? given : null;
+        Interval interval = scheduleDefinition.timing() instanceof Interval given ? given : null;
+        Map<String, String> more = new LinkedHashMap<>(scheduleDefinition.properties());
+        BodyText body = BodyText.of(scheduleDefinition.body(), null);
         return new ScheduleJson(
-                schedule.name(),
+                scheduleDefinition.name(),
                 cron == null ? null : cron.expression(),
                 cron == null ? null : cron.form(),
                 cron == null ? null : cron.zone().getId(),
-                interval == null ? null : TimeText.written(Duration.ofMillis(interval.everyMs())),
+                interval == null ? null : TimeText.format(Duration.ofMillis(interval.everyMs())),
                 interval == null ? null : Instant.ofEpochMilli(interval.startMs()),
-                schedule.missed(),
-                schedule.paused(),
-                schedule.topic(),
+                scheduleDefinition.missed(),
+                scheduleDefinition.paused(),
+                scheduleDefinition.topic(),
                 body.value(),
                 body.encoding(),
                 more.remove(PropertyNames.KEYS),

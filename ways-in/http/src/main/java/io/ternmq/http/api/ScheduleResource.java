@@ -2,17 +2,17 @@ package io.ternmq.http.api;
 
 import io.ternmq.broker.manage.Page;
 import io.ternmq.broker.schedule.CronForm;
-import io.ternmq.broker.schedule.Schedule;
+import io.ternmq.broker.schedule.ScheduleDefinition;
 import io.ternmq.broker.schedule.ScheduleView;
-import io.ternmq.broker.schedule.Schedules;
+import io.ternmq.broker.schedule.ScheduleService;
 import io.ternmq.broker.schedule.Timing;
 import io.ternmq.broker.schedule.Timing.Cron;
-import io.ternmq.http.call.Call;
+import io.ternmq.http.call.HttpCall;
 import io.ternmq.http.call.Operation;
 import io.ternmq.http.call.Parameter;
 import io.ternmq.http.call.Problem;
 import io.ternmq.http.call.ProblemException;
-import io.ternmq.http.call.Shape;
+import io.ternmq.http.call.ResponseSchema;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /** REST resource for schedules, which send messages by cron expression or at fixed intervals. */
 public final class ScheduleResource {
-    private static final String SCHEDULES = Call.BASE + "/schedules";
+    private static final String SCHEDULES = HttpCall.BASE + "/schedules";
     private static final String SCHEDULE = SCHEDULES + "/{schedule}";
     private static final Parameter<String> TEXT = Parameter.text("text", "Only schedules whose names contain this text.");
     private static final Parameter<String> CRON =
@@ -38,56 +38,56 @@ public final class ScheduleResource {
             Parameter.number("count", 1, 100, "The number of fire times; 5 by default.");
     private static final int COUNT_DEFAULT = 5;
 
-    private final Schedules schedules;
+    private final ScheduleService scheduleService;
 
-    public ScheduleResource(Schedules schedules) {
-        this.schedules = schedules;
+    public ScheduleResource(ScheduleService scheduleService) {
+        this.scheduleService = scheduleService;
     }
 
     public List<Operation> operations() {
         return List.of(
                 Operation.get(SCHEDULES, "Lists schedules with their next fire times.")
-                        .with(TEXT, Call.CURSOR, Call.LIMIT)
-                        .answers(Shape.page(ScheduleJson.class), this::list),
+                        .with(TEXT, HttpCall.CURSOR, HttpCall.LIMIT)
+                        .responds(ResponseSchema.page(ScheduleJson.class), this::list),
                 Operation.get(SCHEDULE, "Shows a schedule, its next fire times and the outcome of its last run.")
-                        .answers(Shape.of(ScheduleJson.class), call -> answer(call, schedules::get)),
+                        .responds(ResponseSchema.of(ScheduleJson.class), httpCall -> respond(httpCall, scheduleService::get)),
                 Operation.put(SCHEDULE, "Creates or replaces a schedule, which sends a message by cron expression or at fixed " + "intervals.")
-                        .takes(ScheduleBody.class)
-                        .noted("schedule set", "schedule")
-                        .answers(Shape.of(ScheduleJson.class), call -> {
-                            ScheduleBody body = call.body(ScheduleBody.class);
-                            Schedule schedule = body.schedule(call.path("schedule"));
-                            answer(call, name -> schedules.put(schedule, body.paused() != null));
+                        .accepts(ScheduleBody.class)
+                        .audited("schedule set", "schedule")
+                        .responds(ResponseSchema.of(ScheduleJson.class), httpCall -> {
+                            ScheduleBody body = httpCall.body(ScheduleBody.class);
+                            ScheduleDefinition scheduleDefinition = body.schedule(httpCall.path("schedule"));
+                            respond(httpCall, name -> scheduleService.put(scheduleDefinition, body.paused() != null));
                         }),
                 Operation.delete(SCHEDULE, "Deletes a schedule. Messages that it has sent are kept.")
-                        .noted("schedule delete", "schedule")
-                        .answers(Shape.of(ScheduleJson.class), call -> answer(call, schedules::delete)),
+                        .audited("schedule delete", "schedule")
+                        .responds(ResponseSchema.of(ScheduleJson.class), httpCall -> respond(httpCall, scheduleService::delete)),
                 Operation.post(SCHEDULE + "/pause", "Pauses a schedule until it is resumed.")
-                        .noted("schedule pause", "schedule")
-                        .answers(Shape.of(ScheduleJson.class), call -> answer(call, schedules::pause)),
+                        .audited("schedule pause", "schedule")
+                        .responds(ResponseSchema.of(ScheduleJson.class), httpCall -> respond(httpCall, scheduleService::pause)),
                 Operation.post(SCHEDULE + "/resume", "Resumes a schedule at its next fire time.")
-                        .noted("schedule resume", "schedule")
-                        .answers(Shape.of(ScheduleJson.class), call -> answer(call, schedules::resume)),
+                        .audited("schedule resume", "schedule")
+                        .responds(ResponseSchema.of(ScheduleJson.class), httpCall -> respond(httpCall, scheduleService::resume)),
                 Operation.post(SCHEDULE + "/run", "Sends a schedule's message now, in addition to its regular runs.")
-                        .noted("schedule run", "schedule")
-                        .answers(Shape.of(ScheduleJson.class), call -> answer(call, schedules::run)),
+                        .audited("schedule run", "schedule")
+                        .responds(ResponseSchema.of(ScheduleJson.class), httpCall -> respond(httpCall, scheduleService::run)),
                 Operation.get(
-                                Call.BASE + "/schedule-times",
+                                HttpCall.BASE + "/schedule-times",
                                 "Returns the next fire times of a cron expression without creating a schedule.")
                         .with(CRON, FORM, ZONE, COUNT)
-                        .answers(Shape.list(Instant.class), this::times));
+                        .responds(ResponseSchema.list(Instant.class), this::times));
     }
 
-    private static void answer(Call call, Function<String, CompletableFuture<ScheduleView>> request) {
-        call.then(request.apply(call.path("schedule")), view -> call.json(ScheduleJson.of(view)));
+    private static void respond(HttpCall httpCall, Function<String, CompletableFuture<ScheduleView>> request) {
+        httpCall.then(request.apply(httpCall.path("schedule")), view -> httpCall.json(ScheduleJson.of(view)));
     }
 
-    private void list(Call call) {
-        String text = call.get(TEXT, "");
-        var page = call.page();
-        call.then(
-                schedules.list(),
-                all -> call.page(Page.byName(
+    private void list(HttpCall httpCall) {
+        String text = httpCall.get(TEXT, "");
+        var page = httpCall.page();
+        httpCall.then(
+                scheduleService.list(),
+                all -> httpCall.page(Page.byName(
                         all.stream()
                                 .filter(view -> view.schedule().name().contains(text))
                                 .map(ScheduleJson::of)
@@ -96,21 +96,21 @@ public final class ScheduleResource {
                         page)));
     }
 
-    private void times(Call call) {
-        Timing timing = calendar(call.require(CRON), call.get(FORM), call.get(ZONE));
-        call.then(schedules.next(timing, call.get(COUNT, COUNT_DEFAULT)), times -> call.json(Map.of("items", times)));
+    private void times(HttpCall httpCall) {
+        Timing timing = parseCron(httpCall.require(CRON), httpCall.get(FORM), httpCall.get(ZONE));
+        httpCall.then(scheduleService.next(timing, httpCall.get(COUNT, COUNT_DEFAULT)), times -> httpCall.json(Map.of("items", times)));
     }
 
-    static Timing calendar(String expression, @Nullable CronForm form, @Nullable String zone) {
+    static Timing parseCron(String expression, @Nullable CronForm form, @Nullable String zone) {
         if (form == null) {
-            throw new ProblemException(Problem.wrongValue(
+            throw new ProblemException(Problem.invalidValue(
                     "form", "missing", "unix, quartz or spring: weekday 2 is Monday in Quartz, Tuesday in the others"));
         }
         try {
             return new Cron(expression, form, zone == null ? ZoneId.systemDefault() : ZoneId.of(zone));
         } catch (DateTimeException unknown) {
             throw new ProblemException(
-                    Problem.wrongValue("timeZone", String.valueOf(zone), "a name such as Europe/Berlin or UTC"));
+                    Problem.invalidValue("timeZone", String.valueOf(zone), "a name such as Europe/Berlin or UTC"));
         }
     }
 }

@@ -1,12 +1,12 @@
 package io.ternmq.http.api;
 
-import io.ternmq.http.call.Call;
+import io.ternmq.http.call.HttpCall;
 import io.ternmq.http.call.MessageJson;
 import io.ternmq.http.call.Operation;
 import io.ternmq.http.call.Parameter;
 import io.ternmq.http.call.Problem;
 import io.ternmq.http.call.ProblemException;
-import io.ternmq.http.call.Shape;
+import io.ternmq.http.call.ResponseSchema;
 import java.util.List;
 import java.util.Map;
 
@@ -21,20 +21,20 @@ public final class SearchResource {
 
     public static List<Operation> operations() {
         return List.of(Operation.get(
-                        Call.BASE + "/messages",
+                        HttpCall.BASE + "/messages",
                         "Finds messages by id or key in all topics, newest first, with truncated bodies.")
                 .with(TEXT)
-                .answers(Shape.list(MessageJson.class), SearchResource::find));
+                .responds(ResponseSchema.list(MessageJson.class), SearchResource::find));
     }
 
-    private static void find(Call call) {
-        String text = call.get(TEXT, "").strip();
+    private static void find(HttpCall httpCall) {
+        String text = httpCall.get(TEXT, "").strip();
         if (text.isEmpty()) {
-            throw new ProblemException(Problem.wrongValue("text", "missing", "a message's id or key"));
+            throw new ProblemException(Problem.invalidValue("text", "missing", "a message's id or key"));
         }
-        call.ask(
-                desk -> desk.messages().anywhere(text, FOUND_MAX, BODY_BYTES_MAX),
-                found -> call.json(Map.of(
+        httpCall.execute(
+                adminService -> adminService.messages().findInAllTopics(text, FOUND_MAX, BODY_BYTES_MAX),
+                found -> httpCall.json(Map.of(
                         "items",
                         found.stream().map(one -> MessageJson.of(one, null)).toList())));
     }

@@ -1,13 +1,13 @@
 package io.ternmq.http.api;
 
-import io.ternmq.broker.ShardFigures;
+import io.ternmq.broker.ShardStats;
 import io.ternmq.broker.access.Broker;
 import io.ternmq.broker.manage.Backlog;
-import io.ternmq.broker.manage.Condition;
-import io.ternmq.broker.manage.Desk;
-import io.ternmq.http.call.Call;
+import io.ternmq.broker.manage.ServerStats;
+import io.ternmq.broker.manage.AdminService;
+import io.ternmq.http.call.HttpCall;
 import io.ternmq.http.call.Operation;
-import io.ternmq.http.call.Shape;
+import io.ternmq.http.call.ResponseSchema;
 import io.ternmq.http.metrics.Metrics;
 import io.vertx.core.internal.buffer.BufferInternal;
 import java.time.Instant;
@@ -68,40 +68,40 @@ public final class ServerResource {
 
     public List<Operation> operations() {
         return List.of(
-                Operation.get(Call.BASE + "/server", "Returns the server's identity.")
-                        .answers(Shape.of(Identity.class), call -> call.json(identity)),
-                Operation.get(Call.BASE + "/stats", "Returns the server's throughput and backlog.")
-                        .answers(Shape.of(Stats.class), call -> call.answer(this::stats)),
-                Operation.get(Call.BASE + "/settings", "Lists the settings with the source of each value.")
-                        .answers(Shape.list(SettingView.class), call -> call.json(Map.of("items", settings))),
+                Operation.get(HttpCall.BASE + "/server", "Returns the server's identity.")
+                        .responds(ResponseSchema.of(Identity.class), httpCall -> httpCall.json(identity)),
+                Operation.get(HttpCall.BASE + "/stats", "Returns the server's throughput and backlog.")
+                        .responds(ResponseSchema.of(Stats.class), httpCall -> httpCall.respond(this::stats)),
+                Operation.get(HttpCall.BASE + "/settings", "Lists the settings with the source of each value.")
+                        .responds(ResponseSchema.list(SettingView.class), httpCall -> httpCall.json(Map.of("items", settings))),
                 Operation.get("/metrics", "Returns metrics for Prometheus, in the text or OpenMetrics format.")
-                        .answers(Shape.text("text/plain", "application/openmetrics-text"), this::scrape));
+                        .responds(ResponseSchema.text("text/plain", "application/openmetrics-text"), this::scrape));
     }
 
-    private void scrape(Call call) {
-        String accept = call.request().getHeader("Accept");
-        String packing = call.request().getHeader("Accept-Encoding");
-        call.ask(
-                desk -> metrics.scrape(
-                        desk, accept, packing != null && GZIP.matcher(packing).find()),
+    private void scrape(HttpCall httpCall) {
+        String accept = httpCall.request().getHeader("Accept");
+        String acceptEncoding = httpCall.request().getHeader("Accept-Encoding");
+        httpCall.execute(
+                adminService -> metrics.scrape(
+                        adminService, accept, acceptEncoding != null && GZIP.matcher(acceptEncoding).find()),
                 exposition -> {
-                    if (exposition.isPacked()) {
-                        call.response().putHeader("Content-Encoding", "gzip");
+                    if (exposition.isCompressed()) {
+                        httpCall.response().putHeader("Content-Encoding", "gzip");
                     }
-                    call.bytes(exposition.type(), BufferInternal.buffer(exposition.text()));
+                    httpCall.bytes(exposition.type(), BufferInternal.buffer(exposition.text()));
                 });
     }
 
-    Stats stats(Desk desk) {
-        List<Backlog.Lag> lags = desk.backlog().recent().lags();
-        Condition.Waiting waiting = desk.condition().waiting();
-        ShardFigures figures = desk.condition().figures();
+    Stats stats(AdminService adminService) {
+        List<Backlog.Lag> lags = adminService.backlog().recent().lags();
+        ServerStats.Waiting waiting = adminService.serverStats().waiting();
+        ShardStats shardStats = adminService.serverStats().stats();
         return new Stats(
                 broker.traffic().sentCount(),
-                broker.traffic().givenCount(),
+                broker.traffic().deliveredCount(),
                 broker.traffic().allSent().minute().messagesPerSecond(),
-                broker.traffic().allGiven().minute().messagesPerSecond(),
-                desk.topics().ofApplications().size(),
+                broker.traffic().allDelivered().minute().messagesPerSecond(),
+                adminService.topics().ofApplications().size(),
                 broker.catalog().groups().size(),
                 lags.stream().mapToLong(Backlog.Lag::messages).sum(),
                 lags.stream().mapToLong(Backlog.Lag::waitingMs).max().orElse(0) / 1_000,
@@ -110,6 +110,6 @@ public final class ServerResource {
                         .sum(),
                 waiting.timed().values().stream().mapToLong(Long::longValue).sum(),
                 waiting.undecided(),
-                figures.committedPosition() - figures.startPosition());
+                shardStats.committedPosition() - shardStats.startPosition());
     }
 }

@@ -1,10 +1,10 @@
 package io.ternmq.http.api;
 
 import io.ternmq.broker.manage.Backlog;
-import io.ternmq.broker.manage.Desk;
-import io.ternmq.http.call.Call;
+import io.ternmq.broker.manage.AdminService;
+import io.ternmq.http.call.HttpCall;
 import io.ternmq.http.call.Operation;
-import io.ternmq.http.call.Shape;
+import io.ternmq.http.call.ResponseSchema;
 import java.util.Comparator;
 import java.util.List;
 
@@ -22,20 +22,20 @@ public final class TopicGroupResource {
 
     public static List<Operation> operations() {
         return List.of(Operation.get(
-                        Call.BASE + "/topics/{topic}/groups", "Lists the groups that have consumed the topic.")
-                .answers(
-                        Shape.list(TopicGroup.class),
-                        call -> call.answerList(desk -> groups(desk, call.path("topic")))));
+                        HttpCall.BASE + "/topics/{topic}/groups", "Lists the groups that have consumed the topic.")
+                .responds(
+                        ResponseSchema.list(TopicGroup.class),
+                        httpCall -> httpCall.respondList(adminService -> groups(adminService, httpCall.path("topic")))));
     }
 
-    private static List<TopicGroup> groups(Desk desk, String topic) {
-        String name = desk.topics().get(topic).name();
-        return desk.backlog().recent().lags().stream()
+    private static List<TopicGroup> groups(AdminService adminService, String topic) {
+        String name = adminService.topics().get(topic).name();
+        return adminService.backlog().recent().lags().stream()
                 .filter(lag -> lag.topic().equals(name))
                 .sorted(Comparator.comparing(Backlog.Lag::group))
                 .map(lag -> new TopicGroup(
                         lag.group(),
-                        desk.clients().consumerCount(lag.group()),
+                        adminService.clients().consumerCount(lag.group()),
                         lag.messages(),
                         lag.waitingMs() / 1_000))
                 .toList();

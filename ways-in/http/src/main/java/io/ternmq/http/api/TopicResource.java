@@ -3,20 +3,20 @@ package io.ternmq.http.api;
 import io.ternmq.broker.manage.PartitionView;
 import io.ternmq.broker.manage.TopicView;
 import io.ternmq.broker.manage.Topics;
-import io.ternmq.http.call.Call;
-import io.ternmq.http.call.Needed;
+import io.ternmq.http.call.HttpCall;
+import io.ternmq.http.call.RequiredRole;
 import io.ternmq.http.call.Operation;
 import io.ternmq.http.call.Parameter;
 import io.ternmq.http.call.Problem;
 import io.ternmq.http.call.ProblemException;
-import io.ternmq.http.call.Shape;
+import io.ternmq.http.call.ResponseSchema;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** REST resource for topics and their partitions. */
 public final class TopicResource {
-    private static final String TOPICS = Call.BASE + "/topics";
+    private static final String TOPICS = HttpCall.BASE + "/topics";
     private static final String TOPIC = TOPICS + "/{topic}";
     private static final Parameter<String> TEXT = Parameter.text("text", "Only topics whose names contain this text.");
     private static final Parameter<Boolean> ALL = Parameter.flag(
@@ -52,62 +52,62 @@ public final class TopicResource {
     public static List<Operation> operations() {
         return List.of(
                 Operation.get(TOPICS, "Lists topics.")
-                        .with(TEXT, ALL, SORT, Call.CURSOR, Call.LIMIT)
-                        .needs(Needed.LOGIN)
-                        .answers(Shape.page(TopicView.class), TopicResource::list),
+                        .with(TEXT, ALL, SORT, HttpCall.CURSOR, HttpCall.LIMIT)
+                        .requires(RequiredRole.LOGIN)
+                        .responds(ResponseSchema.page(TopicView.class), TopicResource::list),
                 Operation.post(TOPICS, "Creates a topic.")
-                        .takes(TopicBody.class)
-                        .noted("topic create", "name")
-                        .needs(Needed.LOGIN)
-                        .answers(Shape.of(TopicView.class), TopicResource::create),
+                        .accepts(TopicBody.class)
+                        .audited("topic create", "name")
+                        .requires(RequiredRole.LOGIN)
+                        .responds(ResponseSchema.of(TopicView.class), TopicResource::create),
                 Operation.get(TOPIC, "Shows a topic.")
-                        .needs(Needed.LOGIN)
-                        .answers(
-                                Shape.of(TopicView.class),
-                                call -> call.answer(desk -> desk.topics().get(call.path("topic")))),
+                        .requires(RequiredRole.LOGIN)
+                        .responds(
+                                ResponseSchema.of(TopicView.class),
+                                httpCall -> httpCall.respond(adminService -> adminService.topics().get(httpCall.path("topic")))),
                 Operation.put(
                                 TOPIC,
                                 "Creates a topic, or updates the given properties; partitions can be added while clients " + "are running.")
-                        .takes(TopicBody.class)
-                        .noted("topic set", "topic")
-                        .needs(Needed.LOGIN)
-                        .answers(Shape.of(TopicView.class), TopicResource::put),
+                        .accepts(TopicBody.class)
+                        .audited("topic set", "topic")
+                        .requires(RequiredRole.LOGIN)
+                        .responds(ResponseSchema.of(TopicView.class), TopicResource::put),
                 Operation.delete(TOPIC, "Deletes a topic with its messages and all group offsets for it.")
-                        .noted("topic delete", "topic")
-                        .needs(Needed.LOGIN)
-                        .answers(
-                                Shape.of(TopicView.class),
-                                call -> call.answer(desk -> desk.topics().delete(call.path("topic")))),
+                        .audited("topic delete", "topic")
+                        .requires(RequiredRole.LOGIN)
+                        .responds(
+                                ResponseSchema.of(TopicView.class),
+                                httpCall -> httpCall.respond(adminService -> adminService.topics().delete(httpCall.path("topic")))),
                 Operation.get(TOPIC + "/partitions", "Lists the partitions of a topic with their offset and time ranges.")
-                        .with(Call.CURSOR, Call.LIMIT)
-                        .needs(Needed.LOGIN)
-                        .answers(Shape.page(PartitionView.class), TopicResource::partitions));
+                        .with(HttpCall.CURSOR, HttpCall.LIMIT)
+                        .requires(RequiredRole.LOGIN)
+                        .responds(ResponseSchema.page(PartitionView.class), TopicResource::partitions));
     }
 
-    private static void list(Call call) {
-        Topics.Selection selection = new Topics.Selection(call.get(TEXT, ""), call.get(ALL, false));
-        Topics.Sort sort = call.get(SORT, Topics.Sort.NAME);
-        var page = call.page();
-        call.answerPage(desk -> desk.topics().list(selection, sort, page));
+    private static void list(HttpCall httpCall) {
+        Topics.Selection selection = new Topics.Selection(httpCall.get(TEXT, ""), httpCall.get(ALL, false));
+        Topics.Sort sort = httpCall.get(SORT, Topics.Sort.NAME);
+        var page = httpCall.page();
+        httpCall.respondPage(adminService -> adminService.topics().list(selection, sort, page));
     }
 
-    private static void create(Call call) {
-        TopicBody body = call.body(TopicBody.class);
+    private static void create(HttpCall httpCall) {
+        TopicBody body = httpCall.body(TopicBody.class);
         if (body.name == null) {
-            throw new ProblemException(Problem.wrongValue("name", "missing", "the topic's name"));
+            throw new ProblemException(Problem.invalidValue("name", "missing", "the topic's name"));
         }
-        call.ask(
-                desk -> desk.topics().put(body.name, body.change(), Topics.Mode.CREATE),
-                topic -> call.json(201, topic));
+        httpCall.execute(
+                adminService -> adminService.topics().put(body.name, body.change(), Topics.Mode.CREATE),
+                topic -> httpCall.json(201, topic));
     }
 
-    private static void put(Call call) {
-        TopicBody body = call.body(TopicBody.class, TopicBody.NOTHING);
-        call.answer(desk -> desk.topics().put(call.path("topic"), body.change(), Topics.Mode.PUT));
+    private static void put(HttpCall httpCall) {
+        TopicBody body = httpCall.body(TopicBody.class, TopicBody.NOTHING);
+        httpCall.respond(adminService -> adminService.topics().put(httpCall.path("topic"), body.change(), Topics.Mode.PUT));
     }
 
-    private static void partitions(Call call) {
-        var page = call.page();
-        call.answerPage(desk -> desk.topics().partitions(call.path("topic"), page));
+    private static void partitions(HttpCall httpCall) {
+        var page = httpCall.page();
+        httpCall.respondPage(adminService -> adminService.topics().partitions(httpCall.path("topic"), page));
     }
 }

@@ -3,7 +3,7 @@ package io.ternmq.http.api;
 import io.ternmq.broker.manage.MessageTrace;
 import io.ternmq.http.call.MessageJson;
 import io.ternmq.http.call.Operation;
-import io.ternmq.http.call.Shape;
+import io.ternmq.http.call.ResponseSchema;
 import java.util.List;
 
 /** REST resource for message traces. */
@@ -28,11 +28,11 @@ public final class TraceResource {
                         MessageResource.MESSAGES + "/{id}/trace",
                         "Traces a message: its producer, and the outcome and delivery attempts in each group.")
                 .with(MessageResource.ENCODING)
-                .answers(Shape.of(TraceJson.class), call -> {
-                    var encoding = call.get(MessageResource.ENCODING);
-                    call.ask(
-                            desk -> desk.traces().follow(call.path("topic"), call.path("id")),
-                            trace -> call.json(new TraceJson(
+                .responds(ResponseSchema.of(TraceJson.class), httpCall -> {
+                    var encoding = httpCall.get(MessageResource.ENCODING);
+                    httpCall.execute(
+                            adminService -> adminService.traces().trace(httpCall.path("topic"), httpCall.path("id")),
+                            trace -> httpCall.json(new TraceJson(
                                     MessageJson.of(trace.message(), encoding),
                                     trace.groups(),
                                     trace.reports(),

@@ -4,19 +4,19 @@ import io.ternmq.broker.account.AccountChange;
 import io.ternmq.broker.account.Grant;
 import io.ternmq.broker.account.Right;
 import io.ternmq.broker.account.Role;
-import io.ternmq.broker.command.Refusal;
-import io.ternmq.broker.command.RefusedException;
+import io.ternmq.broker.command.ErrorCode;
+import io.ternmq.broker.command.RejectedException;
 import io.ternmq.broker.manage.AccountView;
 import io.ternmq.broker.manage.Accounts;
 import io.ternmq.broker.manage.TokenView;
 import io.ternmq.broker.manage.Topics;
-import io.ternmq.http.call.Call;
-import io.ternmq.http.call.Needed;
+import io.ternmq.http.call.HttpCall;
+import io.ternmq.http.call.RequiredRole;
 import io.ternmq.http.call.Operation;
 import io.ternmq.http.call.Parameter;
 import io.ternmq.http.call.Problem;
 import io.ternmq.http.call.ProblemException;
-import io.ternmq.http.call.Shape;
+import io.ternmq.http.call.ResponseSchema;
 import io.ternmq.http.call.TimeText;
 import java.time.Duration;
 import java.time.Instant;
@@ -27,10 +27,10 @@ import org.jspecify.annotations.Nullable;
 
 /** REST resource for users, grants and API tokens. The broker writes the audit entries for these changes itself. */
 public final class UserResource {
-    private static final String USERS = Call.BASE + "/users";
+    private static final String USERS = HttpCall.BASE + "/users";
     private static final String USER = USERS + "/{user}";
     private static final String GRANTS = USER + "/grants";
-    private static final String TOKENS = Call.BASE + "/tokens";
+    private static final String TOKENS = HttpCall.BASE + "/tokens";
     private static final Parameter<Grant.Kind> KIND = Parameter.oneOf(
                     "kind", Grant.Kind.class, "Whether the rights are on topics or groups.")
             .required();
@@ -55,11 +55,11 @@ public final class UserResource {
         Grant grant() {
             try {
                 return new Grant(
-                        Problem.needed("kind", kind, KINDS),
-                        Problem.needed("pattern", pattern, PATTERNS),
-                        Set.copyOf(Problem.needed("rights", rights, "a list of send, receive or manage")));
+                        Problem.require("kind", kind, KINDS),
+                        Problem.require("pattern", pattern, PATTERNS),
+                        Set.copyOf(Problem.require("rights", rights, "a list of send, receive or manage")));
             } catch (IllegalArgumentException invalid) {
-                throw new RefusedException(Refusal.ILLEGAL, String.valueOf(invalid.getMessage()));
+                throw new RejectedException(ErrorCode.ILLEGAL, String.valueOf(invalid.getMessage()));
             }
         }
     }
@@ -123,89 +123,89 @@ public final class UserResource {
     public static List<Operation> operations() {
         return List.of(
                 Operation.get(USERS, "Lists users with their rights, without secrets.")
-                        .needs(Needed.ADMIN)
-                        .answers(
-                                Shape.list(AccountView.class),
-                                call -> call.answerList(desk -> desk.accounts().list())),
+                        .requires(RequiredRole.ADMIN)
+                        .responds(
+                                ResponseSchema.list(AccountView.class),
+                                httpCall -> httpCall.respondList(adminService -> adminService.accounts().list())),
                 Operation.get(USER, "Shows a user; every user may view their own account.")
-                        .needs(Needed.LOGIN)
-                        .answers(
-                                Shape.of(AccountView.class),
-                                call -> call.answer(desk -> desk.accounts().get(call.path("user")))),
+                        .requires(RequiredRole.LOGIN)
+                        .responds(
+                                ResponseSchema.of(AccountView.class),
+                                httpCall -> httpCall.respond(adminService -> adminService.accounts().get(httpCall.path("user")))),
                 Operation.put(
                                 USER,
                                 "Creates or updates a user. The first user must be an administrator; creating it makes " + "authentication required on all protocols.")
-                        .takes(UserBody.class)
-                        .needs(Needed.ADMIN)
-                        .answers(Shape.of(AccountView.class), UserResource::put),
+                        .accepts(UserBody.class)
+                        .requires(RequiredRole.ADMIN)
+                        .responds(ResponseSchema.of(AccountView.class), UserResource::put),
                 Operation.delete(USER, "Deletes a user and the user's tokens. The last administrator cannot be deleted.")
-                        .needs(Needed.ADMIN)
-                        .answers(
-                                Shape.of(AccountView.class),
-                                call -> call.answer(desk -> desk.accounts().delete(call.path("user")))),
+                        .requires(RequiredRole.ADMIN)
+                        .responds(
+                                ResponseSchema.of(AccountView.class),
+                                httpCall -> httpCall.respond(adminService -> adminService.accounts().delete(httpCall.path("user")))),
                 Operation.put(GRANTS, "Grants rights to a user, replacing any earlier grant on the same name.")
-                        .takes(GrantBody.class)
-                        .needs(Needed.ADMIN)
-                        .answers(Shape.of(AccountView.class), call -> {
-                            Grant grant = call.body(GrantBody.class).grant();
-                            call.answer(desk -> desk.accounts().grant(call.path("user"), grant));
+                        .accepts(GrantBody.class)
+                        .requires(RequiredRole.ADMIN)
+                        .responds(ResponseSchema.of(AccountView.class), httpCall -> {
+                            Grant grant = httpCall.body(GrantBody.class).grant();
+                            httpCall.respond(adminService -> adminService.accounts().grant(httpCall.path("user"), grant));
                         }),
                 Operation.delete(GRANTS, "Revokes a user's grant on a name.")
                         .with(KIND, PATTERN)
-                        .needs(Needed.ADMIN)
-                        .answers(Shape.of(AccountView.class), call -> {
-                            Grant.Kind kind = call.require(KIND);
-                            String pattern = call.require(PATTERN);
-                            call.answer(desk -> desk.accounts().revoke(call.path("user"), kind, pattern));
+                        .requires(RequiredRole.ADMIN)
+                        .responds(ResponseSchema.of(AccountView.class), httpCall -> {
+                            Grant.Kind kind = httpCall.require(KIND);
+                            String pattern = httpCall.require(PATTERN);
+                            httpCall.respond(adminService -> adminService.accounts().revoke(httpCall.path("user"), kind, pattern));
                         }),
                 Operation.get(TOKENS, "Lists API tokens, oldest first, without their secret values.")
                         .with(OF_USER)
-                        .needs(Needed.ADMIN)
-                        .answers(Shape.list(TokenView.class), call -> {
-                            String user = call.get(OF_USER);
-                            call.answerList(desk -> desk.accounts().tokens(user));
+                        .requires(RequiredRole.ADMIN)
+                        .responds(ResponseSchema.list(TokenView.class), httpCall -> {
+                            String user = httpCall.get(OF_USER);
+                            httpCall.respondList(adminService -> adminService.accounts().tokens(user));
                         }),
                 Operation.post(
                                 TOKENS,
                                 "Creates an API token for a user, to be sent as 'Authorization: Bearer TOKEN'. It is " + "shown only once.")
-                        .takes(TokenBody.class)
-                        .needs(Needed.ADMIN)
-                        .answers(Shape.of(NewToken.class), UserResource::makeToken),
+                        .accepts(TokenBody.class)
+                        .requires(RequiredRole.ADMIN)
+                        .responds(ResponseSchema.of(NewToken.class), UserResource::createToken),
                 Operation.delete(TOKENS + "/{token}", "Deletes a token by its id; requests that use it are rejected immediately.")
-                        .needs(Needed.ADMIN)
-                        .answers(
-                                Shape.NOTHING,
-                                call -> call.ask(
-                                        desk -> {
-                                            desk.accounts().deleteToken(call.path("token"));
+                        .requires(RequiredRole.ADMIN)
+                        .responds(
+                                ResponseSchema.NOTHING,
+                                httpCall -> httpCall.execute(
+                                        adminService -> {
+                                            adminService.accounts().deleteToken(httpCall.path("token"));
                                             return true;
                                         },
-                                        deleted -> call.done())));
+                                        deleted -> httpCall.noContent())));
     }
 
-    private static void put(Call call) {
-        AccountChange change = call.body(UserBody.class).change();
-        call.answer(desk -> desk.accounts().put(call.path("user"), change, Topics.Mode.PUT));
+    private static void put(HttpCall httpCall) {
+        AccountChange change = httpCall.body(UserBody.class).change();
+        httpCall.respond(adminService -> adminService.accounts().put(httpCall.path("user"), change, Topics.Mode.PUT));
     }
 
-    private static void makeToken(Call call) {
-        TokenBody body = call.body(TokenBody.class);
-        String user = Problem.needed("user", body.user, "the name of a user");
+    private static void createToken(HttpCall httpCall) {
+        TokenBody body = httpCall.body(TokenBody.class);
+        String user = Problem.require("user", body.user, "the name of a user");
         String label = Objects.requireNonNullElse(body.label, "");
-        Duration life = body.expiresIn == null ? null : TimeText.duration(body.expiresIn);
-        if (body.expiresIn != null && life == null) {
-            throw new ProblemException(Problem.wrongValue("expiresIn", body.expiresIn, "a duration such as 90d"));
+        Duration lifetime = body.expiresIn == null ? null : TimeText.duration(body.expiresIn);
+        if (body.expiresIn != null && lifetime == null) {
+            throw new ProblemException(Problem.invalidValue("expiresIn", body.expiresIn, "a duration such as 90d"));
         }
-        Instant end = life == null ? null : Instant.ofEpochMilli(call.timeMs()).plus(life);
-        call.ask(
-                desk -> {
-                    Accounts.NewToken made = desk.accounts().createToken(user, label, end);
+        Instant end = lifetime == null ? null : Instant.ofEpochMilli(httpCall.timeMs()).plus(lifetime);
+        httpCall.execute(
+                adminService -> {
+                    Accounts.NewToken created = adminService.accounts().createToken(user, label, end);
                     return new NewToken(
-                            made.token(),
-                            made.view().id(),
-                            made.view().user(),
-                            made.view().expiresAt());
+                            created.token(),
+                            created.view().id(),
+                            created.view().user(),
+                            created.view().expiresAt());
                 },
-                made -> call.json(201, made));
+                created -> httpCall.json(201, created));
     }
 }

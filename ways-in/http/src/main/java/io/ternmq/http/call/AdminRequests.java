@@ -1,9 +1,9 @@
 package io.ternmq.http.call;
 
-import io.ternmq.broker.command.RefusedException;
-import io.ternmq.broker.manage.Desk;
-import io.ternmq.broker.manage.Management;
-import io.ternmq.broker.request.Answer;
+import io.ternmq.broker.command.RejectedException;
+import io.ternmq.broker.manage.AdminService;
+import io.ternmq.broker.manage.AdminExecutor;
+import io.ternmq.broker.request.Callback;
 import io.ternmq.broker.request.Client;
 import io.vertx.core.Context;
 import java.util.concurrent.CompletableFuture;
@@ -20,19 +20,19 @@ public final class AdminRequests {
     private static final int RESULTS_MAX = 2;
     private static final long WAIT_MS_MAX = 10_000;
 
-    private final Management management;
+    private final AdminExecutor adminExecutor;
     private final Semaphore results = new Semaphore(RESULTS_MAX);
 
-    public AdminRequests(Management management) {
-        this.management = management;
+    public AdminRequests(AdminExecutor adminExecutor) {
+        this.adminExecutor = adminExecutor;
     }
 
     long timeMs() {
-        return management.timeMs();
+        return adminExecutor.timeMs();
     }
 
     /** @param loop consumes the result, in a task that is scheduled when the returned future completes */
-    <T> CompletableFuture<T> submit(Client client, Context loop, Function<Desk, T> request) {
+    <T> CompletableFuture<T> submit(Client client, Context loop, Function<AdminService, T> request) {
         CompletableFuture<T> result = new CompletableFuture<>();
         AtomicBoolean hasPermit = new AtomicBoolean();
         Runnable release = () -> loop.runOnContext(consumed -> {
@@ -40,26 +40,26 @@ public final class AdminRequests {
                 results.release();
             }
         });
-        Function<Desk, T> throttled = desk -> {
+        Function<AdminService, T> throttled = adminService -> {
             acquire();
             hasPermit.set(true);
-            return request.apply(desk);
+            return request.apply(adminService);
         };
-        management.ask(client, throttled, new Answer<T>() {
+        adminExecutor.submit(client, throttled, new Callback<T>() {
             @Override
-            public void done(T value) {
+            public void onSuccess(T value) {
                 result.complete(value);
                 release.run();
             }
 
             @Override
-            public void refused(RefusedException why) {
-                result.completeExceptionally(why);
+            public void onRejected(RejectedException rejection) {
+                result.completeExceptionally(rejection);
                 release.run();
             }
 
             @Override
-            public void unknown(String detail) {
+            public void onUnknown(String detail) {
                 result.completeExceptionally(new IllegalStateException(detail));
                 release.run();
             }
@@ -70,11 +70,11 @@ public final class AdminRequests {
     private void acquire() {
         try {
             if (!results.tryAcquire(WAIT_MS_MAX, TimeUnit.MILLISECONDS)) {
-                throw RefusedException.busy();
+                throw RejectedException.busy();
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw RefusedException.busy();
+            throw RejectedException.busy();
         }
     }
 }

@@ -19,30 +19,30 @@ record AuditLine(String action, String subject, Map<String, Object> members) {
     /** Message bodies are never written to the audit log. */
     private static final String MESSAGE = "body";
 
-    static AuditLine of(Operation.Deed deed, Call call, String outcome) {
-        Map<String, Object> wanted = wanted(call);
-        String part = call.part(deed.subject());
-        String subject = part == null ? Objects.toString(wanted.remove(deed.subject()), "") : part;
+    static AuditLine of(Operation.Deed audit, HttpCall httpCall, String outcome) {
+        Map<String, Object> requestFields = requestFields(httpCall);
+        String pathValue = httpCall.optionalPath(audit.subject());
+        String subject = pathValue == null ? Objects.toString(requestFields.remove(audit.subject()), "") : pathValue;
 
         Map<String, Object> members = new LinkedHashMap<>();
-        members.put("when", Instant.ofEpochMilli(call.timeMs()).toString());
-        members.put("who", call.who().isEmpty() ? "http" : call.who());
-        members.put("action", deed.action());
+        members.put("when", Instant.ofEpochMilli(httpCall.timeMs()).toString());
+        members.put("who", httpCall.callerName().isEmpty() ? "http" : httpCall.callerName());
+        members.put("action", audit.action());
         members.put("subject", subject);
-        members.put("from", call.origin().addressText());
+        members.put("from", httpCall.origin().addressText());
         members.put("outcome", outcome);
-        if (deed.isDetailed()) {
-            wanted.forEach(members::putIfAbsent);
+        if (audit.isDetailed()) {
+            requestFields.forEach(members::putIfAbsent);
         }
-        return new AuditLine(deed.action(), subject, members);
+        return new AuditLine(audit.action(), subject, members);
     }
 
     /** Returns the short top-level fields of the request body. */
-    private static Map<String, Object> wanted(Call call) {
-        Map<String, Object> wanted = new LinkedHashMap<>();
-        if (call.body().length() > 0 && call.body().length() <= BODY_BYTES_MAX) {
+    private static Map<String, Object> requestFields(HttpCall httpCall) {
+        Map<String, Object> requestFields = new LinkedHashMap<>();
+        if (httpCall.body().length() > 0 && httpCall.body().length() <= BODY_BYTES_MAX) {
             try {
-                JsonNode body = Json.tree(call.bodyBytes());
+                JsonNode body = Json.tree(httpCall.bodyBytes());
                 body.properties().forEach(member -> {
                     if (member.getKey().equals(MESSAGE)) {
                         return;
@@ -51,14 +51,14 @@ record AuditLine(String action, String subject, Map<String, Object> members) {
                             ? member.getValue().textValue()
                             : new String(Json.bytes(member.getValue()), StandardCharsets.UTF_8);
                     if (text.length() <= VALUE_CHARS_MAX) {
-                        wanted.put(member.getKey(), text);
+                        requestFields.put(member.getKey(), text);
                     }
                 });
-            } catch (IOException noJson) {
-                return wanted; // the request was rejected, which the outcome records
+            } catch (IOException invalidJson) {
+                return requestFields; // the request was rejected, which the outcome records
             }
         }
-        return wanted;
+        return requestFields;
     }
 
     byte[] bytes() {

@@ -24,13 +24,13 @@ public record BodyText(Encoding encoding, Object value) {
     /**
      * Encodes a body, falling back to Base64 if it is not text.
      *
-     * @param wanted the preferred encoding, or null for text
+     * @param preferred the preferred encoding, or null for text
      */
-    public static BodyText of(byte[] body, @Nullable Encoding wanted) {
-        if (wanted == Encoding.BASE64 || !isText(body)) {
+    public static BodyText of(byte[] body, @Nullable Encoding preferred) {
+        if (preferred == Encoding.BASE64 || !isText(body)) {
             return new BodyText(Encoding.BASE64, Base64.getEncoder().encodeToString(body));
         }
-        return wanted == Encoding.JSON && Json.isValid(body)
+        return preferred == Encoding.JSON && Json.isValid(body)
                 ? new BodyText(Encoding.JSON, RawJson.ofDocument(body))
                 : new BodyText(Encoding.TEXT, new String(body, StandardCharsets.UTF_8));
     }
@@ -44,13 +44,13 @@ public record BodyText(Encoding encoding, Object value) {
             return body.bytes();
         }
         if (!body.isString()) {
-            throw new ProblemException(Problem.wrongValue("body", "not a string", "a string, or \"encoding\": \"json\""));
+            throw new ProblemException(Problem.invalidValue("body", "not a string", "a string, or \"encoding\": \"json\""));
         }
         byte[] text = body.unescaped();
         try {
             return encoding == Encoding.BASE64 ? Base64.getDecoder().decode(text) : text;
         } catch (IllegalArgumentException e) {
-            throw new ProblemException(Problem.wrongValue("body", "invalid Base64", "Base64, as the encoding specifies"));
+            throw new ProblemException(Problem.invalidValue("body", "invalid Base64", "Base64, as the encoding specifies"));
         }
     }
 

@@ -9,7 +9,7 @@ public interface ClusterReader {
     /**
      * Sends a GET request to the API on behalf of the original caller.
      *
-     * @param path an operation's path relative to {@link Call#BASE}, such as {@code /topics/{topic}}
+     * @param path an operation's path relative to {@link HttpCall#BASE}, such as {@code /topics/{topic}}
      * @param name the value of the path's placeholder; empty if there is none
      * @param query the query parameters
      * @return a future that completes with the response or fails with a {@link ProblemException}

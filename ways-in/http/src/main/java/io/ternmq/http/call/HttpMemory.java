@@ -1,6 +1,6 @@
 package io.ternmq.http.call;
 
-import io.ternmq.broker.command.RefusedException;
+import io.ternmq.broker.command.RejectedException;
 import io.ternmq.broker.memory.MemoryAccount;
 import io.ternmq.broker.memory.MemoryBudget;
 import io.ternmq.broker.memory.MemoryUse;
@@ -66,7 +66,7 @@ public final class HttpMemory {
         long marginBytes = fromBytes == 0 && !isSmall && otherLarge > 0 ? parsingMarginBytes : 0;
         if (toBytes > fromBytes
                 && !mayOverdraw
-                && !account.hasRoom(MemoryUse.REQUESTS, toBytes - fromBytes + marginBytes)) {
+                && !account.hasCapacity(MemoryUse.REQUESTS, toBytes - fromBytes + marginBytes)) {
             return false;
         }
         account.charge(MemoryUse.REQUESTS, toBytes - fromBytes);
@@ -113,7 +113,7 @@ public final class HttpMemory {
 
         /** Logs the rejection for lack of memory and returns the problem to respond with. */
         public Problem reject() {
-            return Problem.of(RefusedException.overBudget(account, MemoryUse.REQUESTS));
+            return Problem.of(RejectedException.overBudget(account, MemoryUse.REQUESTS));
         }
 
         @Override

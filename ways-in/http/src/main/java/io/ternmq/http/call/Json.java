@@ -196,29 +196,29 @@ public final class Json {
         try (JsonParser in = new MeteredParser(parser(utf8, REQUEST_TEXT_CHARS_MAX, DEPTH_MAX), utf8, charge)) {
             T value = MAPPER.readValue(in, type);
             if (value == null) {
-                throw new ProblemException(Problem.wrongValue("body", "null", "a JSON object"));
+                throw new ProblemException(Problem.invalidValue("body", "null", "a JSON object"));
             }
             return value;
         } catch (InvalidNullException e) {
-            throw new ProblemException(Problem.wrongValue(path(e), "null", "a value"));
+            throw new ProblemException(Problem.invalidValue(path(e), "null", "a value"));
         } catch (UnrecognizedPropertyException e) {
             String known = e.getKnownPropertyIds().stream()
                     .map(String::valueOf)
                     .sorted()
                     .collect(Collectors.joining(", "));
-            throw new ProblemException(Problem.wrongValue(path(e), "unknown", "one of " + known));
+            throw new ProblemException(Problem.invalidValue(path(e), "unknown", "one of " + known));
         } catch (InvalidFormatException e) {
             throw new ProblemException(
-                    Problem.wrongValue(path(e), String.valueOf(e.getValue()), words(e.getTargetType())));
+                    Problem.invalidValue(path(e), String.valueOf(e.getValue()), describeType(e.getTargetType())));
         } catch (MismatchedInputException e) {
-            throw new ProblemException(Problem.wrongValue(path(e), "wrong type", words(e.getTargetType())));
+            throw new ProblemException(Problem.invalidValue(path(e), "wrong type", describeType(e.getTargetType())));
         } catch (ValueInstantiationException e) {
-            throw new ProblemException(Problem.wrongValue(path(e), "wrong", String.valueOf(e.getOriginalMessage())));
+            throw new ProblemException(Problem.invalidValue(path(e), "wrong", String.valueOf(e.getOriginalMessage())));
         } catch (IOException e) {
             if (e.getCause() instanceof ProblemException noMemory) {
                 throw noMemory;
             }
-            throw new ProblemException(Problem.wrongValue(
+            throw new ProblemException(Problem.invalidValue(
                     "body",
                     "invalid JSON" + (e instanceof JsonProcessingException json ? ": " + json.getOriginalMessage() : ""),
                     "a JSON document in UTF-8"));
@@ -232,14 +232,14 @@ public final class Json {
         return path.isEmpty() ? "body" : path;
     }
 
-    private static String words(Class<?> type) {
+    private static String describeType(Class<?> type) {
         if (type == null) {
             return "another type";
         }
         if (type.isEnum()) {
             return "one of "
                     + Arrays.stream(type.getEnumConstants())
-                            .map(constant -> Parameter.word((Enum<?>) constant))
+                            .map(constant -> Parameter.apiName((Enum<?>) constant))
                             .collect(Collectors.joining(", "));
         }
         if (type == Instant.class) {
@@ -257,33 +257,33 @@ public final class Json {
     private static SimpleModule module() {
         SimpleModule module = new SimpleModule();
         module.addSerializer(Instant.class, ToStringSerializer.instance);
-        module.addSerializer(new EnumWords());
-        module.addDeserializer(Instant.class, new Moments());
-        module.addDeserializer(RawJson.class, new RawValues());
+        module.addSerializer(new EnumNameSerializer());
+        module.addDeserializer(Instant.class, new InstantDeserializer());
+        module.addDeserializer(RawJson.class, new RawJsonDeserializer());
         module.setDeserializerModifier(new BeanDeserializerModifier() {
             @Override
             public JsonDeserializer<?> modifyEnumDeserializer(
-                    DeserializationConfig config, JavaType type, BeanDescription bean, JsonDeserializer<?> usual) {
-                return new EnumConstants(type.getRawClass());
+                    DeserializationConfig config, JavaType type, BeanDescription bean, JsonDeserializer<?> standard) {
+                return new EnumNameDeserializer(type.getRawClass());
             }
         });
         return module;
     }
 
     @SuppressWarnings("rawtypes") // handles any enum
-    private static final class EnumWords extends StdSerializer<Enum> {
-        EnumWords() {
+    private static final class EnumNameSerializer extends StdSerializer<Enum> {
+        EnumNameSerializer() {
             super(Enum.class);
         }
 
         @Override
         public void serialize(Enum value, JsonGenerator out, SerializerProvider provider) throws IOException {
-            out.writeString(Parameter.word(value));
+            out.writeString(Parameter.apiName(value));
         }
     }
 
-    private static final class EnumConstants extends StdDeserializer<Object> {
-        EnumConstants(Class<?> type) {
+    private static final class EnumNameDeserializer extends StdDeserializer<Object> {
+        EnumNameDeserializer(Class<?> type) {
             super(type);
         }
 
@@ -291,7 +291,7 @@ public final class Json {
         public Object deserialize(JsonParser in, DeserializationContext context) throws IOException {
             String text = in.getValueAsString("");
             for (Object constant : handledType().getEnumConstants()) {
-                if (Parameter.word((Enum<?>) constant)
+                if (Parameter.apiName((Enum<?>) constant)
                         .equals(text.toLowerCase(Locale.ROOT).replace('_', '-'))) {
                     return constant;
                 }
@@ -300,8 +300,8 @@ public final class Json {
         }
     }
 
-    private static final class RawValues extends StdDeserializer<RawJson> {
-        RawValues() {
+    private static final class RawJsonDeserializer extends StdDeserializer<RawJson> {
+        RawJsonDeserializer() {
             super(RawJson.class);
         }
 
@@ -321,8 +321,8 @@ public final class Json {
         }
     }
 
-    private static final class Moments extends StdDeserializer<Instant> {
-        Moments() {
+    private static final class InstantDeserializer extends StdDeserializer<Instant> {
+        InstantDeserializer() {
             super(Instant.class);
         }
 

@@ -38,10 +38,10 @@ public record MessageJson(
         Object body) {
 
     /** Converts a message, using the preferred body encoding if possible. */
-    public static MessageJson of(MessageView message, BodyText.@Nullable Encoding wanted) {
+    public static MessageJson of(MessageView message, BodyText.@Nullable Encoding preferred) {
         boolean isTruncated = message.body().length < message.bodyBytes();
         // A truncated number is still valid JSON, but a different number.
-        BodyText body = BodyText.of(message.body(), isTruncated && wanted == BodyText.Encoding.JSON ? null : wanted);
+        BodyText body = BodyText.of(message.body(), isTruncated && preferred == BodyText.Encoding.JSON ? null : preferred);
         return new MessageJson(
                 message.id(),
                 message.offsetId(),

@@ -14,10 +14,10 @@ import org.jspecify.annotations.Nullable;
  * @param summary the OpenAPI summary
  * @param parameters the query parameters
  * @param body the type of the request body; null for none, {@link Object} for any
- * @param takesRawBody whether a non-JSON body is accepted as is
- * @param needed the minimum role
- * @param deed how the operation is audited; null if it is not
- * @param answer the response schema
+ * @param acceptsRawBody whether a non-JSON body is accepted as is
+ * @param requiredRole the minimum role
+ * @param audit how the operation is audited; null if it is not
+ * @param response the response schema
  * @param handler runs on the connection's event loop
  */
 public record Operation(
@@ -27,11 +27,11 @@ public record Operation(
         String summary,
         List<Parameter<?>> parameters,
         @Nullable Class<?> body,
-        boolean takesRawBody,
-        Needed needed,
-        @Nullable Deed deed,
-        Shape answer,
-        Consumer<Call> handler) {
+        boolean acceptsRawBody,
+        RequiredRole requiredRole,
+        @Nullable Deed audit,
+        ResponseSchema response,
+        Consumer<HttpCall> handler) {
     /**
      * How an operation is recorded in the audit log.
      *
@@ -46,87 +46,87 @@ public record Operation(
     }
 
     /** Returns a copy with different parameters and a different handler. */
-    public Operation with(List<Parameter<?>> otherParameters, Consumer<Call> otherHandler) {
+    public Operation with(List<Parameter<?>> otherParameters, Consumer<HttpCall> otherHandler) {
         return new Operation(
-                method, path, group, summary, otherParameters, body, takesRawBody, needed, deed, answer, otherHandler);
+                method, path, group, summary, otherParameters, body, acceptsRawBody, requiredRole, audit, response, otherHandler);
     }
 
-    public static Draft get(String path, String summary) {
-        return new Draft(HttpMethod.GET, path, summary);
+    public static Builder get(String path, String summary) {
+        return new Builder(HttpMethod.GET, path, summary);
     }
 
-    public static Draft post(String path, String summary) {
-        return new Draft(HttpMethod.POST, path, summary);
+    public static Builder post(String path, String summary) {
+        return new Builder(HttpMethod.POST, path, summary);
     }
 
-    public static Draft put(String path, String summary) {
-        return new Draft(HttpMethod.PUT, path, summary);
+    public static Builder put(String path, String summary) {
+        return new Builder(HttpMethod.PUT, path, summary);
     }
 
-    public static Draft delete(String path, String summary) {
-        return new Draft(HttpMethod.DELETE, path, summary);
+    public static Builder delete(String path, String summary) {
+        return new Builder(HttpMethod.DELETE, path, summary);
     }
 
-    /** Builds an operation; finish with {@link #answers}. Not thread-safe. */
-    public static final class Draft {
+    /** Builds an operation; finish with {@link #responds}. Not thread-safe. */
+    public static final class Builder {
         private final HttpMethod method;
         private final String path;
         private final String summary;
         private final List<Parameter<?>> parameters = new ArrayList<>();
         private @Nullable Class<?> body;
-        private boolean takesRawBody;
-        private @Nullable Deed deed;
-        private Needed needed;
+        private boolean acceptsRawBody;
+        private @Nullable Deed audit;
+        private RequiredRole requiredRole;
 
-        private Draft(HttpMethod method, String path, String summary) {
-            this.needed = method.equals(HttpMethod.GET) ? Needed.READER : Needed.OPERATOR;
+        private Builder(HttpMethod method, String path, String summary) {
+            this.requiredRole = method.equals(HttpMethod.GET) ? RequiredRole.READER : RequiredRole.OPERATOR;
             this.method = method;
             this.path = path;
             this.summary = summary;
         }
 
         /** Adds query parameters. */
-        public Draft with(Parameter<?>... more) {
-            parameters.addAll(List.of(more));
+        public Builder with(Parameter<?>... queryParameters) {
+            parameters.addAll(List.of(queryParameters));
             return this;
         }
 
         /** Sets the type of the JSON request body. */
-        public Draft takes(Class<?> type) {
+        public Builder accepts(Class<?> type) {
             body = type;
             return this;
         }
 
         /** Also accepts a body of any other media type. */
-        public Draft orRawBody() {
-            takesRawBody = true;
+        public Builder orRawBody() {
+            acceptsRawBody = true;
             return this;
         }
 
         /** Sets the minimum role. The default is reader for GET and operator for other methods. */
-        public Draft needs(Needed who) {
-            needed = who;
+        public Builder requires(RequiredRole role) {
+            requiredRole = role;
             return this;
         }
 
         /** Records calls in the audit log; see {@link Deed} for the parameters. */
-        public Draft noted(String action, String subject) {
-            deed = new Deed(action, subject, true);
+        public Builder audited(String action, String subject) {
+            audit = new Deed(action, subject, true);
             return this;
         }
 
         /** Records calls in the audit log without the request's fields, which contain secrets. */
-        public Draft notedWithoutDetails(String action, String subject) {
-            deed = new Deed(action, subject, false);
+        public Builder auditedWithoutDetails(String action, String subject) {
+            audit = new Deed(action, subject, false);
             return this;
         }
 
-        public Operation answers(Shape shape, Consumer<Call> handler) {
-            String resource = path.startsWith(Call.BASE) ? path.substring(Call.BASE.length()) : path;
+        public Operation responds(ResponseSchema response, Consumer<HttpCall> handler) {
+            String resource = path.startsWith(HttpCall.BASE) ? path.substring(HttpCall.BASE.length()) : path;
             String[] parts = resource.split("/", 3);
             String group = parts.length > 1 && !parts[1].isEmpty() ? parts[1] : "server";
             return new Operation(
-                    method, path, group, summary, parameters, body, takesRawBody, needed, deed, shape, handler);
+                    method, path, group, summary, parameters, body, acceptsRawBody, requiredRole, audit, response, handler);
         }
     }
 }

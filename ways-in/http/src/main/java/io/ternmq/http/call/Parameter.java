@@ -88,7 +88,7 @@ public record Parameter<T>(
     /** Creates a duration parameter, such as 90s or PT1M30S. */
     public static Parameter<Duration> duration(String name, Duration max, String doc) {
         return new Parameter<>(
-                name, "string", "a duration such as 90s or PT1M30S, at most " + TimeText.of(max), doc, text -> {
+                name, "string", "a duration such as 90s or PT1M30S, at most " + TimeText.formatLimit(max), doc, text -> {
                     Duration value = TimeText.duration(text);
                     return value == null || value.compareTo(max) > 0 ? null : value;
                 });
@@ -97,22 +97,22 @@ public record Parameter<T>(
     /** Creates an enum parameter whose values are in lower case with hyphens. */
     public static <E extends Enum<E>> Parameter<E> oneOf(String name, Class<E> type, String doc) {
         List<E> values = Arrays.asList(type.getEnumConstants());
-        String words = values.stream().map(Parameter::word).collect(Collectors.joining(", "));
+        String names = values.stream().map(Parameter::apiName).collect(Collectors.joining(", "));
         return new Parameter<>(
                 name,
                 "string",
-                "one of " + words,
+                "one of " + names,
                 doc,
                 text -> values.stream()
-                        .filter(value -> word(value).equals(text))
+                        .filter(value -> apiName(value).equals(text))
                         .findFirst()
                         .orElse(null),
-                Map.of("enum", values.stream().map(Parameter::word).toList()),
+                Map.of("enum", values.stream().map(Parameter::apiName).toList()),
                 false);
     }
 
     /** Returns the constant's name in the API: lower case with hyphens. */
-    public static String word(Enum<?> value) {
+    public static String apiName(Enum<?> value) {
         return value.name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
@@ -125,7 +125,7 @@ public record Parameter<T>(
             value = null;
         }
         if (value == null) {
-            throw new ProblemException(Problem.wrongValue(name, text, expected));
+            throw new ProblemException(Problem.invalidValue(name, text, expected));
         }
         return value;
     }

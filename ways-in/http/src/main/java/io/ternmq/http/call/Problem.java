@@ -1,7 +1,7 @@
 package io.ternmq.http.call;
 
-import io.ternmq.broker.command.Refusal;
-import io.ternmq.broker.command.RefusedException;
+import io.ternmq.broker.command.ErrorCode;
+import io.ternmq.broker.command.RejectedException;
 import io.vertx.core.http.HttpServerResponse;
 import java.util.Locale;
 import java.util.regex.Matcher;
@@ -20,7 +20,7 @@ public record Problem(
     public static final String MEDIA_TYPE = "application/problem+json";
 
     /** Matches the project-wide format of validation errors. */
-    private static final Pattern COMPLAINT =
+    private static final Pattern VALIDATION_ERROR =
             Pattern.compile("([\\w. -]{1,60}): (.*) \\(expected: (.*)\\)", Pattern.DOTALL);
 
     private static final String TYPE_PREFIX = "urn:ternmq:problem:";
@@ -30,7 +30,7 @@ public record Problem(
     }
 
     /** Returns a 400 problem for an invalid parameter or property. */
-    public static Problem wrongValue(String field, String value, String expected) {
+    public static Problem invalidValue(String field, String value, String expected) {
         return new Problem(
                 TYPE_PREFIX + "invalid",
                 "Invalid request",
@@ -42,38 +42,38 @@ public record Problem(
     }
 
     /** Returns the value; rejects the request if it is null or empty. */
-    public static <T> T needed(String field, @Nullable T value, String expected) {
+    public static <T> T require(String field, @Nullable T value, String expected) {
         if (value == null || value.equals("")) {
-            throw new ProblemException(wrongValue(field, "missing", expected));
+            throw new ProblemException(invalidValue(field, "missing", expected));
         }
         return value;
     }
 
     /** Maps a broker rejection to an HTTP problem. */
-    public static Problem of(RefusedException refused) {
-        Refusal refusal = refused.refusal();
-        String kind = refusal.name().toLowerCase(Locale.ROOT).replace('_', '-');
-        String detail = refused.detail().replaceFirst("^queueId: ", "partition: "); // this API calls queues partitions
-        Matcher complaint = COMPLAINT.matcher(detail);
-        boolean isComplaint = complaint.matches();
+    public static Problem of(RejectedException rejection) {
+        ErrorCode errorCode = rejection.errorCode();
+        String kind = errorCode.name().toLowerCase(Locale.ROOT).replace('_', '-');
+        String detail = rejection.detail().replaceFirst("^queueId: ", "partition: "); // this API calls queues partitions
+        Matcher validationError = VALIDATION_ERROR.matcher(detail);
+        boolean isValidationError = validationError.matches();
         return new Problem(
                 TYPE_PREFIX + kind,
-                title(refusal.kind()),
-                status(refusal),
+                title(errorCode.kind()),
+                status(errorCode),
                 detail,
-                isComplaint ? complaint.group(1) : null,
-                isComplaint ? complaint.group(2) : null,
-                isComplaint ? complaint.group(3) : null);
+                isValidationError ? validationError.group(1) : null,
+                isValidationError ? validationError.group(2) : null,
+                isValidationError ? validationError.group(3) : null);
     }
 
     /** Returns whether the request may succeed if retried shortly. */
-    public boolean passesSoon() {
+    public boolean isRetriable() {
         return status == 429 || status == 503;
     }
 
     /** Adds the headers that RFC 9110 specifies for this status. */
     public void putHeaders(HttpServerResponse response) {
-        if (passesSoon()) {
+        if (isRetriable()) {
             response.putHeader("Retry-After", "1");
         }
         if (status == 401) {
@@ -81,14 +81,14 @@ public record Problem(
         }
     }
 
-    private static int status(Refusal refusal) {
-        if (refusal == Refusal.TOO_LARGE) {
+    private static int status(ErrorCode errorCode) {
+        if (errorCode == ErrorCode.TOO_LARGE) {
             return 413;
         }
-        if (refusal == Refusal.UNAUTHENTICATED) {
+        if (errorCode == ErrorCode.UNAUTHENTICATED) {
             return 401;
         }
-        return switch (refusal.kind()) {
+        return switch (errorCode.kind()) {
             case INVALID -> 400;
             case FORBIDDEN -> 403;
             case NOT_FOUND -> 404;
@@ -97,7 +97,7 @@ public record Problem(
         };
     }
 
-    private static String title(Refusal.Kind kind) {
+    private static String title(ErrorCode.Kind kind) {
         return switch (kind) {
             case INVALID -> "Invalid request";
             case FORBIDDEN -> "Permission denied";

@@ -13,28 +13,28 @@ import org.jspecify.annotations.Nullable;
  * rejected before the handler runs, and one that the handler has not read is rejected before it acts. Thread-safe.
  */
 final class Query {
-    private final MultiMap given;
+    private final MultiMap actual;
     private final List<Parameter<?>> declared;
     private final Set<String> read = ConcurrentHashMap.newKeySet();
 
-    Query(MultiMap given, List<Parameter<?>> declared) {
-        this.given = given;
+    Query(MultiMap actual, List<Parameter<?>> declared) {
+        this.actual = actual;
         this.declared = declared;
     }
 
     /** Rejects parameters that are unknown, repeated, invalid, or required and missing. */
     void validate() {
-        for (Map.Entry<String, String> entry : given) {
+        for (Map.Entry<String, String> entry : actual) {
             Object unused = declared(entry.getKey()).parse(entry.getValue());
-            List<String> values = given.getAll(entry.getKey());
+            List<String> values = actual.getAll(entry.getKey());
             if (values.size() > 1) {
                 throw new ProblemException(
-                        Problem.wrongValue(entry.getKey(), "given " + values.size() + " times", "once"));
+                        Problem.invalidValue(entry.getKey(), "given " + values.size() + " times", "once"));
             }
         }
         for (Parameter<?> parameter : declared) {
             if (parameter.isRequired()) {
-                String unused = Problem.needed(parameter.name(), given.get(parameter.name()), parameter.expected());
+                String unused = Problem.require(parameter.name(), actual.get(parameter.name()), parameter.expected());
             }
         }
     }
@@ -47,13 +47,13 @@ final class Query {
         }
         String names = declared.stream().map(Parameter::name).collect(Collectors.joining(", "));
         throw new ProblemException(
-                Problem.wrongValue(name, "unknown", names.isEmpty() ? "no parameter" : "one of " + names));
+                Problem.invalidValue(name, "unknown", names.isEmpty() ? "no parameter" : "one of " + names));
     }
 
     /** Returns the raw value, or null, and marks the parameter as read. */
     @Nullable
     String read(String name) {
-        String text = given.get(name);
+        String text = actual.get(name);
         if (text != null) {
             read.add(name);
         }
@@ -62,17 +62,17 @@ final class Query {
 
     /** Returns whether the parameter is present, without marking it as read. */
     boolean has(String name) {
-        return given.contains(name);
+        return actual.contains(name);
     }
 
     /** Rejects a parameter that has not been read. */
     void requireAllRead() {
-        if (read.size() == given.size()) {
+        if (read.size() == actual.size()) {
             return;
         }
-        for (Map.Entry<String, String> entry : given) {
+        for (Map.Entry<String, String> entry : actual) {
             if (!read.contains(entry.getKey())) {
-                throw new ProblemException(Problem.wrongValue(
+                throw new ProblemException(Problem.invalidValue(
                         entry.getKey(),
                         entry.getValue(),
                         "none, as it has no effect in this request. "

@@ -134,7 +134,7 @@ public final class RawJson implements JsonSerializable {
         if (source[next] == '\\' && source[next + 1] == 'u' && Character.isSurrogatePair(first, unitAt(next))) {
             return Character.toCodePoint(first, unitAt(next));
         }
-        throw new ProblemException(Problem.wrongValue(
+        throw new ProblemException(Problem.invalidValue(
                 "body",
                 "unpaired surrogate " + Integer.toHexString(first),
                 "valid Unicode, or bytes with \"encoding\": \"base64\""));

@@ -65,7 +65,7 @@ public final class TimeText {
     }
 
     /** Formats a duration in the largest unit that divides it evenly; the inverse of {@link #duration}. */
-    public static String written(Duration duration) {
+    public static String format(Duration duration) {
         long ms = duration.toMillis();
         for (ChronoUnit unit : List.of(ChronoUnit.DAYS, ChronoUnit.HOURS, ChronoUnit.MINUTES, ChronoUnit.SECONDS)) {
             long unitMs = unit.getDuration().toMillis();
@@ -77,7 +77,7 @@ public final class TimeText {
     }
 
     /** Formats a duration in whole hours, seconds or milliseconds. */
-    static String of(Duration duration) {
+    static String formatLimit(Duration duration) {
         if (duration.toHours() > 0 && duration.equals(Duration.ofHours(duration.toHours()))) {
             return duration.toHours() + "h";
         }

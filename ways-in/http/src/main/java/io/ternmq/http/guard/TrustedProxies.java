@@ -3,7 +3,7 @@ package io.ternmq.http.guard;
 import io.netty.handler.ipfilter.IpFilterRuleType;
 import io.netty.handler.ipfilter.IpSubnetFilterRule;
 import io.netty.util.NetUtil;
-import io.ternmq.http.call.Callers;
+import io.ternmq.http.call.HttpCallers;
 import io.ternmq.http.call.RequestOrigin;
 import io.ternmq.protocol.message.HostAddress;
 import io.vertx.core.http.HttpServerRequest;
@@ -65,7 +65,7 @@ public final class TrustedProxies {
 
     /** @param isFromShard whether another shard of the cluster signed the request, which makes the peer trusted too */
     public RequestOrigin originOf(HttpServerRequest request, boolean isFromShard) {
-        HostAddress peer = Callers.address(request.remoteAddress());
+        HostAddress peer = HttpCallers.address(request.remoteAddress());
         if (!isFromShard && !trusts(peer)) {
             return new RequestOrigin(peer, request.isSSL(), null, "");
         }

@@ -2,7 +2,7 @@ package io.ternmq.http.history;
 
 import io.ternmq.broker.access.Broker;
 import io.ternmq.broker.manage.Backlog;
-import io.ternmq.broker.manage.Desk;
+import io.ternmq.broker.manage.AdminService;
 import io.ternmq.broker.traffic.Traffic;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * for a month. Idle series are not stored. Admin threads only.
  */
 public final class History {
-    /** The interval at which {@link #look} should be called. */
+    /** The interval at which {@link #sample} should be called. */
     public static final long EVERY_MS = 10_000;
 
     /** Maximum number of non-zero series per day; further series only count in the totals. */
@@ -31,8 +31,8 @@ public final class History {
     private static final long COARSE_MS = 300_000;
     private static final long MONTH_MS = Duration.ofDays(31).toMillis();
     private static final long HOUR_MS = Duration.ofHours(1).toMillis();
-    private static final HistoryFolder.Span HOUR = new HistoryFolder.Span(EVERY_MS, 60, HOUR_MS, SERIES_MAX);
-    private static final HistoryFolder.Span MONTH = new HistoryFolder.Span(COARSE_MS, 288, MONTH_MS, SERIES_MAX);
+    private static final HistoryDirectory.Span HOUR = new HistoryDirectory.Span(EVERY_MS, 60, HOUR_MS, SERIES_MAX);
+    private static final HistoryDirectory.Span MONTH = new HistoryDirectory.Span(COARSE_MS, 288, MONTH_MS, SERIES_MAX);
 
     /** With more backlogs than this, they are sampled once a minute instead of every round. */
     private static final int LAGS_EACH_TIME_MAX = 2_000;
@@ -42,16 +42,16 @@ public final class History {
     private static final Logger LOG = LoggerFactory.getLogger(History.class);
 
     private final Broker broker;
-    private final Path folder;
+    private final Path directory;
     private Map<SeriesKey, Long> totals = Map.of();
     private final Map<SeriesKey, Double> fiveMinutes = new HashMap<>();
-    private @Nullable HistoryFolder hour;
-    private @Nullable HistoryFolder month;
+    private @Nullable HistoryDirectory hour;
+    private @Nullable HistoryDirectory month;
     private List<Backlog.Lag> lags = List.of();
     private long lastMs;
     private long coarseFromMs;
     private long round;
-    private boolean isBroken;
+    private boolean isFailing;
 
     public record Point(Instant time, double value) {}
 
@@ -66,25 +66,25 @@ public final class History {
     /**
      * Opens no files until first use.
      *
-     * @param folder created if it does not exist
+     * @param directory created if it does not exist
      */
-    public History(Broker broker, Path folder) {
+    public History(Broker broker, Path directory) {
         this.broker = broker;
-        this.folder = folder;
+        this.directory = directory;
         this.lastMs = broker.timeMs();
         this.coarseFromMs = lastMs;
     }
 
     /** Takes a sample and stores it. */
-    public synchronized void look(Desk desk) {
+    public synchronized void sample(AdminService adminService) {
         if (lags.size() <= LAGS_EACH_TIME_MAX || round % ROUNDS_BETWEEN_LAGS == 0) {
-            lags = desk.backlog().recent().lags();
+            lags = adminService.backlog().recent().lags();
         }
         round++;
         long nowMs = broker.timeMs();
         Map<SeriesKey, Double> messages = messagesSinceLast();
         if (nowMs > lastMs) {
-            keep(nowMs, messages, levels());
+            store(nowMs, messages, gauges());
         }
         lastMs = nowMs;
     }
@@ -94,12 +94,12 @@ public final class History {
         Map<SeriesKey, Double> messages = new HashMap<>();
         Map<SeriesKey, Long> before = totals;
         totals = new HashMap<>();
-        count(before, messages, SeriesKey.all(Figure.SENT), broker.traffic().sentCount());
-        count(before, messages, SeriesKey.all(Figure.GIVEN), broker.traffic().givenCount());
+        count(before, messages, SeriesKey.all(HistoryMetric.SENT), broker.traffic().sentCount());
+        count(before, messages, SeriesKey.all(HistoryMetric.GIVEN), broker.traffic().deliveredCount());
         broker.traffic().forEachTotal((direction, topic, group, total, bytes) -> {
             if (direction != Traffic.Direction.HANDED_BACK) {
                 boolean isSent = direction == Traffic.Direction.SENT;
-                count(before, messages, new SeriesKey(isSent ? Figure.SENT : Figure.GIVEN, topic, group), total);
+                count(before, messages, new SeriesKey(isSent ? HistoryMetric.SENT : HistoryMetric.GIVEN, topic, group), total);
             }
         });
         return messages;
@@ -107,55 +107,55 @@ public final class History {
 
     private void count(Map<SeriesKey, Long> before, Map<SeriesKey, Double> messages, SeriesKey key, long total) {
         totals.put(key, total);
-        long came = total - before.getOrDefault(key, 0L);
-        if (came > 0) {
-            messages.put(key, (double) came);
+        long delta = total - before.getOrDefault(key, 0L);
+        if (delta > 0) {
+            messages.put(key, (double) delta);
         }
     }
 
     /** Returns the current non-zero backlog gauges. */
-    private Map<SeriesKey, Double> levels() {
-        Map<SeriesKey, Double> levels = new HashMap<>();
+    private Map<SeriesKey, Double> gauges() {
+        Map<SeriesKey, Double> gauges = new HashMap<>();
         for (Backlog.Lag lag : lags) {
             if (lag.messages() > 0) {
                 double seconds = lag.waitingMs() / SECOND_MS;
-                levels.put(new SeriesKey(Figure.LAG, lag.topic(), lag.group()), (double) lag.messages());
-                levels.put(new SeriesKey(Figure.WAITING, lag.topic(), lag.group()), seconds);
-                levels.merge(SeriesKey.all(Figure.LAG), (double) lag.messages(), Double::sum);
-                levels.merge(SeriesKey.all(Figure.WAITING), seconds, Math::max);
+                gauges.put(new SeriesKey(HistoryMetric.LAG, lag.topic(), lag.group()), (double) lag.messages());
+                gauges.put(new SeriesKey(HistoryMetric.WAITING, lag.topic(), lag.group()), seconds);
+                gauges.merge(SeriesKey.all(HistoryMetric.LAG), (double) lag.messages(), Double::sum);
+                gauges.merge(SeriesKey.all(HistoryMetric.WAITING), seconds, Math::max);
             }
         }
-        return levels;
+        return gauges;
     }
 
-    private void keep(long nowMs, Map<SeriesKey, Double> messages, Map<SeriesKey, Double> levels) {
+    private void store(long nowMs, Map<SeriesKey, Double> messages, Map<SeriesKey, Double> gauges) {
         messages.forEach((key, count) -> fiveMinutes.merge(key, count, Double::sum));
-        levels.forEach((key, level) -> fiveMinutes.merge(key, level, Math::max));
+        gauges.forEach((key, level) -> fiveMinutes.merge(key, level, Math::max));
         try {
-            append(hour(), nowMs, rates(messages, nowMs - lastMs), levels);
+            append(hour(), nowMs, rates(messages, nowMs - lastMs), gauges);
             if (nowMs / COARSE_MS != coarseFromMs / COARSE_MS) {
                 append(month(), coarseFromMs, rates(fiveMinutes, nowMs - coarseFromMs), Map.of());
                 fiveMinutes.clear();
                 coarseFromMs = nowMs;
             }
-            isBroken = false;
+            isFailing = false;
         } catch (IOException e) {
-            if (!isBroken) {
-                LOG.warn("Failed to write the metrics history to {}, retrying with the next sample: {}", folder, e.toString());
+            if (!isFailing) {
+                LOG.warn("Failed to write the metrics history to {}, retrying with the next sample: {}", directory, e.toString());
             }
-            isBroken = true;
+            isFailing = true;
         }
     }
 
     private static Map<SeriesKey, Double> rates(Map<SeriesKey, Double> values, long elapsedMs) {
         Map<SeriesKey, Double> rates = new HashMap<>();
         values.forEach((key, value) ->
-                rates.put(key, key.figure().isRate() ? value * SECOND_MS / Math.max(1, elapsedMs) : value));
+                rates.put(key, key.metric().isRate() ? value * SECOND_MS / Math.max(1, elapsedMs) : value));
         return rates;
     }
 
     private static void append(
-            HistoryFolder to, long timeMs, Map<SeriesKey, Double> some, Map<SeriesKey, Double> others)
+            HistoryDirectory to, long timeMs, Map<SeriesKey, Double> some, Map<SeriesKey, Double> others)
             throws IOException {
         Map<String, Double> row = new HashMap<>();
         for (Map<SeriesKey, Double> values : List.of(some, others)) {
@@ -164,47 +164,47 @@ public final class History {
         to.append(timeMs / to.stepMs() * to.stepMs(), row);
     }
 
-    private HistoryFolder hour() throws IOException {
+    private HistoryDirectory hour() throws IOException {
         if (hour == null) {
-            hour = HistoryFolder.open(folder.resolve("hour"), HOUR);
+            hour = HistoryDirectory.open(directory.resolve("hour"), HOUR);
         }
         return hour;
     }
 
-    private HistoryFolder month() throws IOException {
+    private HistoryDirectory month() throws IOException {
         if (month == null) {
-            month = HistoryFolder.open(folder.resolve("month"), MONTH);
+            month = HistoryDirectory.open(directory.resolve("month"), MONTH);
         }
         return month;
     }
 
     /** Returns the points of the time range, oldest first. There are none for periods when the server was down. */
-    public synchronized List<Point> points(Figure figure, Subject of, Duration time) {
+    public synchronized List<Point> points(HistoryMetric metric, Subject subject, Duration time) {
         List<Point> points = new ArrayList<>();
         long fromMs = broker.timeMs() - time.toMillis();
         try {
-            HistoryFolder kept = time.toMillis() <= HOUR_MS ? hour() : month();
-            kept.read(fromMs, name -> isAsked(SeriesKey.parse(name), figure, of), (timeMs, values) -> {
-                double value = figure == Figure.WAITING
+            HistoryDirectory source = time.toMillis() <= HOUR_MS ? hour() : month();
+            source.read(fromMs, name -> matches(SeriesKey.parse(name), metric, subject), (timeMs, values) -> {
+                double value = metric == HistoryMetric.WAITING
                         ? values.stream().mapToDouble(Float::doubleValue).max().orElse(0)
                         : values.stream().mapToDouble(Float::doubleValue).sum();
                 points.add(new Point(Instant.ofEpochMilli(timeMs), value));
             });
         } catch (IOException e) {
-            throw new UncheckedIOException("Failed to read the metrics history from " + folder, e);
+            throw new UncheckedIOException("Failed to read the metrics history from " + directory, e);
         }
         return points;
     }
 
-    private static boolean isAsked(SeriesKey key, Figure figure, Subject of) {
-        if (key.figure() != figure) {
+    private static boolean matches(SeriesKey key, HistoryMetric metric, Subject subject) {
+        if (key.metric() != metric) {
             return false;
         }
-        boolean wantsAll = of.topic.isEmpty() && of.group.isEmpty();
+        boolean wantsAll = subject.topic.isEmpty() && subject.group.isEmpty();
         return wantsAll
                 ? key.isAll()
                 : !key.isAll()
-                        && (of.topic.isEmpty() || of.topic.equals(key.topic()))
-                        && (of.group.isEmpty() || of.group.equals(key.group()));
+                        && (subject.topic.isEmpty() || subject.topic.equals(key.topic()))
+                        && (subject.group.isEmpty() || subject.group.equals(key.group()));
     }
 }

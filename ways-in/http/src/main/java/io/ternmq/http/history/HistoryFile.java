@@ -35,7 +35,7 @@ final class HistoryFile {
 
     private final Path path;
     private final Map<String, Integer> columns = new HashMap<>();
-    private long wholeBytes;
+    private long validBytes;
     private int rowCount;
 
     private HistoryFile(Path path) {
@@ -48,14 +48,14 @@ final class HistoryFile {
                 .close();
         Files.write(path, MAGIC);
         HistoryFile file = new HistoryFile(path);
-        file.wholeBytes = MAGIC.length;
+        file.validBytes = MAGIC.length;
         return file;
     }
 
     /** Opens a file for appending after its last complete record. */
     static HistoryFile open(Path path) throws IOException {
         HistoryFile file = new HistoryFile(path);
-        file.wholeBytes = read(path, new Sink() {
+        file.validBytes = read(path, new Sink() {
             @Override
             public void column(String name) {
                 file.columns.put(name, file.columns.size());
@@ -66,12 +66,12 @@ final class HistoryFile {
                 file.rowCount++;
             }
         });
-        if (file.wholeBytes == 0) {
+        if (file.validBytes == 0) {
             return create(path);
         }
-        if (file.wholeBytes < Files.size(path)) {
+        if (file.validBytes < Files.size(path)) {
             try (FileChannel channel = FileChannel.open(path, StandardOpenOption.WRITE)) {
-                FileChannel unused = channel.truncate(file.wholeBytes);
+                FileChannel unused = channel.truncate(file.validBytes);
             }
         }
         return file;
@@ -144,12 +144,12 @@ final class HistoryFile {
     private void write(ByteBuffer records) throws IOException {
         int length = records.remaining();
         try (FileChannel channel = FileChannel.open(path, StandardOpenOption.WRITE)) {
-            long position = wholeBytes;
+            long position = validBytes;
             while (records.hasRemaining()) {
                 position += channel.write(records, position);
             }
         }
-        wholeBytes += length;
+        validBytes += length;
     }
 
     /** Receives the records of a file. */

@@ -6,12 +6,12 @@ package io.ternmq.http.history;
  * @param topic empty for the total
  * @param group empty for the total, and for the send rate
  */
-record SeriesKey(Figure figure, String topic, String group) {
+record SeriesKey(HistoryMetric metric, String topic, String group) {
     private static final char SEPARATOR = ' ';
 
     /** Returns the key of the total over all topics and groups. */
-    static SeriesKey all(Figure figure) {
-        return new SeriesKey(figure, "", "");
+    static SeriesKey all(HistoryMetric metric) {
+        return new SeriesKey(metric, "", "");
     }
 
     boolean isAll() {
@@ -20,7 +20,7 @@ record SeriesKey(Figure figure, String topic, String group) {
 
     /** Returns the stored form, which relies on names having no spaces. */
     String text() {
-        return figure.name() + SEPARATOR + topic + SEPARATOR + group;
+        return metric.name() + SEPARATOR + topic + SEPARATOR + group;
     }
 
     /** @throws IllegalArgumentException if the text is malformed */
@@ -29,6 +29,6 @@ record SeriesKey(Figure figure, String topic, String group) {
         if (parts.length != 3) {
             throw new IllegalArgumentException("series: " + text + " (expected: FIGURE TOPIC GROUP)");
         }
-        return new SeriesKey(Figure.valueOf(parts[0]), parts[1], parts[2]);
+        return new SeriesKey(HistoryMetric.valueOf(parts[0]), parts[1], parts[2]);
     }
 }

@@ -18,13 +18,13 @@ public record HttpMessage(byte[] body, Map<String, String> properties) {
      * same shard. Null if any shard will do.
      */
     @Nullable
-    String placingKey() {
+    String routingKey() {
         String orderingKey = properties.get(PropertyNames.SHARDING_KEY);
         return orderingKey == null ? properties.get(PropertyNames.UNIQUE_KEY) : orderingKey;
     }
 
     /** Returns this message with the given id, unless it already has one. */
-    HttpMessage orWithId(String id) {
+    HttpMessage withIdIfAbsent(String id) {
         Map<String, String> named = new LinkedHashMap<>(properties);
         return named.putIfAbsent(PropertyNames.UNIQUE_KEY, id) == null ? new HttpMessage(body, named) : this;
     }

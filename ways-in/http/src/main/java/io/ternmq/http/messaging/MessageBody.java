@@ -53,12 +53,12 @@ record MessageBody(
         if (delay != null) {
             Duration wait = TimeText.duration(delay);
             if (wait == null) {
-                throw new ProblemException(Problem.wrongValue("delay", delay, "a duration such as 90s or PT1M30S"));
+                throw new ProblemException(Problem.invalidValue("delay", delay, "a duration such as 90s or PT1M30S"));
             }
             all.put(PropertyNames.TIMER_DELAY_MS, Long.toString(wait.toMillis()));
         }
         if (deliverAt != null && delay != null) {
-            throw new ProblemException(Problem.wrongValue("delay", delay, "none, as a delivery time is given"));
+            throw new ProblemException(Problem.invalidValue("delay", delay, "none, as a delivery time is given"));
         }
         if (deliverAt != null) {
             all.put(PropertyNames.TIMER_DELIVER_MS, Long.toString(deliverAt.toEpochMilli()));

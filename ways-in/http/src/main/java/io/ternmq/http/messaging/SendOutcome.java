@@ -1,31 +1,31 @@
 package io.ternmq.http.messaging;
 
-import io.ternmq.http.call.Call;
+import io.ternmq.http.call.HttpCall;
 import io.ternmq.http.call.Problem;
 
 /**
  * The outcome of a send request.
  *
  * @param status the HTTP status
- * @param answer the receipts, or a {@link Problem}
+ * @param response the receipts, or a {@link Problem}
  */
-record SendOutcome(int status, Object answer) {
+record SendOutcome(int status, Object response) {
     private static final int CREATED = 201;
 
     static SendOutcome stored(Object receipts) {
         return new SendOutcome(CREATED, receipts);
     }
 
-    static SendOutcome failed(Problem why) {
-        return new SendOutcome(why.status(), why);
+    static SendOutcome failed(Problem problem) {
+        return new SendOutcome(problem.status(), problem);
     }
 
     /** Responds to the call with this outcome. */
-    void answer(Call call) {
-        if (answer instanceof Problem why) {
-            call.problem(why);
+    void response(HttpCall httpCall) {
+        if (response instanceof Problem problem) {
+            httpCall.problem(problem);
         } else {
-            call.json(status, answer);
+            httpCall.json(status, response);
         }
     }
 }

@@ -1,13 +1,13 @@
 package io.ternmq.http.messaging;
 
-import io.ternmq.broker.send.Draft;
-import io.ternmq.http.call.Call;
-import io.ternmq.http.call.Needed;
+import io.ternmq.broker.send.ProduceRequest;
+import io.ternmq.http.call.HttpCall;
+import io.ternmq.http.call.RequiredRole;
 import io.ternmq.http.call.Operation;
 import io.ternmq.http.call.Parameter;
 import io.ternmq.http.call.Problem;
 import io.ternmq.http.call.ProblemException;
-import io.ternmq.http.call.Shape;
+import io.ternmq.http.call.ResponseSchema;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -34,10 +34,10 @@ public final class SendResource {
     private static final Parameter<Integer> PARTITION =
             Parameter.number("partition", 0, PARTITIONS_MAX, "The partition; any by default.");
 
-    private final OrderStore store;
+    private final HttpSendExecutor store;
     private final SendRouter router;
 
-    public SendResource(OrderStore store, SendRouter router) {
+    public SendResource(HttpSendExecutor store, SendRouter router) {
         this.store = store;
         this.router = router;
     }
@@ -63,20 +63,20 @@ public final class SendResource {
     public List<Operation> operations() {
         return List.of(
                 Operation.post(
-                                Call.BASE + "/topics/{topic}/messages",
+                                HttpCall.BASE + "/topics/{topic}/messages",
                                 "Sends a message. The request body is the message body, unless its type is " + "application/json, in which case it describes the message. Responds once the message is " + "stored.")
                         .with(ID, KEY, TAG, DELAY, AT, ORDERING_KEY, PARTITION)
-                        .takes(MessageBody.class)
+                        .accepts(MessageBody.class)
                         .orRawBody()
-                        .needs(Needed.LOGIN)
-                        .answers(Shape.of(Receipt.class), this::send),
+                        .requires(RequiredRole.LOGIN)
+                        .responds(ResponseSchema.of(Receipt.class), this::send),
                 Operation.post(
-                                Call.BASE + "/topics/{topic}/messages/batch",
+                                HttpCall.BASE + "/topics/{topic}/messages/batch",
                                 "Sends several messages to one partition atomically.")
                         .with(PARTITION)
-                        .takes(MessagesBody.class)
-                        .needs(Needed.LOGIN)
-                        .answers(Shape.list(Receipt.class), this::sendAll));
+                        .accepts(MessagesBody.class)
+                        .requires(RequiredRole.LOGIN)
+                        .responds(ResponseSchema.list(Receipt.class), this::sendAll));
     }
 
     /** Returns whether a body of this media type describes a message rather than being the message body. */
@@ -85,71 +85,71 @@ public final class SendResource {
                 && (contentType.length() == JSON.length() || "; \t,".indexOf(contentType.charAt(JSON.length())) >= 0);
     }
 
-    private void send(Call call) {
+    private void send(HttpCall httpCall) {
         boolean isEnvelope =
-                isEnvelope(Objects.requireNonNullElse(call.request().getHeader("Content-Type"), ""));
-        MessageBody given = isEnvelope ? call.body(MessageBody.class) : MessageBody.EMPTY;
+                isEnvelope(Objects.requireNonNullElse(httpCall.request().getHeader("Content-Type"), ""));
+        MessageBody envelope = isEnvelope ? httpCall.body(MessageBody.class) : MessageBody.EMPTY;
         HttpMessage message = new MessageBody(
-                        given.body(),
-                        given.encoding(),
-                        either(call, ID, given.id()),
-                        either(call, KEY, given.key()),
-                        either(call, TAG, given.tag()),
-                        given.properties(),
-                        either(call, DELAY, given.delay()),
-                        either(call, AT, given.deliverAt()),
-                        either(call, ORDERING_KEY, given.orderingKey()),
-                        given.lane())
+                        envelope.body(),
+                        envelope.encoding(),
+                        either(httpCall, ID, envelope.id()),
+                        either(httpCall, KEY, envelope.key()),
+                        either(httpCall, TAG, envelope.tag()),
+                        envelope.properties(),
+                        either(httpCall, DELAY, envelope.delay()),
+                        either(httpCall, AT, envelope.deliverAt()),
+                        either(httpCall, ORDERING_KEY, envelope.orderingKey()),
+                        envelope.lane())
                 .message();
         if (!isEnvelope) {
-            message = new HttpMessage(call.bodyBytes(), message.properties());
+            message = new HttpMessage(httpCall.bodyBytes(), message.properties());
         }
-        send(call, call.path("topic"), List.of(message), false);
+        send(httpCall, httpCall.path("topic"), List.of(message), false);
     }
 
     /** Returns the value from the query or the body; rejects conflicting values. */
-    private static <T> @Nullable T either(Call call, Parameter<T> parameter, @Nullable T inBody) {
-        T inQuery = call.get(parameter);
+    private static <T> @Nullable T either(HttpCall httpCall, Parameter<T> parameter, @Nullable T inBody) {
+        T inQuery = httpCall.get(parameter);
         if (inQuery != null && inBody != null && !inQuery.equals(inBody)) {
             throw new ProblemException(
-                    Problem.wrongValue(parameter.name(), inQuery.toString(), "none, or " + inBody + " as in the body"));
+                    Problem.invalidValue(parameter.name(), inQuery.toString(), "none, or " + inBody + " as in the body"));
         }
         return inQuery == null ? inBody : inQuery;
     }
 
-    private void sendAll(Call call) {
-        List<MessageBody> messages = call.body(MessagesBody.class).messages();
+    private void sendAll(HttpCall httpCall) {
+        List<MessageBody> messages = httpCall.body(MessagesBody.class).messages();
         int count = messages == null ? 0 : messages.size();
         if (messages == null || count < 1 || count > COUNT_MAX) {
-            throw new ProblemException(Problem.wrongValue("messages", count + " messages", "1.." + COUNT_MAX));
+            throw new ProblemException(Problem.invalidValue("messages", count + " messages", "1.." + COUNT_MAX));
         }
-        if (!call.has(PARTITION)
+        if (!httpCall.has(PARTITION)
                 && messages.stream()
                         .map(MessageBody::orderingKey)
                         .filter(Objects::nonNull)
                         .anyMatch(key -> !key.equals(messages.get(0).orderingKey()))) {
             // The first message chooses the partition, so the other keys would lose their order.
-            throw new ProblemException(Problem.wrongValue(
+            throw new ProblemException(Problem.invalidValue(
                     "orderingKey",
                     "differs within the batch",
                     "that of the first message: a batch goes to one partition"));
         }
         List<HttpMessage> bodies = messages.stream().map(MessageBody::message).toList();
-        send(call, call.path("topic"), bodies, true);
+        send(httpCall, httpCall.path("topic"), bodies, true);
     }
 
     /** Sends a body on behalf of the caller and responds. */
-    public void send(Call call, String topic, byte[] body) {
+    public void send(HttpCall httpCall, String topic, byte[] body) {
         HttpMessage message = new HttpMessage(body, Map.of());
-        send(call, topic, List.of(message), false);
+        send(httpCall, topic, List.of(message), false);
     }
 
-    private void send(Call call, String topic, List<HttpMessage> messages, boolean isList) {
-        SendOrder order = new SendOrder(
-                topic, call.get(PARTITION, Draft.ANY_QUEUE), call.client().address(), isList, messages);
-        router.route(call, order, here -> {
-            call.requireParametersRead();
-            store.store(call.client(), here, outcome -> outcome.answer(call));
+    private void send(HttpCall httpCall, String topic, List<HttpMessage> messages, boolean isList) {
+        HttpSendRequest sendRequest = new HttpSendRequest(
+                topic, httpCall.get(PARTITION, ProduceRequest.ANY_QUEUE), httpCall.client().address(), isList, messages);
+        router.route(httpCall, sendRequest, localRequest -> {
+            httpCall.requireParametersRead();
+            store.store(httpCall.client(), localRequest, outcome -> outcome.response(httpCall));
         });
     }
 }

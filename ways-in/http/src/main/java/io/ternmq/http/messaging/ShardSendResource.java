@@ -1,11 +1,11 @@
 package io.ternmq.http.messaging;
 
-import io.ternmq.http.call.Call;
-import io.ternmq.http.call.Callers;
+import io.ternmq.http.call.HttpCall;
+import io.ternmq.http.call.HttpCallers;
 import io.ternmq.http.call.Json;
-import io.ternmq.http.call.Needed;
+import io.ternmq.http.call.RequiredRole;
 import io.ternmq.http.call.Operation;
-import io.ternmq.http.call.Shape;
+import io.ternmq.http.call.ResponseSchema;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -19,58 +19,58 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 public final class ShardSendResource {
-    public static final String PATH = Call.BASE + "/shard-sends";
+    public static final String PATH = HttpCall.BASE + "/shard-sends";
 
-    private final OrderStore store;
+    private final HttpSendExecutor store;
 
-    public ShardSendResource(OrderStore store) {
+    public ShardSendResource(HttpSendExecutor store) {
         this.store = store;
     }
 
     /** The HTTP status and body for one forwarded request. */
-    public record OrderAnswer(int status, Buffer json) {}
+    public record ForwardedResponse(int status, Buffer json) {}
 
     public List<Operation> operations() {
         return List.of(Operation.post(PATH, "Stores sends forwarded by another shard of the cluster; for shards only.")
-                .takes(byte[].class)
-                .needs(Needed.LOGIN)
-                .answers(Shape.text("application/octet-stream"), this::store));
+                .accepts(byte[].class)
+                .requires(RequiredRole.LOGIN)
+                .responds(ResponseSchema.text("application/octet-stream"), this::store));
     }
 
-    private void store(Call call) {
-        List<SendOrder> orders = SendOrderCodec.decode(call.bodyBytes());
-        new Answers(call, orders.size()).store(orders);
+    private void store(HttpCall httpCall) {
+        List<HttpSendRequest> sendRequests = HttpSendRequestCodec.decode(httpCall.bodyBytes());
+        new OutcomeCollector(httpCall, sendRequests.size()).store(sendRequests);
     }
 
     /** Decodes a shard's response into one entry per request, in request order. */
-    public static List<OrderAnswer> answers(Buffer body) {
-        List<OrderAnswer> answers = new ArrayList<>();
+    public static List<ForwardedResponse> decodeResponses(Buffer body) {
+        List<ForwardedResponse> responses = new ArrayList<>();
         for (int at = 0; at < body.length(); ) {
             int begin = at + 2 * Integer.BYTES;
             int end = begin + body.getInt(at + Integer.BYTES);
-            answers.add(new OrderAnswer(body.getInt(at), body.getBuffer(begin, end)));
+            responses.add(new ForwardedResponse(body.getInt(at), body.getBuffer(begin, end)));
             at = end;
         }
-        return answers;
+        return responses;
     }
 
     /** Collects the outcomes, which arrive in any order. Confined to the request's event loop. */
-    private final class Answers {
-        private final Call call;
+    private final class OutcomeCollector {
+        private final HttpCall httpCall;
         private final List<@Nullable SendOutcome> outcomes;
         private int missing;
 
-        Answers(Call call, int count) {
-            this.call = call;
+        OutcomeCollector(HttpCall httpCall, int count) {
+            this.httpCall = httpCall;
             this.outcomes = new ArrayList<>(Collections.nCopies(count, null));
             this.missing = count;
         }
 
-        void store(List<SendOrder> orders) {
-            for (int i = 0; i < orders.size(); i++) {
+        void store(List<HttpSendRequest> sendRequests) {
+            for (int i = 0; i < sendRequests.size(); i++) {
                 int at = i;
-                SendOrder order = orders.get(i);
-                store.store(Callers.of(call.client(), order.sender()), order, outcome -> put(at, outcome));
+                HttpSendRequest sendRequest = sendRequests.get(i);
+                store.store(HttpCallers.of(httpCall.client(), sendRequest.sender()), sendRequest, outcome -> put(at, outcome));
             }
         }
 
@@ -79,17 +79,17 @@ public final class ShardSendResource {
             if (--missing > 0) {
                 return;
             }
-            Buffer answer = Buffer.buffer();
+            Buffer response = Buffer.buffer();
             for (SendOutcome each : outcomes) {
                 if (each != null) {
-                    byte[] json = Json.bytes(each.answer());
-                    answer.appendInt(each.status())
+                    byte[] json = Json.bytes(each.response());
+                    response.appendInt(each.status())
                             .appendInt(json.length + 1)
                             .appendBytes(json)
                             .appendByte((byte) '\n');
                 }
             }
-            call.bytes("application/octet-stream", answer);
+            httpCall.bytes("application/octet-stream", response);
         }
     }
 }

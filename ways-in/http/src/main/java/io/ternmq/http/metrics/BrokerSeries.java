@@ -1,6 +1,6 @@
 package io.ternmq.http.metrics;
 
-import io.ternmq.broker.ShardFigures;
+import io.ternmq.broker.ShardStats;
 import io.ternmq.broker.access.Broker;
 import io.ternmq.broker.access.Follower;
 import io.ternmq.broker.access.Replicas;
@@ -8,8 +8,8 @@ import io.ternmq.broker.catalog.Catalog;
 import io.ternmq.broker.catalog.Names;
 import io.ternmq.broker.catalog.SettingKey;
 import io.ternmq.broker.manage.Backlog;
-import io.ternmq.broker.manage.Condition;
-import io.ternmq.broker.manage.Desk;
+import io.ternmq.broker.manage.ServerStats;
+import io.ternmq.broker.manage.AdminService;
 import io.ternmq.broker.member.ConsumerGroupView;
 import io.ternmq.broker.member.Member;
 import io.ternmq.broker.traffic.Traffic;
@@ -36,7 +36,7 @@ final class BrokerSeries {
         this.broker = broker;
     }
 
-    void writeTo(MetricText text, Desk desk) {
+    void writeTo(MetricText text, AdminService adminService) {
         traffic(text);
         text.histogram(
                 "ternmq_send_latency_seconds",
@@ -46,10 +46,10 @@ final class BrokerSeries {
                 "ternmq_delivery_latency_seconds",
                 "Age of the oldest message in a response when it was delivered to a consumer",
                 broker.traffic().deliveryLatencies());
-        lags(text, desk.backlog().recent().lags());
+        lags(text, adminService.backlog().recent().lags());
         clients(text);
-        waiting(text, desk.condition().waiting());
-        storage(text, desk.condition().figures());
+        waiting(text, adminService.serverStats().waiting());
+        storage(text, adminService.serverStats().stats());
         replicas(text, broker.replicas());
     }
 
@@ -76,14 +76,14 @@ final class BrokerSeries {
      *
      * @param labels formatted by {@link MetricText#labels}
      */
-    private record Flow(String labels, long messages, long bytes) {}
+    private record Throughput(String labels, long messages, long bytes) {}
 
     private void traffic(MetricText text) {
         Traffic traffic = broker.traffic();
-        List<Flow> in = new ArrayList<>();
-        List<Flow> out = new ArrayList<>();
-        List<Flow> back = new ArrayList<>();
-        long[] rest = {traffic.sentCount(), traffic.sentBytes(), traffic.givenCount(), traffic.givenBytes()};
+        List<Throughput> in = new ArrayList<>();
+        List<Throughput> out = new ArrayList<>();
+        List<Throughput> nacked = new ArrayList<>();
+        long[] rest = {traffic.sentCount(), traffic.sentBytes(), traffic.deliveredCount(), traffic.deliveredBytes()};
         Map<String, long[]> special = new HashMap<>();
         traffic.forEachKind((topic, kind, messages, bytes) -> {
             in.add(in(topic, kind.name().toLowerCase(Locale.ROOT), messages, bytes));
@@ -107,7 +107,7 @@ final class BrokerSeries {
                     rest[3] -= bytes;
                 }
                 case HANDED_BACK ->
-                    back.add(new Flow(MetricText.labels("topic", topic, "consumer_group", group), messages, bytes));
+                    nacked.add(new Throughput(MetricText.labels("topic", topic, "consumer_group", group), messages, bytes));
             }
         });
         if (rest[0] > 0) {
@@ -117,24 +117,24 @@ final class BrokerSeries {
             out.add(out(REST, REST, rest[2], Math.max(0, rest[3])));
         }
         text.counter("rocketmq_messages_in", "Messages sent by producers");
-        in.forEach(flow -> text.value(flow.messages, flow.labels));
+        in.forEach(throughput -> text.value(throughput.messages, throughput.labels));
         text.counter("rocketmq_throughput_in", "Bytes sent by producers");
-        in.forEach(flow -> text.value(flow.bytes, flow.labels));
+        in.forEach(throughput -> text.value(throughput.bytes, throughput.labels));
         text.counter("rocketmq_messages_out", "Messages delivered to consumers");
-        out.forEach(flow -> text.value(flow.messages, flow.labels));
+        out.forEach(throughput -> text.value(throughput.messages, throughput.labels));
         text.counter("rocketmq_throughput_out", "Bytes delivered to consumers");
-        out.forEach(flow -> text.value(flow.bytes, flow.labels));
+        out.forEach(throughput -> text.value(throughput.bytes, throughput.labels));
         text.counter("ternmq_messages_handed_back", "Messages that consumers sent back (nacked)");
-        back.forEach(flow -> text.value(flow.messages, flow.labels));
+        nacked.forEach(throughput -> text.value(throughput.messages, throughput.labels));
     }
 
-    private static Flow in(String topic, String type, long messages, long bytes) {
-        return new Flow(
+    private static Throughput in(String topic, String type, long messages, long bytes) {
+        return new Throughput(
                 MetricText.labels("topic", topic, "message_type", type, "is_system", isSystem(topic)), messages, bytes);
     }
 
-    private static Flow out(String topic, String group, long messages, long bytes) {
-        return new Flow(
+    private static Throughput out(String topic, String group, long messages, long bytes) {
+        return new Throughput(
                 MetricText.labels(
                         "topic",
                         topic,
@@ -180,9 +180,9 @@ final class BrokerSeries {
     }
 
     private static void each(
-            MetricText text, List<Backlog.Lag> lags, List<String> labels, ToLongFunction<Backlog.Lag> figure) {
+            MetricText text, List<Backlog.Lag> lags, List<String> labels, ToLongFunction<Backlog.Lag> metric) {
         for (int i = 0; i < labels.size(); i++) {
-            text.value(figure.applyAsLong(lags.get(i)), labels.get(i));
+            text.value(metric.applyAsLong(lags.get(i)), labels.get(i));
         }
     }
 
@@ -265,7 +265,7 @@ final class BrokerSeries {
                 member.connection().protocol());
     }
 
-    private void waiting(MetricText text, Condition.Waiting waiting) {
+    private void waiting(MetricText text, ServerStats.Waiting waiting) {
         text.gauge("rocketmq_timing_messages", "Scheduled messages that are not due yet");
         waiting.timed().forEach((topic, count) -> text.value(count, "topic", topic));
         text.gauge("rocketmq_half_messages", "Pending transactional messages")
@@ -284,21 +284,21 @@ final class BrokerSeries {
                 .value(catalog.groups().size());
     }
 
-    private static void storage(MetricText text, ShardFigures figures) {
+    private static void storage(MetricText text, ShardStats stats) {
         text.gauge("rocketmq_storage_size_bytes", "Size of the log")
                 .value(
-                        figures.committedPosition() - figures.startPosition(),
+                        stats.committedPosition() - stats.startPosition(),
                         "storage_type",
                         "local",
                         "storage_medium",
                         "disk");
         text.counter("ternmq_log_damages", "Corrupt or unreadable ranges found in the log")
-                .value(figures.damageCount());
+                .value(stats.corruptionCount());
         text.gauge("ternmq_waiting_consumers", "Consumer long polls waiting for a message")
-                .value(figures.waitingConsumers());
+                .value(stats.waitingConsumers());
         text.gauge("ternmq_waiting_commands", "Commands queued for the shard")
-                .value(figures.mailboxCount());
-        text.gauge("ternmq_writable", "1 while messages can be written").value(figures.stoppedReason() == null ? 1 : 0);
+                .value(stats.mailboxCount());
+        text.gauge("ternmq_writable", "1 while messages can be written").value(stats.stoppedReason() == null ? 1 : 0);
     }
 
     private static String isSystem(String topic) {

@@ -13,7 +13,7 @@ import java.nio.charset.StandardCharsets;
 final class MetricText {
     private static final double SECOND_MS = 1_000;
     private static final int PART_CHARS = 16 * 1024;
-    private static final String OF_COUNTERS = "_total";
+    private static final String COUNTER_SUFFIX = "_total";
 
     private final OutputStream out;
     private final boolean isOpenMetrics;
@@ -41,7 +41,7 @@ final class MetricText {
      * @param counter the name without the _total suffix, which is added
      */
     MetricText counter(String counter, String help) {
-        return begin(counter + OF_COUNTERS, isOpenMetrics ? counter : counter + OF_COUNTERS, "counter", help);
+        return begin(counter + COUNTER_SUFFIX, isOpenMetrics ? counter : counter + COUNTER_SUFFIX, "counter", help);
     }
 
     MetricText gauge(String gauge, String help) {

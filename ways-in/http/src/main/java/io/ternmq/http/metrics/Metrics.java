@@ -16,7 +16,7 @@ import io.netty.buffer.Unpooled;
 import io.prometheus.metrics.expositionformats.ExpositionFormatWriter;
 import io.prometheus.metrics.expositionformats.ExpositionFormats;
 import io.ternmq.broker.access.Broker;
-import io.ternmq.broker.manage.Desk;
+import io.ternmq.broker.manage.AdminService;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -31,26 +31,26 @@ public final class Metrics {
 
     private final BrokerSeries series;
     private final String[] common;
-    private final Path folder;
+    private final Path dataDirectory;
     private @Nullable PrometheusMeterRegistry registry;
 
     /**
      * The response to a scrape.
      *
      * @param type the media type
-     * @param isPacked whether the text is gzip-compressed
+     * @param isCompressed whether the text is gzip-compressed
      */
-    public record Exposition(String type, boolean isPacked, ByteBuf text) {}
+    public record Exposition(String type, boolean isCompressed, ByteBuf text) {}
 
     /**
      * @param cluster the cluster name, a label of every series
      * @param node the broker name, a label of every series
-     * @param folder the directory whose disk is monitored
+     * @param dataDirectory the directory whose disk is monitored
      */
-    public Metrics(Broker broker, String cluster, String node, Path folder) {
+    public Metrics(Broker broker, String cluster, String node, Path dataDirectory) {
         this.series = new BrokerSeries(broker);
         this.common = new String[] {"cluster", cluster, "node_type", "broker", "node_id", node};
-        this.folder = folder;
+        this.dataDirectory = dataDirectory;
     }
 
     /**
@@ -58,9 +58,9 @@ public final class Metrics {
      * an event loop.
      *
      * @param accept the Accept header; null for the Prometheus text format
-     * @param packs whether the scraper accepts gzip
+     * @param acceptsGzip whether the scraper accepts gzip
      */
-    public synchronized Exposition scrape(Desk desk, @Nullable String accept, boolean packs) {
+    public synchronized Exposition scrape(AdminService adminService, @Nullable String accept, boolean acceptsGzip) {
         if (registry == null) {
             registry = open();
         }
@@ -72,15 +72,15 @@ public final class Metrics {
                 : formats.getPrometheusTextFormatWriter();
         String type = writer.getContentType();
         ByteBuf text = Unpooled.compositeBuffer(Integer.MAX_VALUE); // grows without copying
-        try (OutputStream out = packs ? new FastGzip(new ByteBufOutputStream(text)) : new ByteBufOutputStream(text)) {
-            MetricText own = new MetricText(out, type.startsWith(OPEN_METRICS), common);
-            series.writeTo(own, desk);
-            own.flush();
+        try (OutputStream out = acceptsGzip ? new FastGzip(new ByteBufOutputStream(text)) : new ByteBufOutputStream(text)) {
+            MetricText brokerMetrics = new MetricText(out, type.startsWith(OPEN_METRICS), common);
+            series.writeTo(brokerMetrics, adminService);
+            brokerMetrics.flush();
             writer.write(out, registry.getPrometheusRegistry().scrape()); // must come last, because it writes the EOF marker
         } catch (IOException e) {
             throw new UncheckedIOException("Failed to write metrics", e);
         }
-        return new Exposition(type, packs, text);
+        return new Exposition(type, acceptsGzip, text);
     }
 
     /** Takes a third of the default level's time, for slightly larger output. */
@@ -102,7 +102,7 @@ public final class Metrics {
         new ProcessorMetrics().bindTo(opened);
         new UptimeMetrics().bindTo(opened);
         new FileDescriptorMetrics().bindTo(opened);
-        new DiskSpaceMetrics(folder.toFile(), Tags.empty()).bindTo(opened);
+        new DiskSpaceMetrics(dataDirectory.toFile(), Tags.empty()).bindTo(opened);
         return opened;
     }
 }

@@ -1,10 +1,10 @@
 package io.ternmq.http.openapi;
 
-import io.ternmq.http.call.Call;
+import io.ternmq.http.call.HttpCall;
 import io.ternmq.http.call.Operation;
 import io.ternmq.http.call.Parameter;
 import io.ternmq.http.call.Problem;
-import io.ternmq.http.call.Shape;
+import io.ternmq.http.call.ResponseSchema;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
@@ -94,14 +94,14 @@ public final class OpenApi {
         operation.parameters().forEach(parameter -> parameters.add(parameter(parameter)));
         described.put("parameters", parameters);
         if (operation.body() != null) {
-            described.put("requestBody", Map.of("content", requestContent(operation.body(), operation.takesRawBody())));
+            described.put("requestBody", Map.of("content", requestContent(operation.body(), operation.acceptsRawBody())));
         }
         Map<String, Object> problem = Map.of(
                 "description",
                 "Error",
                 "content",
                 Map.of("application/problem+json", Map.of("schema", reference("Problem"))));
-        described.put("responses", Map.of("2XX", answer(operation.answer()), "default", problem));
+        described.put("responses", Map.of("2XX", response(operation.response()), "default", problem));
         return described;
     }
 
@@ -119,14 +119,14 @@ public final class OpenApi {
     /** Returns a unique operation id. On a conflict, the path outside the API prefix gets a suffix. */
     private static String id(Operation operation, List<Operation> all) {
         String id = id(operation);
-        boolean isTaken = !operation.path().startsWith(Call.BASE)
+        boolean isTaken = !operation.path().startsWith(HttpCall.BASE)
                 && all.stream().filter(other -> id(other).equals(id)).count() > 1;
         return isTaken ? id + "-at-root" : id;
     }
 
     private static String id(Operation operation) {
-        String path = operation.path().startsWith(Call.BASE)
-                ? operation.path().substring(Call.BASE.length())
+        String path = operation.path().startsWith(HttpCall.BASE)
+                ? operation.path().substring(HttpCall.BASE.length())
                 : operation.path();
         return operation.method().name().toLowerCase(Locale.ROOT)
                 + path.replaceAll("[^A-Za-z0-9]+", "-").replaceAll("-$", "");
@@ -148,20 +148,20 @@ public final class OpenApi {
                 schema);
     }
 
-    private Map<String, Object> answer(Shape shape) {
-        if (shape.type() == Void.class) {
+    private Map<String, Object> response(ResponseSchema responseSchema) {
+        if (responseSchema.type() == Void.class) {
             return Map.of("description", "Success, with no content");
         }
-        if (shape.form() == Shape.Form.TEXT) {
+        if (responseSchema.form() == ResponseSchema.Form.TEXT) {
             Map<String, Object> content = new LinkedHashMap<>();
-            shape.mediaTypes().forEach(type -> content.put(type, Map.of("schema", Map.of("type", "string"))));
+            responseSchema.mediaTypes().forEach(type -> content.put(type, Map.of("schema", Map.of("type", "string"))));
             return Map.of("description", "Done", "content", content);
         }
-        Object schema = schema(shape.type());
-        if (shape.form() != Shape.Form.ONE) {
+        Object schema = schema(responseSchema.type());
+        if (responseSchema.form() != ResponseSchema.Form.ONE) {
             Map<String, Object> members = new LinkedHashMap<>();
             members.put("items", Map.of("type", "array", "items", schema, "description", "The results."));
-            if (shape.form() == Shape.Form.PAGE) {
+            if (responseSchema.form() == ResponseSchema.Form.PAGE) {
                 members.put(
                         "next",
                         Map.of("type", "string", "description", "The cursor of the next page; none on the last"));
@@ -187,11 +187,11 @@ public final class OpenApi {
         }
         Class<?> plain = (Class<?>) type;
         if (plain.isRecord()) {
-            Class<?> known = schemaTypes.putIfAbsent(plain.getSimpleName(), plain); // register first, since the type may be recursive
-            if (known == null) {
+            Class<?> existing = schemaTypes.putIfAbsent(plain.getSimpleName(), plain); // register first, since the type may be recursive
+            if (existing == null) {
                 schemas.put(plain.getSimpleName(), object(plain));
-            } else if (known != plain) {
-                throw new IllegalStateException("two schemas have one name: " + known + " and " + plain);
+            } else if (existing != plain) {
+                throw new IllegalStateException("two schemas have one name: " + existing + " and " + plain);
             }
             return reference(plain.getSimpleName());
         }
@@ -201,7 +201,7 @@ public final class OpenApi {
                     "string",
                     "enum",
                     Arrays.stream(plain.getEnumConstants())
-                            .map(constant -> Parameter.word((Enum<?>) constant))
+                            .map(constant -> Parameter.apiName((Enum<?>) constant))
                             .toList());
         }
         if (plain == Instant.class) {

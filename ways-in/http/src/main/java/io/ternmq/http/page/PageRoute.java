@@ -14,9 +14,9 @@ import org.jspecify.annotations.Nullable;
  * Serves the files of {@link Pages} with caching headers, so that browsers reload only what has changed. Thread-safe.
  */
 public final class PageRoute {
-    private static final String FOR_A_YEAR = "public, max-age=31536000, immutable";
+    private static final String CACHE_FOR_A_YEAR = "public, max-age=31536000, immutable";
 
-    private static final Set<HttpMethod> READING = Set.of(HttpMethod.GET, HttpMethod.HEAD);
+    private static final Set<HttpMethod> READ_METHODS = Set.of(HttpMethod.GET, HttpMethod.HEAD);
 
     private final @Nullable Pages pages;
 
@@ -37,19 +37,19 @@ public final class PageRoute {
     }
 
     /** Responds with the file at the request's path, or passes the request on if there is none. */
-    public void answer(RoutingContext context) {
+    public void handle(RoutingContext context) {
         HttpServerRequest request = context.request();
         Pages.File file = pages == null ? null : pages.find(request.path());
-        if (file == null || !READING.contains(request.method())) {
+        if (file == null || !READ_METHODS.contains(request.method())) {
             context.next();
             return;
         }
         String tag = '"' + file.tag() + '"';
         HttpServerResponse response = context.response()
                 .putHeader(HttpHeaders.ETAG, tag)
-                .putHeader(HttpHeaders.CACHE_CONTROL, file.permanent() ? FOR_A_YEAR : "no-cache");
-        String known = request.getHeader(HttpHeaders.IF_NONE_MATCH);
-        if (known != null && known.contains(tag)) {
+                .putHeader(HttpHeaders.CACHE_CONTROL, file.permanent() ? CACHE_FOR_A_YEAR : "no-cache");
+        String cachedTags = request.getHeader(HttpHeaders.IF_NONE_MATCH);
+        if (cachedTags != null && cachedTags.contains(tag)) {
             response.setStatusCode(304).end();
             return;
         }

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ternmq.alert.rule.Reading;
 import io.ternmq.broker.access.Broker;
 import io.ternmq.broker.request.MemoryLimit;
-import io.ternmq.http.call.Call;
+import io.ternmq.http.call.HttpCall;
 import io.ternmq.http.call.Operation;
 import io.ternmq.http.call.Parameter;
 import io.ternmq.http.call.Problem;
@@ -35,7 +35,7 @@ public final class ClusterApi {
             Runtime.getRuntime().maxMemory() / HEAP_PART, Runtime.getRuntime().maxMemory() / HEAP_PART);
 
     private final Shards cluster;
-    private final ClusterOperations rules;
+    private final ClusterOperations strategies;
     private final SendRouter sends;
     private final ShardReadings readings = new ShardReadings();
 
@@ -44,15 +44,15 @@ public final class ClusterApi {
      * @param tls this server's TLS configuration
      * @param pass authenticates requests between shards
      */
-    public ClusterApi(String name, ClusterShards shards, Vertx vertx, ServerTls tls, ShardPass pass, Broker broker) {
+    public ClusterApi(String name, ClusterShards shards, Vertx vertx, ServerTls tls, ShardToken pass, Broker broker) {
         this.shards = shards;
         this.cluster = new Shards(
                 shards.all().get(),
                 shards.number(),
                 new ShardClient(vertx, tls, pass, broker::timeMs),
                 broker,
-                broker.readers()::runAside);
-        this.rules = new ClusterOperations(name, broker::timeMs);
+                broker.readers()::offload);
+        this.strategies = new ClusterOperations(name, broker::timeMs);
         this.sends = new ShardSendRouter(cluster, memory);
     }
 
@@ -62,94 +62,94 @@ public final class ClusterApi {
     }
 
     /** Returns the other shards' alert samples; blocks until they respond. */
-    public List<Reading> otherReadings() {
+    public List<Reading> peerReadings() {
         try (MemoryLimit.Share held = memory.newShare()) {
             return readings.read(cluster, held);
         }
     }
 
     /** Returns the operations, with the cluster-wide ones wrapped to cover all shards. */
-    public List<Operation> over(List<Operation> operations) {
-        return operations.stream().map(this::over).toList();
+    public List<Operation> wrap(List<Operation> operations) {
+        return operations.stream().map(this::wrap).toList();
     }
 
-    private Operation over(Operation own) {
-        List<Parameter<?>> parameters = new ArrayList<>(own.parameters());
+    private Operation wrap(Operation local) {
+        List<Parameter<?>> parameters = new ArrayList<>(local.parameters());
         parameters.add(BROKER);
-        if (ClusterOperations.isSend(own)) {
-            return own.with(parameters, own.handler());
+        if (ClusterOperations.isSend(local)) {
+            return local.with(parameters, local.handler());
         }
-        if (own.path().equals(ShardSendResource.PATH)) {
-            return own.with(own.parameters(), call -> answerShard(call, own));
+        if (local.path().equals(ShardSendResource.PATH)) {
+            return local.with(local.parameters(), httpCall -> handleShardSend(httpCall, local));
         }
-        if (!shards.isFirst() && ClusterOperations.isOfTheFirst(own)) {
-            return own.with(own.parameters(), call -> answer(call, own, ClusterOperations::first));
+        if (!shards.isMetadataShard() && ClusterOperations.isMetadataOperation(local)) {
+            return local.with(local.parameters(), httpCall -> handle(httpCall, local, ClusterOperations::forwardToMetadataShard));
         }
-        ClusterOperation rule = rules.of(own);
-        if (rule == null) {
-            return ClusterOperations.looksAgain(own) ? looking(own) : own;
+        ClusterOperation strategy = strategies.of(local);
+        if (strategy == null) {
+            return ClusterOperations.isStreaming(local) ? withClusterReader(local) : local;
         }
-        return own.with(
+        return local.with(
                 parameters,
-                call -> answer(call, own, (cluster, request) -> {
+                httpCall -> handle(httpCall, local, (cluster, request) -> {
                     String named = request.get(ShardRequest.BROKER);
                     return named == null
-                            ? rule.answer(cluster, request)
-                            : cluster.one(cluster.find(named), request.with(ShardRequest.BROKER, ""))
+                            ? strategy.execute(cluster, request)
+                            : cluster.request(cluster.find(named), request.with(ShardRequest.BROKER, ""))
                                     .thenApply(ClusterResponse::of);
                 }));
     }
 
-    private static void answerShard(Call call, Operation own) {
-        if (!call.request().headers().contains(ShardPass.HEADER)) {
-            throw new ProblemException(Problem.wrongValue(
-                    ShardPass.HEADER,
+    private static void handleShardSend(HttpCall httpCall, Operation local) {
+        if (!httpCall.request().headers().contains(ShardToken.HEADER)) {
+            throw new ProblemException(Problem.invalidValue(
+                    ShardToken.HEADER,
                     "missing",
-                    "a shard's token; clients send to " + Call.BASE + "/topics/TOPIC/messages"));
+                    "a shard's token; clients send to " + HttpCall.BASE + "/topics/TOPIC/messages"));
         }
-        own.handler().accept(call);
+        local.handler().accept(httpCall);
     }
 
     /** Wraps an operation that runs locally but reads from the whole cluster. */
-    private Operation looking(Operation own) {
-        return own.with(own.parameters(), call -> {
-            if (!call.request().headers().contains(ShardPass.HEADER)) {
-                call.readsFrom((path, name, query) -> look(call, Call.BASE + path, name, query));
+    private Operation withClusterReader(Operation local) {
+        return local.with(local.parameters(), httpCall -> {
+            if (!httpCall.request().headers().contains(ShardToken.HEADER)) {
+                httpCall.setClusterReader((path, name, query) -> read(httpCall, HttpCall.BASE + path, name, query));
             }
-            own.handler().accept(call);
+            local.handler().accept(httpCall);
         });
     }
 
-    private CompletableFuture<ObjectNode> look(Call call, String path, String name, Map<String, String> query) {
+    private CompletableFuture<ObjectNode> read(HttpCall httpCall, String path, String name, Map<String, String> query) {
         MemoryLimit.Share held = memory.newShare();
         return CompletableFuture.completedFuture(path.replaceAll("\\{\\w+}", ShardRequest.escaped(name)))
                 .thenCompose(
                         at -> { // inside the future, so that a rejection (of a deleted user, for example) fails it too
-                            ShardRequest request = ShardRequest.look(
-                                    at, ShardPass.who(call.client().principal()), held);
-                            return rules.ofLook(path).answer(cluster, request.with(query));
+                            ShardRequest request = ShardRequest.newGet(
+                                    at, ShardToken.encodeCaller(httpCall.client().principal()), held);
+                            return strategies.forRead(path).execute(cluster, request.with(query));
                         })
                 .thenApply(ClusterResponse::json)
                 .whenComplete((done, failure) -> held.close());
     }
 
-    private void answer(Call call, Operation own, ClusterOperation rule) {
-        if (call.request().headers().contains(ShardPass.HEADER)) {
-            call.doNotNote(); // the shard that received the client's request audits it
-            own.handler().accept(call);
+    private void handle(HttpCall httpCall, Operation local, ClusterOperation strategy) {
+        if (httpCall.request().headers().contains(ShardToken.HEADER)) {
+            httpCall.skipAudit(); // the shard that received the client's request audits it
+            local.handler().accept(httpCall);
             return;
         }
         // The shards reject parameters that have no effect.
-        own.parameters().forEach(call::get);
-        String unusedBroker = call.get(BROKER);
-        Class<?> bodyType = own.body();
-        if (bodyType != null && call.bodyBytes().length > 0) {
-            Object unusedBody = call.body(bodyType); // validates and meters the body, which the strategies parse again
+        local.parameters().forEach(httpCall::get);
+        String unusedBroker = httpCall.get(BROKER);
+        Class<?> bodyType = local.body();
+        if (bodyType != null && httpCall.bodyBytes().length > 0) {
+            Object unusedBody = httpCall.body(bodyType); // validates and meters the body, which the strategies parse again
         }
         MemoryLimit.Share held = memory.newShare();
-        call.whenEnded(held::close);
-        call.then(
-                rule.answer(cluster, ShardRequest.of(call, held)),
-                done -> call.answer(done.status(), done.type(), done.body()));
+        httpCall.onEnd(held::close);
+        httpCall.then(
+                strategy.execute(cluster, ShardRequest.of(httpCall, held)),
+                done -> httpCall.respond(done.status(), done.type(), done.body()));
     }
 }

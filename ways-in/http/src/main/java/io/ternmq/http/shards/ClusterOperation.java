@@ -9,5 +9,5 @@ interface ClusterOperation {
      *
      * @return a future that completes with the response or fails with a {@link io.ternmq.http.call.ProblemException}
      */
-    CompletableFuture<ClusterResponse> answer(Shards cluster, ShardRequest request);
+    CompletableFuture<ClusterResponse> execute(Shards cluster, ShardRequest request);
 }

@@ -34,10 +34,10 @@ record ClusterResponse(int status, String type, Buffer body) {
     }
 
     static ClusterResponse of(int status, ObjectNode object, List<ShardResponse> responses) {
-        List<String> silent = silent(responses);
-        if (!silent.isEmpty()) {
+        List<String> unreachable = unreachableBrokers(responses);
+        if (!unreachable.isEmpty()) {
             ArrayNode missing = object.putArray(MISSING);
-            silent.forEach(missing::add);
+            unreachable.forEach(missing::add);
         }
         return new ClusterResponse(status, JSON, Json.line(object));
     }
@@ -59,18 +59,18 @@ record ClusterResponse(int status, String type, Buffer body) {
 
     /** Relays one shard's response; throws its problem if it failed. */
     static ClusterResponse of(ShardResponse response) {
-        if (response.isSilent()) {
+        if (response.isUnavailable()) {
             throw unavailable(List.of(response));
         }
-        if (!response.isDone()) {
+        if (!response.isSuccess()) {
             throw response.problem();
         }
         return new ClusterResponse(response.status(), response.type(), response.body());
     }
 
-    static List<String> silent(List<ShardResponse> responses) {
+    static List<String> unreachableBrokers(List<ShardResponse> responses) {
         return responses.stream()
-                .filter(ShardResponse::isSilent)
+                .filter(ShardResponse::isUnavailable)
                 .map(response -> response.from().broker())
                 .toList();
     }
@@ -82,7 +82,7 @@ record ClusterResponse(int status, String type, Buffer body) {
                 "shard-silent",
                 "Part of the cluster is unreachable",
                 responses.stream()
-                        .filter(ShardResponse::isSilent)
+                        .filter(ShardResponse::isUnavailable)
                         .map(response -> response.from().broker() + ": " + response.body())
                         .collect(Collectors.joining("; "))));
     }

@@ -13,7 +13,7 @@ public record ClusterShards(int number, Supplier<List<ShardAddress>> all) {
     /** For a standalone server. */
     public static final ClusterShards NONE = new ClusterShards(0, List::of);
 
-    boolean isFirst() {
+    boolean isMetadataShard() {
         return number == 0;
     }
 }

@@ -2,7 +2,7 @@ package io.ternmq.http.shards;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.ternmq.http.call.Call;
+import io.ternmq.http.call.HttpCall;
 import io.ternmq.http.call.Json;
 import io.ternmq.http.call.Problem;
 import io.ternmq.http.call.ProblemException;
@@ -19,18 +19,18 @@ final class ConcatenatedPages implements ClusterOperation {
     private static final String LIMIT = "limit";
     private static final String NEXT = "next";
     /** The cursor format: a shard number and that shard's cursor. */
-    private static final Pattern PLACE = Pattern.compile("(\\d{1,3})~(.*)");
+    private static final Pattern CURSOR_FORMAT = Pattern.compile("(\\d{1,3})~(.*)");
 
     @Override
-    public CompletableFuture<ClusterResponse> answer(Shards cluster, ShardRequest request) {
+    public CompletableFuture<ClusterResponse> execute(Shards cluster, ShardRequest request) {
         String cursor = Objects.requireNonNullElse(request.get(CURSOR), "0~");
-        Matcher place = PLACE.matcher(cursor);
-        if (!place.matches()
-                || Integer.parseInt(place.group(1)) >= cluster.shards().size()) {
-            throw new ProblemException(Problem.wrongValue(CURSOR, cursor, "the next value of the previous page"));
+        Matcher position = CURSOR_FORMAT.matcher(cursor);
+        if (!position.matches()
+                || Integer.parseInt(position.group(1)) >= cluster.shards().size()) {
+            throw new ProblemException(Problem.invalidValue(CURSOR, cursor, "the next value of the previous page"));
         }
-        Page page = new Page(cluster, request, request.limit(Call.LIMIT_DEFAULT), new ArrayList<>(), new ArrayList<>());
-        return page.from(Integer.parseInt(place.group(1)), place.group(2));
+        Page page = new Page(cluster, request, request.limit(HttpCall.LIMIT_DEFAULT), new ArrayList<>(), new ArrayList<>());
+        return page.from(Integer.parseInt(position.group(1)), position.group(2));
     }
 
     private record Page(
@@ -38,24 +38,24 @@ final class ConcatenatedPages implements ClusterOperation {
 
         CompletableFuture<ClusterResponse> from(int number, String cursor) {
             if (number == cluster.shards().size()) {
-                return CompletableFuture.completedFuture(answer(""));
+                return CompletableFuture.completedFuture(toResponse(""));
             }
             if (items.size() == limit) {
-                return CompletableFuture.completedFuture(answer(number + "~" + cursor));
+                return CompletableFuture.completedFuture(toResponse(number + "~" + cursor));
             }
             ShardRequest part = request.with(CURSOR, cursor, LIMIT, Integer.toString(limit - items.size()));
-            return cluster.one(cluster.shards().get(number), part).thenCompose(response -> {
+            return cluster.request(cluster.shards().get(number), part).thenCompose(response -> {
                 responses.add(response);
-                ObjectNode answer =
-                        response.isDone() ? response.json() : Json.mapper().createObjectNode();
-                answer.path("items")
+                ObjectNode json =
+                        response.isSuccess() ? response.json() : Json.mapper().createObjectNode();
+                json.path("items")
                         .forEach(item -> items.add(((ObjectNode) item)
                                 .put(ShardRequest.BROKER, response.from().broker())));
-                return answer.has(NEXT) ? from(number, answer.get(NEXT).asText()) : from(number + 1, "");
+                return json.has(NEXT) ? from(number, json.get(NEXT).asText()) : from(number + 1, "");
             });
         }
 
-        private ClusterResponse answer(String next) {
+        private ClusterResponse toResponse(String next) {
             ShardResponses.check(responses);
             ObjectNode page = ClusterResponse.list(items);
             if (!next.isEmpty()) {

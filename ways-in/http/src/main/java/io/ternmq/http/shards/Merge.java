@@ -40,9 +40,9 @@ final class Merge {
         return member((one, other) -> one.doubleValue() >= other.doubleValue() ? one : other, names);
     }
 
-    private Merge member(BinaryOperator<JsonNode> how, String... names) {
+    private Merge member(BinaryOperator<JsonNode> combiner, String... names) {
         for (String name : names) {
-            members.put(name, how);
+            members.put(name, combiner);
         }
         return this;
     }
@@ -94,11 +94,11 @@ final class Merge {
 
     /** Merges the second object into the first, and returns the first. */
     ObjectNode apply(ObjectNode one, ObjectNode other) {
-        members.forEach((name, how) -> {
+        members.forEach((name, combiner) -> {
             JsonNode added = other.get(name);
-            JsonNode known = one.get(name);
+            JsonNode existing = one.get(name);
             if (added != null) {
-                one.set(name, known == null ? added : how.apply(known, added));
+                one.set(name, existing == null ? added : combiner.apply(existing, added));
             }
         });
         return one;

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ternmq.broker.manage.Audit;
-import io.ternmq.http.call.Call;
+import io.ternmq.http.call.HttpCall;
 import io.ternmq.http.call.Json;
 import io.ternmq.http.call.ProblemException;
 import io.vertx.core.buffer.Buffer;
@@ -17,31 +17,31 @@ final class MergedAudit implements ClusterOperation {
     private static final int NOT_FOUND = 404;
     private static final String ITEMS = "items";
 
-    private final MessagePages messages = new MessagePages();
+    private final MergedMessagePages messages = new MergedMessagePages();
 
     @Override
-    public CompletableFuture<ClusterResponse> answer(Shards cluster, ShardRequest request) {
-        ShardRequest lines = request.withPath(Call.BASE + "/topics/" + Audit.TOPIC + "/messages")
+    public CompletableFuture<ClusterResponse> execute(Shards cluster, ShardRequest request) {
+        ShardRequest lines = request.withPath(HttpCall.BASE + "/topics/" + Audit.TOPIC + "/messages")
                 .with("encoding", "json");
-        return messages.answer(cluster, lines).thenApply(MergedAudit::deeds).exceptionally(MergedAudit::nothingYet);
+        return messages.execute(cluster, lines).thenApply(MergedAudit::toEntries).exceptionally(MergedAudit::emptyIfNotFound);
     }
 
-    private static ClusterResponse deeds(ClusterResponse found) {
+    private static ClusterResponse toEntries(ClusterResponse found) {
         ObjectNode page = found.json();
-        ArrayNode deeds = Json.mapper().createArrayNode();
+        ArrayNode entries = Json.mapper().createArrayNode();
         for (JsonNode line : page.path(ITEMS)) {
             ObjectNode details = details(line.path("body"));
             details.remove("when");
-            ObjectNode deed = deeds.addObject();
-            deed.set("time", line.get("stored"));
+            ObjectNode entry = entries.addObject();
+            entry.set("time", line.get("stored"));
             for (String member : List.of("who", "action", "subject")) {
                 JsonNode value = details.remove(member);
-                deed.put(member, value == null ? "" : value.asText());
+                entry.put(member, value == null ? "" : value.asText());
             }
-            deed.set("details", details);
-            deed.set(ShardRequest.BROKER, line.get(ShardRequest.BROKER));
+            entry.set("details", details);
+            entry.set(ShardRequest.BROKER, line.get(ShardRequest.BROKER));
         }
-        page.set(ITEMS, deeds);
+        page.set(ITEMS, entries);
         return new ClusterResponse(
                 found.status(), found.type(), Buffer.buffer(Json.bytes(page)).appendString("\n"));
     }
@@ -53,9 +53,9 @@ final class MergedAudit implements ClusterOperation {
     }
 
     /** Maps a 404 to an empty list, because the topic is created with the first entry. */
-    private static ClusterResponse nothingYet(Throwable failure) {
+    private static ClusterResponse emptyIfNotFound(Throwable failure) {
         Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-        if (cause instanceof ProblemException wrong && wrong.problem().status() == NOT_FOUND) {
+        if (cause instanceof ProblemException rejected && rejected.problem().status() == NOT_FOUND) {
             return ClusterResponse.of(ClusterResponse.list(List.of()), List.of());
         }
         throw failure instanceof CompletionException wrapped ? wrapped : new CompletionException(failure);

@@ -13,7 +13,7 @@ import java.util.Map;
 /** Merges the health of all shards. A problem is prefixed with shard names unless all shards have it. */
 final class MergedHealth {
     private static final int ATTENTION_MAX = 20;
-    private static final String SILENT = "it has no leader, or its leader is unreachable";
+    private static final String UNREACHABLE = "it has no leader, or its leader is unreachable";
     private static final String DETAIL = "detail";
     private static final String SEVERITY = "severity";
     private static final Merge WAITING = Merge.first().sum("messages").max("seconds");
@@ -24,8 +24,8 @@ final class MergedHealth {
     static ClusterResponse health(List<ShardResponse> responses) {
         Map<String, List<String>> reasons = new LinkedHashMap<>();
         for (ShardResponse response : responses) {
-            if (response.isSilent()) {
-                reasons.computeIfAbsent(SILENT, missing -> new ArrayList<>())
+            if (response.isUnavailable()) {
+                reasons.computeIfAbsent(UNREACHABLE, missing -> new ArrayList<>())
                         .add(response.from().broker());
             } else {
                 response.json()
@@ -46,41 +46,41 @@ final class MergedHealth {
 
     /** Merges the issues, most severe first. */
     static ClusterResponse attention(List<ShardResponse> responses) {
-        Map<String, ObjectNode> things = new LinkedHashMap<>();
-        Map<String, List<String>> ofServers = new LinkedHashMap<>();
-        for (ShardResponse response : ShardResponses.done(responses)) {
-            for (JsonNode thing : response.json().path("items")) {
-                if (thing.path("kind").asText().equals("server")) {
-                    ofServers
+        Map<String, ObjectNode> issues = new LinkedHashMap<>();
+        Map<String, List<String>> serverIssues = new LinkedHashMap<>();
+        for (ShardResponse response : ShardResponses.successful(responses)) {
+            for (JsonNode issue : response.json().path("items")) {
+                if (issue.path("kind").asText().equals("server")) {
+                    serverIssues
                             .computeIfAbsent(
-                                    thing.path(SEVERITY).asText() + " "
-                                            + thing.path(DETAIL).asText(),
+                                    issue.path(SEVERITY).asText() + " "
+                                            + issue.path(DETAIL).asText(),
                                     missing -> new ArrayList<>())
                             .add(response.from().broker());
                 } else {
-                    WAITING.add(things, List.of(thing), "kind", "group");
+                    WAITING.add(issues, List.of(issue), "kind", "group");
                 }
             }
         }
         responses.stream()
-                .filter(ShardResponse::isSilent)
-                .forEach(response -> ofServers
-                        .computeIfAbsent("bad " + SILENT, missing -> new ArrayList<>())
+                .filter(ShardResponse::isUnavailable)
+                .forEach(response -> serverIssues
+                        .computeIfAbsent("bad " + UNREACHABLE, missing -> new ArrayList<>())
                         .add(response.from().broker()));
-        List<ObjectNode> all = new ArrayList<>(things.values());
-        ofServers.forEach((thing, brokers) -> {
-            int blank = thing.indexOf(' ');
+        List<ObjectNode> all = new ArrayList<>(issues.values());
+        serverIssues.forEach((issue, brokers) -> {
+            int space = issue.indexOf(' ');
             all.add(Json.mapper()
                     .createObjectNode()
                     .put("kind", "server")
-                    .put(SEVERITY, thing.substring(0, blank))
+                    .put(SEVERITY, issue.substring(0, space))
                     .put("messages", 0)
                     .put("seconds", 0)
-                    .put(DETAIL, of(brokers, responses.size(), thing.substring(blank + 1))));
+                    .put(DETAIL, of(brokers, responses.size(), issue.substring(space + 1))));
         });
         all.sort(MergedList.by(SEVERITY) // "bad" sorts before "warn"
                 .thenComparing(Comparator.<JsonNode>comparingLong(
-                                thing -> thing.path("seconds").longValue())
+                                issue -> issue.path("seconds").longValue())
                         .reversed()));
         return ClusterResponse.of(ClusterResponse.list(all.subList(0, Math.min(ATTENTION_MAX, all.size()))), responses);
     }

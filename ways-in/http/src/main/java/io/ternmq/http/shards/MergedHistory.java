@@ -28,12 +28,12 @@ final class MergedHistory implements ClusterOperation {
     private static final String VALUE = "value";
 
     @Override
-    public CompletableFuture<ClusterResponse> answer(Shards cluster, ShardRequest request) {
-        boolean isLongest = "waiting".equals(request.get("figure"));
-        return cluster.all(request, responses -> {
+    public CompletableFuture<ClusterResponse> execute(Shards cluster, ShardRequest request) {
+        boolean usesMax = "waiting".equals(request.get("figure"));
+        return cluster.requestAll(request, responses -> {
             List<NavigableMap<Instant, Double>> shards = new ArrayList<>();
             NavigableSet<Instant> times = new TreeSet<>();
-            for (ShardResponse response : ShardResponses.done(responses)) {
+            for (ShardResponse response : ShardResponses.successful(responses)) {
                 NavigableMap<Instant, Double> points = new TreeMap<>();
                 for (JsonNode point : response.json().path(ITEMS)) {
                     points.put(
@@ -44,17 +44,17 @@ final class MergedHistory implements ClusterOperation {
                 times.addAll(points.keySet());
             }
             Duration gapMax = step(times).multipliedBy(STEPS_MAX);
-            ObjectNode answer = Json.mapper().createObjectNode();
-            ArrayNode items = answer.putArray(ITEMS);
+            ObjectNode json = Json.mapper().createObjectNode();
+            ArrayNode items = json.putArray(ITEMS);
             for (Instant time : times) {
                 double all = 0;
                 for (NavigableMap<Instant, Double> points : shards) {
                     double value = at(points, time, gapMax);
-                    all = isLongest ? Math.max(all, value) : all + value;
+                    all = usesMax ? Math.max(all, value) : all + value;
                 }
                 items.addObject().put(TIME, time.toString()).put(VALUE, all);
             }
-            return ClusterResponse.of(answer, responses);
+            return ClusterResponse.of(json, responses);
         });
     }
 
@@ -73,11 +73,11 @@ final class MergedHistory implements ClusterOperation {
     private static double at(NavigableMap<Instant, Double> points, Instant time, Duration gapMax) {
         Map.Entry<Instant, Double> before = points.floorEntry(time);
         Instant next = points.ceilingKey(time);
-        boolean isThere = before != null
+        boolean isCovered = before != null
                 && (before.getKey().equals(time)
                         || Duration.between(before.getKey(), next == null ? time : next)
                                         .compareTo(gapMax)
                                 <= 0);
-        return isThere ? before.getValue() : 0;
+        return isCovered ? before.getValue() : 0;
     }
 }

@@ -75,11 +75,11 @@ final class MergedJobs {
                 : Json.read(request.body().getBytes(), JsonNode.class).path("ids");
         if (ids.isArray() && (ids.isEmpty() || ids.size() > DeadLetterResource.IDS_MAX)) {
             throw new ProblemException(
-                    Problem.wrongValue("ids", ids.size() + " ids", "1.." + DeadLetterResource.IDS_MAX));
+                    Problem.invalidValue("ids", ids.size() + " ids", "1.." + DeadLetterResource.IDS_MAX));
         }
         return ids.isArray()
                 ? startSome(cluster, request, (ArrayNode) ids)
-                : cluster.client().ask(cluster.shards(), request).thenApplyAsync(this::started, cluster.aside());
+                : cluster.client().request(cluster.shards(), request).thenApplyAsync(this::started, cluster.executor());
     }
 
     /**
@@ -90,19 +90,19 @@ final class MergedJobs {
         Map<ShardAddress, ArrayNode> byShard = new LinkedHashMap<>();
         CompletableFuture<Void> found = CompletableFuture.completedFuture(null);
         for (JsonNode id : ids) {
-            ShardRequest look = request.look(request.parentPath(1) + "/" + ShardRequest.escaped(id.asText()));
-            found = found.thenCompose(before -> MessageLookup.find(cluster, look)
+            ShardRequest lookup = request.newGet(request.parentPath(1) + "/" + ShardRequest.escaped(id.asText()));
+            found = found.thenCompose(before -> MessageLookup.find(cluster, lookup)
                     .thenAccept(response -> byShard.computeIfAbsent(
-                                    response.isDone() ? response.from() : cluster.first(),
+                                    response.isSuccess() ? response.from() : cluster.metadataShard(),
                                     shard -> Json.mapper().createArrayNode())
                             .add(id)));
         }
         return found.thenCompose(all -> {
                     return ShardResponses.whenAll(byShard.entrySet().stream()
-                            .map(part -> cluster.one(part.getKey(), withIds(request, part.getValue())))
+                            .map(part -> cluster.request(part.getKey(), withIds(request, part.getValue())))
                             .toList());
                 })
-                .thenApplyAsync(this::started, cluster.aside());
+                .thenApplyAsync(this::started, cluster.executor());
     }
 
     private static ShardRequest withIds(ShardRequest request, ArrayNode ids) {
@@ -112,7 +112,7 @@ final class MergedJobs {
     }
 
     private ClusterResponse started(List<ShardResponse> responses) {
-        List<ShardResponse> done = ShardResponses.done(responses);
+        List<ShardResponse> done = ShardResponses.successful(responses);
         Map<String, Long> ids = new TreeMap<>();
         done.forEach(response ->
                 ids.put(response.from().broker(), response.json().path(ID).longValue()));
@@ -130,9 +130,9 @@ final class MergedJobs {
 
     /** Lists all jobs, newest first. */
     CompletableFuture<ClusterResponse> list(Shards cluster, ShardRequest request) {
-        return cluster.all(request, responses -> {
+        return cluster.requestAll(request, responses -> {
             Map<Long, List<ObjectNode>> byId = new TreeMap<>((one, other) -> Long.compare(other, one));
-            for (ShardResponse response : ShardResponses.done(responses)) {
+            for (ShardResponse response : ShardResponses.successful(responses)) {
                 List<JsonNode> jobs = new ArrayList<>();
                 response.json().path(ITEMS).forEach(job -> jobs.add(0, job)); // so that the newest gets the highest id
                 for (JsonNode job : jobs) {
@@ -153,8 +153,8 @@ final class MergedJobs {
      */
     ClusterOperation each(int partsAfterId) {
         return (cluster, request) -> {
-            String above = request.parentPath(partsAfterId);
-            String id = above.substring(above.lastIndexOf('/') + 1);
+            String jobPath = request.parentPath(partsAfterId);
+            String id = jobPath.substring(jobPath.lastIndexOf('/') + 1);
             Map<String, Long> jobs = find(id);
             if (jobs == null) {
                 throw new ProblemException(Problem.of(
@@ -164,18 +164,18 @@ final class MergedJobs {
                         "job: " + id + " (expected: a running or recently finished job)"));
             }
             String prefix = request.parentPath(partsAfterId + 1);
-            String rest = request.path().substring(above.length());
-            List<CompletableFuture<ShardResponse>> asked = cluster.shards().stream()
+            String rest = request.path().substring(jobPath.length());
+            List<CompletableFuture<ShardResponse>> futures = cluster.shards().stream()
                     .filter(shard -> jobs.containsKey(shard.broker()))
-                    .map(shard -> cluster.one(shard, request.withPath(prefix + "/" + jobs.get(shard.broker()) + rest)))
+                    .map(shard -> cluster.request(shard, request.withPath(prefix + "/" + jobs.get(shard.broker()) + rest)))
                     .toList();
-            return ShardResponses.whenAll(asked)
-                    .thenApplyAsync(responses -> answer(Long.parseLong(id), responses), cluster.aside());
+            return ShardResponses.whenAll(futures)
+                    .thenApplyAsync(responses -> mergeResponses(Long.parseLong(id), responses), cluster.executor());
         };
     }
 
-    private static ClusterResponse answer(long id, List<ShardResponse> responses) {
-        List<ShardResponse> done = ShardResponses.done(responses);
+    private static ClusterResponse mergeResponses(long id, List<ShardResponse> responses) {
+        List<ShardResponse> done = ShardResponses.successful(responses);
         if (done.get(0).json().has(ITEMS)) {
             List<ObjectNode> outcomes = new ArrayList<>();
             for (ShardResponse response : done) {

@@ -45,9 +45,9 @@ record MergedList(Merge merge, List<String> keys, Comparator<JsonNode> order, in
     }
 
     @Override
-    public CompletableFuture<ClusterResponse> answer(Shards cluster, ShardRequest request) {
-        return cluster.all(request, responses -> {
-            List<ObjectNode> items = items(ShardResponses.done(responses));
+    public CompletableFuture<ClusterResponse> execute(Shards cluster, ShardRequest request) {
+        return cluster.requestAll(request, responses -> {
+            List<ObjectNode> items = items(ShardResponses.successful(responses));
             items.sort(order);
             return ClusterResponse.of(
                     ClusterResponse.list(items.subList(0, Math.min(request.limit(limit), items.size()))), responses);

@@ -2,7 +2,7 @@ package io.ternmq.http.shards;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.ternmq.http.call.Call;
+import io.ternmq.http.call.HttpCall;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -23,39 +23,39 @@ final class MergedMembers implements ClusterOperation {
     private static final char LAST = '\uffff';
 
     @Override
-    public CompletableFuture<ClusterResponse> answer(Shards cluster, ShardRequest request) {
-        int limit = request.limit(Call.LIMIT_DEFAULT);
-        return cluster.all(request, responses -> {
-            List<ShardResponse> done = ShardResponses.done(responses);
+    public CompletableFuture<ClusterResponse> execute(Shards cluster, ShardRequest request) {
+        int limit = request.limit(HttpCall.LIMIT_DEFAULT);
+        return cluster.requestAll(request, responses -> {
+            List<ShardResponse> done = ShardResponses.successful(responses);
             boolean isPaged = request.path().endsWith("/connections");
             boolean hasMore = false;
             Map<String, ObjectNode> members = new TreeMap<>();
             for (ShardResponse response : done) {
-                ObjectNode answer = response.json();
-                hasMore |= answer.has(NEXT);
-                add(members, answer.path("items"));
+                ObjectNode json = response.json();
+                hasMore |= json.has(NEXT);
+                add(members, json.path("items"));
             }
             List<ObjectNode> items = members.values().stream()
                     .limit(isPaged ? limit : Long.MAX_VALUE)
                     .toList();
-            ObjectNode answer = ClusterResponse.list(items);
+            ObjectNode json = ClusterResponse.list(items);
             if (isPaged && !items.isEmpty() && (hasMore || members.size() > limit)) {
-                answer.put(NEXT, key(items.get(items.size() - 1)) + " " + LAST);
+                json.put(NEXT, key(items.get(items.size() - 1)) + " " + LAST);
             }
-            return ClusterResponse.of(answer, responses);
+            return ClusterResponse.of(json, responses);
         });
     }
 
     /** Two clients with the same id in one shard stay separate, so that operators can see the duplicate. */
     private static void add(Map<String, ObjectNode> members, JsonNode items) {
         Map<String, Integer> counts = new HashMap<>();
-        Map<String, ObjectNode> own = new LinkedHashMap<>();
+        Map<String, ObjectNode> shardMembers = new LinkedHashMap<>();
         for (JsonNode item : items) {
             ObjectNode member = (ObjectNode) item;
             member.putArray(ADDRESSES).add(member.path("address").asText());
-            own.put(key(member) + " " + counts.merge(key(member), 1, Integer::sum), member);
+            shardMembers.put(key(member) + " " + counts.merge(key(member), 1, Integer::sum), member);
         }
-        own.forEach((key, member) -> members.merge(key, member, MEMBER::apply));
+        shardMembers.forEach((key, member) -> members.merge(key, member, MEMBER::apply));
     }
 
     private static String key(JsonNode member) {

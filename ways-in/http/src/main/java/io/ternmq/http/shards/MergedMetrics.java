@@ -14,7 +14,7 @@ import java.util.concurrent.CompletableFuture;
  * of which node or port is scraped. Process metrics appear once per node that leads a shard.
  */
 final class MergedMetrics implements ClusterOperation {
-    private static final List<String> OF_PROCESS = List.of("jvm_", "process_", "system_", "disk_");
+    private static final List<String> PROCESS_PREFIXES = List.of("jvm_", "process_", "system_", "disk_");
     private static final String HELP = "# HELP ";
     private static final String END = "# EOF";
     private static final String UP = "ternmq_shard_up";
@@ -27,20 +27,20 @@ final class MergedMetrics implements ClusterOperation {
     }
 
     @Override
-    public CompletableFuture<ClusterResponse> answer(Shards cluster, ShardRequest request) {
-        return cluster.all(request, responses -> {
-            List<ShardResponse> done = ShardResponses.done(responses);
+    public CompletableFuture<ClusterResponse> execute(Shards cluster, ShardRequest request) {
+        return cluster.requestAll(request, responses -> {
+            List<ShardResponse> done = ShardResponses.successful(responses);
             Map<String, StringBuilder> families = new LinkedHashMap<>();
             Set<String> nodes = new HashSet<>();
             for (ShardResponse response : done) {
-                boolean isNewNode = nodes.add(cluster.node(response.from()));
+                boolean isNewNode = nodes.add(cluster.leaderNode(response.from()));
                 add(families, response.body().toString(StandardCharsets.UTF_8), isNewNode);
             }
             boolean isOpenMetrics = done.get(0).type().startsWith("application/openmetrics-text");
             Buffer page = Buffer.buffer();
             page.appendString(HELP + UP + " 1 while the shard is reachable\n# TYPE " + UP + " gauge\n");
             responses.forEach(response -> page.appendString(
-                    UP + labels + response.from().broker() + "\"} " + (response.isSilent() ? 0 : 1) + "\n"));
+                    UP + labels + response.from().broker() + "\"} " + (response.isUnavailable() ? 0 : 1) + "\n"));
             families.values().forEach(family -> page.appendString(family.toString()));
             return new ClusterResponse(200, done.get(0).type(), isOpenMetrics ? page.appendString(END + "\n") : page);
         });
@@ -57,7 +57,7 @@ final class MergedMetrics implements ClusterOperation {
             if (text.startsWith(HELP, begin)) {
                 String name = text.substring(begin + HELP.length(), text.indexOf(' ', begin + HELP.length()));
                 isKnown = families.containsKey(name);
-                family = isNewNode || OF_PROCESS.stream().noneMatch(name::startsWith)
+                family = isNewNode || PROCESS_PREFIXES.stream().noneMatch(name::startsWith)
                         ? families.computeIfAbsent(name, missing -> new StringBuilder())
                         : new StringBuilder();
             }

@@ -20,14 +20,14 @@ final class MergedNodes {
     /** @param responses one per shard; a node serves each shard on a separate port */
     static ClusterResponse list(Shards cluster, List<ShardResponse> responses) {
         Map<String, ObjectNode> nodes = new TreeMap<>();
-        for (ShardResponse response : ShardResponses.done(responses)) {
-            int above = response.from().port() - cluster.first().port();
+        for (ShardResponse response : ShardResponses.successful(responses)) {
+            int portOffset = response.from().port() - cluster.metadataShard().port();
             for (JsonNode item : response.json().path("items")) {
                 ObjectNode node = ((ObjectNode) item)
-                        .put(ADDRESS, moved(item.path(ADDRESS).asText(), -above));
-                ArrayNode has = node.putArray(HAS);
+                        .put(ADDRESS, shiftPort(item.path(ADDRESS).asText(), -portOffset));
+                ArrayNode replicas = node.putArray(HAS);
                 if (!node.path("role").asText().equals("copies")) {
-                    has.add(response.from().broker());
+                    replicas.add(response.from().broker());
                 }
                 ArrayNode leads = node.putArray(LEADS);
                 if (node.path("role").asText().equals("leader")) {
@@ -40,8 +40,8 @@ final class MergedNodes {
     }
 
     /** Returns the address with its port shifted by an offset. */
-    static String moved(String address, int ports) {
+    static String shiftPort(String address, int portOffset) {
         int colon = address.lastIndexOf(':') + 1;
-        return address.substring(0, colon) + (Integer.parseInt(address.substring(colon)) + ports);
+        return address.substring(0, colon) + (Integer.parseInt(address.substring(colon)) + portOffset);
     }
 }

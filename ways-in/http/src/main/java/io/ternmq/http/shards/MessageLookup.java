@@ -19,40 +19,40 @@ record MessageLookup(int partsAfterId) implements ClusterOperation {
     private static final int POSITION_CHARS = 16;
 
     @Override
-    public CompletableFuture<ClusterResponse> answer(Shards cluster, ShardRequest request) {
-        ShardRequest look = partsAfterId == 0 ? request : request.look(request.parentPath(partsAfterId));
-        return find(cluster, look)
-                .thenCompose(found -> partsAfterId == 0 || !found.isDone()
+    public CompletableFuture<ClusterResponse> execute(Shards cluster, ShardRequest request) {
+        ShardRequest lookup = partsAfterId == 0 ? request : request.newGet(request.parentPath(partsAfterId));
+        return find(cluster, lookup)
+                .thenCompose(found -> partsAfterId == 0 || !found.isSuccess()
                         ? CompletableFuture.completedFuture(found)
-                        : cluster.one(found.from(), request))
+                        : cluster.request(found.from(), request))
                 .thenApply(ClusterResponse::of);
     }
 
     /** Returns the response of the shard that has the message, or an error response if none has it. */
-    static CompletableFuture<ShardResponse> find(Shards cluster, ShardRequest look) {
-        String id = ShardRequest.name(look.path());
+    static CompletableFuture<ShardResponse> find(Shards cluster, ShardRequest lookup) {
+        String id = ShardRequest.lastSegment(lookup.path());
         return cluster.client()
-                .ask(cluster.shards(), look)
-                .thenApplyAsync(responses -> choose(id, responses), cluster.aside());
+                .request(cluster.shards(), lookup)
+                .thenApplyAsync(responses -> choose(id, responses), cluster.executor());
     }
 
     private static ShardResponse choose(String id, List<ShardResponse> responses) {
         for (ShardResponse response : responses) {
-            if (response.isDone() && isMeant(id, response.json())) {
+            if (response.isSuccess() && matchesId(id, response.json())) {
                 return response;
             }
         }
-        if (responses.stream().anyMatch(ShardResponse::isSilent)) {
+        if (responses.stream().anyMatch(ShardResponse::isUnavailable)) {
             throw ClusterResponse.unavailable(responses);
         }
         return responses.stream()
-                .filter(response -> !response.isDone())
+                .filter(response -> !response.isSuccess())
                 .findFirst()
                 .orElseGet(() -> responses.get(0));
     }
 
-    private static boolean isMeant(String id, JsonNode answer) {
-        JsonNode message = answer.has("message") ? answer.get("message") : answer;
+    private static boolean matchesId(String id, JsonNode json) {
+        JsonNode message = json.has("message") ? json.get("message") : json;
         String offsetId = message.path("offsetId").asText().toUpperCase(Locale.ROOT);
         return message.path("id").asText().equals(id)
                 || (id.length() == offsetId.length()

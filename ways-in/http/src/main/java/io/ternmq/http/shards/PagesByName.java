@@ -3,7 +3,7 @@ package io.ternmq.http.shards;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ternmq.broker.manage.Page;
-import io.ternmq.http.call.Call;
+import io.ternmq.http.call.HttpCall;
 import io.ternmq.http.call.Json;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -19,9 +19,9 @@ import java.util.stream.Stream;
  * Sorting by a metric needs all items, because the last in one shard may be the first in the cluster.
  *
  * @param merge merges items that have the same name
- * @param figures maps each sort option to the property to sort by
+ * @param sortProperties maps each sort option to the property to sort by
  */
-record PagesByName(Merge merge, Map<String, String> figures) implements ClusterOperation {
+record PagesByName(Merge merge, Map<String, String> sortProperties) implements ClusterOperation {
     private static final String NAME = "name";
     private static final String ITEMS = "items";
     private static final String NEXT = "next";
@@ -32,19 +32,19 @@ record PagesByName(Merge merge, Map<String, String> figures) implements ClusterO
     private static final int ALL_MAX = 100_000;
 
     @Override
-    public CompletableFuture<ClusterResponse> answer(Shards cluster, ShardRequest request) {
-        String figure = figures.get(Objects.requireNonNullElse(request.get("sort"), ""));
-        return figure == null
-                ? cluster.all(request, responses -> byName(request, responses))
-                : byFigure(cluster, request, figure);
+    public CompletableFuture<ClusterResponse> execute(Shards cluster, ShardRequest request) {
+        String metric = sortProperties.get(Objects.requireNonNullElse(request.get("sort"), ""));
+        return metric == null
+                ? cluster.requestAll(request, responses -> byName(request, responses))
+                : byMetric(cluster, request, metric);
     }
 
     private ClusterResponse byName(ShardRequest request, List<ShardResponse> responses) {
-        boolean hasMore = ShardResponses.done(responses).stream()
+        boolean hasMore = ShardResponses.successful(responses).stream()
                 .anyMatch(response -> response.json().has(NEXT));
         List<ObjectNode> all = merged(responses);
         all.sort(MergedList.by(NAME));
-        int limit = request.limit(Call.LIMIT_DEFAULT);
+        int limit = request.limit(HttpCall.LIMIT_DEFAULT);
         List<ObjectNode> page = all.subList(0, Math.min(limit, all.size()));
         String next = (hasMore || all.size() > limit) && !page.isEmpty()
                 ? page.get(page.size() - 1).path(NAME).asText()
@@ -52,25 +52,25 @@ record PagesByName(Merge merge, Map<String, String> figures) implements ClusterO
         return page(page, next, responses);
     }
 
-    private CompletableFuture<ClusterResponse> byFigure(Shards cluster, ShardRequest request, String figure) {
+    private CompletableFuture<ClusterResponse> byMetric(Shards cluster, ShardRequest request, String metric) {
         ShardRequest all = request.with("sort", "", CURSOR, "", LIMIT, Integer.toString(Page.LIMIT_MAX));
-        List<CompletableFuture<List<ShardResponse>>> asked = cluster.shards().stream()
+        List<CompletableFuture<List<ShardResponse>>> futures = cluster.shards().stream()
                 .map(shard -> pages(cluster, shard, all, 1))
                 .toList();
-        return ShardResponses.whenAll(asked)
+        return ShardResponses.whenAll(futures)
                 .thenApplyAsync(
                         pages -> ranking(
                                 request,
-                                figure,
+                                metric,
                                 pages.stream().flatMap(List::stream).toList()),
-                        cluster.aside());
+                        cluster.executor());
     }
 
     /** Fetches all pages of a shard sequentially. */
     private static CompletableFuture<List<ShardResponse>> pages(
             Shards cluster, ShardAddress shard, ShardRequest page, int count) {
-        return cluster.one(shard, page).thenCompose(response -> {
-            String next = response.isDone() ? response.json().path(NEXT).asText() : "";
+        return cluster.request(shard, page).thenCompose(response -> {
+            String next = response.isSuccess() ? response.json().path(NEXT).asText() : "";
             return next.isEmpty() || count * Page.LIMIT_MAX >= ALL_MAX
                     ? CompletableFuture.completedFuture(List.of(response))
                     : pages(cluster, shard, page.with(CURSOR, next), count + 1)
@@ -79,27 +79,27 @@ record PagesByName(Merge merge, Map<String, String> figures) implements ClusterO
         });
     }
 
-    private ClusterResponse ranking(ShardRequest request, String figure, List<ShardResponse> responses) {
+    private ClusterResponse ranking(ShardRequest request, String metric, List<ShardResponse> responses) {
         Comparator<JsonNode> order = Comparator.<JsonNode>comparingDouble(
-                        item -> -item.path(figure).doubleValue())
+                        item -> -item.path(metric).doubleValue())
                 .thenComparing(MergedList.by(NAME));
         String cursor = Objects.requireNonNullElse(request.get(CURSOR), "");
-        int blank = cursor.indexOf(' ');
+        int space = cursor.indexOf(' ');
         ObjectNode last = Json.mapper()
                 .createObjectNode()
-                .put(figure, blank < 0 ? Double.POSITIVE_INFINITY : number(cursor.substring(0, blank)))
-                .put(NAME, cursor.substring(blank + 1));
+                .put(metric, space < 0 ? Double.POSITIVE_INFINITY : number(cursor.substring(0, space)))
+                .put(NAME, cursor.substring(space + 1));
         List<ObjectNode> rest = merged(responses).stream()
                 .filter(item -> order.compare(item, last) > 0)
                 .sorted(order)
                 .toList();
-        List<ObjectNode> page = rest.subList(0, Math.min(request.limit(Call.LIMIT_DEFAULT), rest.size()));
+        List<ObjectNode> page = rest.subList(0, Math.min(request.limit(HttpCall.LIMIT_DEFAULT), rest.size()));
         ObjectNode end = page.size() < rest.size() ? page.get(page.size() - 1) : null;
         return page(
                 page,
                 end == null
                         ? ""
-                        : end.path(figure).doubleValue() + " " + end.path(NAME).asText(),
+                        : end.path(metric).doubleValue() + " " + end.path(NAME).asText(),
                 responses);
     }
 
@@ -113,17 +113,17 @@ record PagesByName(Merge merge, Map<String, String> figures) implements ClusterO
 
     private List<ObjectNode> merged(List<ShardResponse> responses) {
         Map<String, ObjectNode> byName = new LinkedHashMap<>();
-        for (ShardResponse response : ShardResponses.done(responses)) {
+        for (ShardResponse response : ShardResponses.successful(responses)) {
             merge.add(byName, response.json().path(ITEMS), NAME);
         }
         return new ArrayList<>(byName.values());
     }
 
     private static ClusterResponse page(List<ObjectNode> items, String next, List<ShardResponse> responses) {
-        ObjectNode answer = ClusterResponse.list(items);
+        ObjectNode json = ClusterResponse.list(items);
         if (!next.isEmpty()) {
-            answer.put(NEXT, next);
+            json.put(NEXT, next);
         }
-        return ClusterResponse.of(answer, responses);
+        return ClusterResponse.of(json, responses);
     }
 }

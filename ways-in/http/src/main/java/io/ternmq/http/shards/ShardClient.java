@@ -1,9 +1,9 @@
 package io.ternmq.http.shards;
 
-import io.ternmq.broker.command.RefusedException;
+import io.ternmq.broker.command.RejectedException;
 import io.ternmq.broker.request.MemoryLimit;
-import io.ternmq.tls.OwnCertificate;
-import io.ternmq.tls.OwnKey;
+import io.ternmq.tls.ClusterCertificateTrust;
+import io.ternmq.tls.ClusterClientKey;
 import io.ternmq.tls.ServerIdentity;
 import io.ternmq.tls.ServerTls;
 import io.vertx.core.Future;
@@ -36,36 +36,36 @@ final class ShardClient {
     private static final int WAITING_MAX = 16;
     private static final int CONNECT_MS_MAX = 2_000;
     /** Longer than a shard's own request timeout. */
-    private static final int SILENCE_MS_MAX = 20_000;
+    private static final int IDLE_MS_MAX = 20_000;
 
-    private static final long LEFT_ALONE_MS = 1_000;
+    private static final long BACKOFF_MS = 1_000;
     /** A read that fails this quickly is retried once: a pooled connection to a former leader fails immediately. */
     private static final long STALE_MS_MAX = 500;
 
-    private static final String SIGN_OF_LIFE = "/health/live";
-    private static final int SIGN_OF_LIFE_BYTES_MAX = 64 * 1024;
+    private static final String LIVENESS_PATH = "/health/live";
+    private static final int LIVENESS_BYTES_MAX = 64 * 1024;
 
     private final HttpClient http;
-    private final boolean encrypts;
-    private final ShardPass pass;
+    private final boolean usesTls;
+    private final ShardToken pass;
     private final LongSupplier clockMs;
-    private final Map<String, Long> silentSince = new ConcurrentHashMap<>();
+    private final Map<String, Long> unreachableSince = new ConcurrentHashMap<>();
 
     /**
      * @param tls this server's TLS configuration; all nodes share one certificate
      * @param pass signs requests on behalf of the caller
      * @param clockMs epoch milliseconds
      */
-    ShardClient(Vertx vertx, ServerTls tls, ShardPass pass, LongSupplier clockMs) {
-        this.encrypts = tls.hasCertificate();
+    ShardClient(Vertx vertx, ServerTls tls, ShardToken pass, LongSupplier clockMs) {
+        this.usesTls = tls.hasCertificate();
         this.pass = pass;
         this.clockMs = clockMs;
         HttpClientOptions options = new HttpClientOptions().setConnectTimeout(CONNECT_MS_MAX);
-        if (encrypts) {
-            Supplier<ServerIdentity> own = () -> tls.identity(clockMs.getAsLong());
-            options.setTrustOptions(TrustOptions.wrap(new OwnCertificate(own)))
+        if (usesTls) {
+            Supplier<ServerIdentity> identity = () -> tls.identity(clockMs.getAsLong());
+            options.setTrustOptions(TrustOptions.wrap(new ClusterCertificateTrust(identity)))
                     .setVerifyHost(false) // possession of the shared key identifies a cluster node
-                    .setKeyCertOptions(KeyCertOptions.wrap(new OwnKey(own)));
+                    .setKeyCertOptions(KeyCertOptions.wrap(new ClusterClientKey(identity)));
         }
         this.http = vertx.createHttpClient(
                 options,
@@ -73,52 +73,52 @@ final class ShardClient {
     }
 
     /** Returns whether the shard failed to respond within the back-off period. */
-    private boolean isSilent(ShardAddress shard) {
-        Long since = silentSince.get(shard.broker());
-        return since != null && Math.abs(clockMs.getAsLong() - since) < LEFT_ALONE_MS;
+    private boolean isBackingOff(ShardAddress shard) {
+        Long since = unreachableSince.get(shard.broker());
+        return since != null && Math.abs(clockMs.getAsLong() - since) < BACKOFF_MS;
     }
 
     /**
      * Returns whether the shard's last request got no response. If so, the shard is probed periodically in the
      * background.
      */
-    boolean isAway(ShardAddress shard) {
-        Long since = silentSince.get(shard.broker());
+    boolean isUnreachable(ShardAddress shard) {
+        Long since = unreachableSince.get(shard.broker());
         long nowMs = clockMs.getAsLong();
         if (since != null
-                && Math.abs(nowMs - since) >= LEFT_ALONE_MS
-                && silentSince.replace(shard.broker(), since, nowMs)) {
-            MemoryLimit.Share memory = new MemoryLimit(SIGN_OF_LIFE_BYTES_MAX, SIGN_OF_LIFE_BYTES_MAX).newShare();
+                && Math.abs(nowMs - since) >= BACKOFF_MS
+                && unreachableSince.replace(shard.broker(), since, nowMs)) {
+            MemoryLimit.Share memory = new MemoryLimit(LIVENESS_BYTES_MAX, LIVENESS_BYTES_MAX).newShare();
             CompletableFuture<ShardResponse> unused = send(
-                            shard, ShardRequest.look(SIGN_OF_LIFE, ShardPass.OWNER, memory))
-                    .thenApply(this::note);
+                            shard, ShardRequest.newGet(LIVENESS_PATH, ShardToken.OWNER, memory))
+                    .thenApply(this::recordReachability);
         }
         return since != null;
     }
 
     /**
      * Sends a request. The future never fails: an unreachable shard yields an
-     * {@link ShardResponse#isSilent unavailable} response.
+     * {@link ShardResponse#isUnavailable unavailable} response.
      */
-    CompletableFuture<ShardResponse> ask(ShardAddress shard, ShardRequest request) {
-        boolean isLook = request.method().equals(HttpMethod.GET);
+    CompletableFuture<ShardResponse> request(ShardAddress shard, ShardRequest request) {
+        boolean isRead = request.method().equals(HttpMethod.GET);
         long nowMs = clockMs.getAsLong();
-        if (isLook && isSilent(shard)) {
+        if (isRead && isBackingOff(shard)) {
             return CompletableFuture.completedFuture(
-                    ShardResponse.silent(shard, "no leader, or the leader is unreachable"));
+                    ShardResponse.noResponse(shard, "no leader, or the leader is unreachable"));
         }
         return send(shard, request)
-                .thenCompose(response -> response.isSilent() && isLook && clockMs.getAsLong() - nowMs < STALE_MS_MAX
+                .thenCompose(response -> response.isUnavailable() && isRead && clockMs.getAsLong() - nowMs < STALE_MS_MAX
                         ? send(shard, request)
                         : CompletableFuture.completedFuture(response))
-                .thenApply(this::note);
+                .thenApply(this::recordReachability);
     }
 
-    private ShardResponse note(ShardResponse response) {
-        if (response.isSilent()) {
-            silentSince.put(response.from().broker(), clockMs.getAsLong());
+    private ShardResponse recordReachability(ShardResponse response) {
+        if (response.isUnavailable()) {
+            unreachableSince.put(response.from().broker(), clockMs.getAsLong());
         } else {
-            silentSince.remove(response.from().broker());
+            unreachableSince.remove(response.from().broker());
         }
         return response;
     }
@@ -128,52 +128,52 @@ final class ShardClient {
         RequestOptions options = new RequestOptions()
                 .setHost(shard.host())
                 .setPort(shard.port())
-                .setSsl(encrypts)
+                .setSsl(usesTls)
                 .setMethod(request.method())
                 .setURI(uri)
                 .setConnectTimeout(CONNECT_MS_MAX)
-                .setIdleTimeout(SILENCE_MS_MAX);
+                .setIdleTimeout(IDLE_MS_MAX);
         try {
             request.headers().forEach(options::putHeader);
-            options.putHeader(ShardPass.HEADER, pass.sign(request.who(), shard.broker(), request.method(), uri));
+            options.putHeader(ShardToken.HEADER, pass.sign(request.caller(), shard.broker(), request.method(), uri));
             return http.request(options)
                     .compose(open -> open.send(request.body())
-                            .compose(answer -> read(shard, open, answer, request.memory()))
-                            .recover(failure -> Future.succeededFuture(ShardResponse.silent(shard, words(failure)))))
-                    .recover(failure -> Future.succeededFuture(ShardResponse.unreached(shard, words(failure))))
+                            .compose(httpResponse -> read(shard, open, httpResponse, request.memory()))
+                            .recover(failure -> Future.succeededFuture(ShardResponse.noResponse(shard, describe(failure)))))
+                    .recover(failure -> Future.succeededFuture(ShardResponse.notDelivered(shard, describe(failure))))
                     .toCompletionStage()
                     .toCompletableFuture();
-        } catch (RefusedException early) {
-            return CompletableFuture.completedFuture(ShardResponse.unreached(shard, early.detail()));
+        } catch (RejectedException early) {
+            return CompletableFuture.completedFuture(ShardResponse.notDelivered(shard, early.detail()));
         } catch (IllegalStateException closed) {
-            return CompletableFuture.completedFuture(ShardResponse.unreached(shard, "this server is shutting down"));
+            return CompletableFuture.completedFuture(ShardResponse.notDelivered(shard, "this server is shutting down"));
         }
     }
 
     private static Future<ShardResponse> read(
-            ShardAddress shard, HttpClientRequest request, HttpClientResponse answer, MemoryLimit.Share memory) {
-        if (answer.statusCode() == ShardPass.WRONG_SHARD) {
-            return Future.succeededFuture(ShardResponse.unreached(shard, "no leader"));
+            ShardAddress shard, HttpClientRequest request, HttpClientResponse httpResponse, MemoryLimit.Share memory) {
+        if (httpResponse.statusCode() == ShardToken.WRONG_SHARD) {
+            return Future.succeededFuture(ShardResponse.notDelivered(shard, "no leader"));
         }
         Buffer body = Buffer.buffer();
         Promise<ShardResponse> response = Promise.promise();
-        answer.handler(part -> {
+        httpResponse.handler(part -> {
             if (memory.tryHold(part.length())) {
                 body.appendBuffer(part);
             } else if (response.tryComplete(ShardResponse.busy(shard))) {
                 var unused = request.reset();
             }
         });
-        String type = Objects.requireNonNullElse(answer.getHeader("Content-Type"), "");
-        answer.end().onComplete(ended -> {
+        String type = Objects.requireNonNullElse(httpResponse.getHeader("Content-Type"), "");
+        httpResponse.end().onComplete(ended -> {
             boolean unused = ended.succeeded()
-                    ? response.tryComplete(new ShardResponse(shard, answer.statusCode(), type, body))
+                    ? response.tryComplete(new ShardResponse(shard, httpResponse.statusCode(), type, body))
                     : response.tryFail(ended.cause());
         });
         return response.future();
     }
 
-    private static String words(Throwable failure) {
+    private static String describe(Throwable failure) {
         return "no leader, or the leader is unreachable ("
                 + Objects.requireNonNullElse(
                         failure.getMessage(), failure.getClass().getSimpleName())
@@ -181,8 +181,8 @@ final class ShardClient {
     }
 
     /** Sends a request to several shards and returns their responses in the same order. */
-    CompletableFuture<List<ShardResponse>> ask(List<ShardAddress> shards, ShardRequest request) {
+    CompletableFuture<List<ShardResponse>> request(List<ShardAddress> shards, ShardRequest request) {
         return ShardResponses.whenAll(
-                shards.stream().map(shard -> ask(shard, request)).toList());
+                shards.stream().map(shard -> request(shard, request)).toList());
     }
 }

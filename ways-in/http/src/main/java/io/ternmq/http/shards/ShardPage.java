@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ShardPage {
     /** The cursor of a shard that has no more messages. */
-    static final String OVER = "-";
+    static final String END = "-";
 
     private static final String SEPARATOR = ".";
     /** The queue number for a topic that was deleted in the meantime. */
@@ -32,7 +32,7 @@ final class ShardPage {
     private final boolean isNewestFirst;
     private final Supplier<Catalog> catalog;
     private final List<ObjectNode> messages = new ArrayList<>();
-    private int taken;
+    private int consumed;
 
     /**
      * @param start the cursor that the page was requested with
@@ -43,15 +43,15 @@ final class ShardPage {
         this.start = start;
         this.isNewestFirst = isNewestFirst;
         this.catalog = catalog;
-        ObjectNode page = response.isDone() ? response.json() : null;
-        this.next = page == null || !page.has("next") ? OVER : page.get("next").asText();
+        ObjectNode page = response.isSuccess() ? response.json() : null;
+        this.next = page == null || !page.has("next") ? END : page.get("next").asText();
         if (page != null) {
             page.path("items").forEach(item -> messages.add((ObjectNode) item));
         }
     }
 
-    static ShardPage over(ShardAddress shard) {
-        return new ShardPage(new ShardResponse(shard, 200, ClusterResponse.JSON, Buffer.buffer()), OVER, true, () -> {
+    static ShardPage exhausted(ShardAddress shard) {
+        return new ShardPage(new ShardResponse(shard, 200, ClusterResponse.JSON, Buffer.buffer()), END, true, () -> {
             throw new IllegalStateException("an exhausted page has no messages");
         });
     }
@@ -62,15 +62,15 @@ final class ShardPage {
 
     @Nullable
     JsonNode peek() {
-        return taken < messages.size() ? messages.get(taken) : null;
+        return consumed < messages.size() ? messages.get(consumed) : null;
     }
 
-    ObjectNode take() {
-        return messages.get(taken++).put(ShardRequest.BROKER, response.from().broker());
+    ObjectNode poll() {
+        return messages.get(consumed++).put(ShardRequest.BROKER, response.from().broker());
     }
 
-    boolean isOver() {
-        return taken == messages.size() && next.equals(OVER);
+    boolean isExhausted() {
+        return consumed == messages.size() && next.equals(END);
     }
 
     /** Returns an item's message, unwrapping a dead letter. */
@@ -83,25 +83,25 @@ final class ShardPage {
     }
 
     /** Returns the cursor after the consumed messages. */
-    String place() {
-        if (response.isSilent()) {
+    String cursor() {
+        if (response.isUnavailable()) {
             return start;
         }
-        if (taken == messages.size()) {
+        if (consumed == messages.size()) {
             return next;
         }
-        return onwards();
+        return resumeCursor();
     }
 
-    /** Like {@link #place}, but never the end marker, so that a tail can resume when more messages arrive. */
-    String onwards() {
+    /** Like {@link #cursor}, but never the end marker, so that a tail can resume when more messages arrive. */
+    String resumeCursor() {
         Map<Integer, Long> positions = new TreeMap<>();
         read(start, positions);
         read(next, positions);
-        if (next.equals(OVER)) {
-            messages.subList(0, taken).forEach(item -> positions.put(queue(item), behind(item)));
+        if (next.equals(END)) {
+            messages.subList(0, consumed).forEach(item -> positions.put(queue(item), after(item)));
         }
-        for (int i = messages.size() - 1; i >= taken; i--) { // in reverse, so that each queue's first unconsumed message wins
+        for (int i = messages.size() - 1; i >= consumed; i--) { // in reverse, so that each queue's first unconsumed message wins
             positions.put(queue(messages.get(i)), before(messages.get(i)));
         }
         positions.remove(DELETED);
@@ -111,7 +111,7 @@ final class ShardPage {
     }
 
     private static void read(String cursor, Map<Integer, Long> positions) {
-        for (String part : cursor.isEmpty() || cursor.equals(OVER) ? new String[0] : cursor.split("\\.", -1)) {
+        for (String part : cursor.isEmpty() || cursor.equals(END) ? new String[0] : cursor.split("\\.", -1)) {
             int dash = part.indexOf('-');
             positions.put(Integer.parseInt(part.substring(0, dash)), Long.parseLong(part.substring(dash + 1)));
         }
@@ -124,7 +124,7 @@ final class ShardPage {
                 : topic.queueNo(message(item).path("partition").intValue());
     }
 
-    private long behind(JsonNode item) {
+    private long after(JsonNode item) {
         long offset = message(item).path("offset").longValue();
         return isNewestFirst ? offset : offset + 1;
     }

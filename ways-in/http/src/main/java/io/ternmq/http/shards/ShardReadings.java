@@ -2,7 +2,7 @@ package io.ternmq.http.shards;
 
 import io.ternmq.alert.rule.Reading;
 import io.ternmq.broker.request.MemoryLimit;
-import io.ternmq.http.call.Call;
+import io.ternmq.http.call.HttpCall;
 import io.ternmq.http.call.Json;
 import java.util.HashMap;
 import java.util.List;
@@ -13,28 +13,28 @@ import java.util.Map;
  * sample is reused; after two the shard counts as down. One admin thread at a time.
  */
 final class ShardReadings {
-    static final String PATH = Call.BASE + "/alerts/reading";
+    static final String PATH = HttpCall.BASE + "/alerts/reading";
 
     private final Map<String, Reading> last = new HashMap<>();
-    private final Map<String, Integer> silences = new HashMap<>();
+    private final Map<String, Integer> missedResponses = new HashMap<>();
 
     /** Blocks until all shards have responded or failed. */
     List<Reading> read(Shards cluster, MemoryLimit.Share memory) {
-        ShardRequest request = ShardRequest.look(PATH, ShardPass.OWNER, memory);
-        return cluster.client().ask(cluster.others(), request).join().stream()
+        ShardRequest request = ShardRequest.newGet(PATH, ShardToken.OWNER, memory);
+        return cluster.client().request(cluster.others(), request).join().stream()
                 .map(this::reading)
                 .toList();
     }
 
     private Reading reading(ShardResponse response) {
         String shard = response.from().broker();
-        if (response.isDone()) {
+        if (response.isSuccess()) {
             Reading reading = Json.read(response.body().getBytes(), Reading.class);
             last.put(shard, reading);
-            silences.remove(shard);
+            missedResponses.remove(shard);
             return reading;
         }
-        Reading known = last.getOrDefault(shard, Reading.unknown(shard));
-        return silences.merge(shard, 1, Integer::sum) == 1 ? known : known.silent();
+        Reading previous = last.getOrDefault(shard, Reading.unknown(shard));
+        return missedResponses.merge(shard, 1, Integer::sum) == 1 ? previous : previous.asUnreachable();
     }
 }

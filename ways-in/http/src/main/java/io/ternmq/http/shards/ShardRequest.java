@@ -3,7 +3,7 @@ package io.ternmq.http.shards;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import io.netty.handler.codec.http.QueryStringEncoder;
 import io.ternmq.broker.request.MemoryLimit;
-import io.ternmq.http.call.Call;
+import io.ternmq.http.call.HttpCall;
 import io.ternmq.http.guard.TrustedProxies;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param path URL-encoded
  * @param headers the headers to forward
  * @param body empty for none
- * @param who the caller, as encoded by {@link ShardPass}
+ * @param caller the caller, as encoded by {@link ShardToken}
  * @param memory charged for the shards' responses until the caller's response is sent
  */
 record ShardRequest(
@@ -31,33 +31,33 @@ record ShardRequest(
         Map<String, String> query,
         Map<String, String> headers,
         Buffer body,
-        String who,
+        String caller,
         MemoryLimit.Share memory) {
     /** The query parameter that selects one shard. */
     static final String BROKER = "broker";
 
     private static final List<String> HEADERS = List.of("Accept", "Content-Type");
 
-    static ShardRequest of(Call call, MemoryLimit.Share memory) {
+    static ShardRequest of(HttpCall httpCall, MemoryLimit.Share memory) {
         Map<String, String> headers = new LinkedHashMap<>();
         for (String name : HEADERS) {
-            String value = call.request().getHeader(name);
+            String value = httpCall.request().getHeader(name);
             if (value != null) {
                 headers.put(name, value);
             }
         }
-        headers.put(TrustedProxies.FORWARDED_FOR, call.origin().ip());
+        headers.put(TrustedProxies.FORWARDED_FOR, httpCall.origin().ip());
         Map<String, String> query = new LinkedHashMap<>();
-        new QueryStringDecoder(call.request().uri())
+        new QueryStringDecoder(httpCall.request().uri())
                 .parameters()
                 .forEach((name, values) -> query.put(name, values.get(0)));
         return new ShardRequest(
-                call.method(),
-                call.request().path(),
+                httpCall.method(),
+                httpCall.request().path(),
                 query,
                 headers,
-                call.body(),
-                ShardPass.who(call.client().principal()),
+                httpCall.body(),
+                ShardToken.encodeCaller(httpCall.client().principal()),
                 memory);
     }
 
@@ -66,9 +66,9 @@ record ShardRequest(
         return query.get(name);
     }
 
-    int limit(int otherwise) {
+    int limit(int defaultLimit) {
         String limit = query.get("limit");
-        return limit == null ? otherwise : Integer.parseInt(limit);
+        return limit == null ? defaultLimit : Integer.parseInt(limit);
     }
 
     /**
@@ -85,7 +85,7 @@ record ShardRequest(
                 changed.put(namesAndValues[i], namesAndValues[i + 1]);
             }
         }
-        return new ShardRequest(method, path, changed, headers, body, who, memory);
+        return new ShardRequest(method, path, changed, headers, body, caller, memory);
     }
 
     ShardRequest with(Map<String, String> more) {
@@ -95,21 +95,21 @@ record ShardRequest(
     }
 
     /** Creates a GET request. */
-    static ShardRequest look(String path, String who, MemoryLimit.Share memory) {
-        return new ShardRequest(HttpMethod.GET, path, Map.of(), Map.of(), Buffer.buffer(), who, memory);
+    static ShardRequest newGet(String path, String caller, MemoryLimit.Share memory) {
+        return new ShardRequest(HttpMethod.GET, path, Map.of(), Map.of(), Buffer.buffer(), caller, memory);
     }
 
     /** Creates a GET request of the same caller for another path, without parameters. */
-    ShardRequest look(String otherPath) {
-        return new ShardRequest(HttpMethod.GET, otherPath, Map.of(), Map.of(), Buffer.buffer(), who, memory);
+    ShardRequest newGet(String otherPath) {
+        return new ShardRequest(HttpMethod.GET, otherPath, Map.of(), Map.of(), Buffer.buffer(), caller, memory);
     }
 
     ShardRequest withBody(Buffer otherBody) {
-        return new ShardRequest(method, path, query, headers, otherBody, who, memory);
+        return new ShardRequest(method, path, query, headers, otherBody, caller, memory);
     }
 
     ShardRequest withPath(String otherPath) {
-        return new ShardRequest(method, otherPath, query, headers, body, who, memory);
+        return new ShardRequest(method, otherPath, query, headers, body, caller, memory);
     }
 
     /** URL-encodes a path segment. */
@@ -118,7 +118,7 @@ record ShardRequest(
     }
 
     /** Returns the last path segment, decoded. */
-    static String name(String path) {
+    static String lastSegment(String path) {
         return URLDecoder.decode(path.substring(path.lastIndexOf('/') + 1).replace("+", "%2B"), StandardCharsets.UTF_8);
     }
 

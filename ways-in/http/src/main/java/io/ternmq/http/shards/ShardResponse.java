@@ -17,21 +17,21 @@ import java.io.UncheckedIOException;
  * @param body the response body, or the reason why there was no response
  */
 record ShardResponse(ShardAddress from, int status, String type, Buffer body) {
-    static final int SILENT = 0;
+    static final int NO_RESPONSE = 0;
     /** The request never reached the shard. */
-    private static final int UNREACHED = -1;
+    private static final int NOT_DELIVERED = -1;
 
     private static final int OK = 200;
     private static final int REDIRECTED = 300;
     private static final int NOT_FOUND = 404;
 
-    static ShardResponse silent(ShardAddress from, String why) {
-        return new ShardResponse(from, SILENT, "", Buffer.buffer(why));
+    static ShardResponse noResponse(ShardAddress from, String reason) {
+        return new ShardResponse(from, NO_RESPONSE, "", Buffer.buffer(reason));
     }
 
     /** Creates the response for a request that the shard certainly did not execute. */
-    static ShardResponse unreached(ShardAddress from, String why) {
-        return new ShardResponse(from, UNREACHED, "", Buffer.buffer(why));
+    static ShardResponse notDelivered(ShardAddress from, String reason) {
+        return new ShardResponse(from, NOT_DELIVERED, "", Buffer.buffer(reason));
     }
 
     /** Creates the response for a body that exceeds the memory limit. */
@@ -44,20 +44,20 @@ record ShardResponse(ShardAddress from, int status, String type, Buffer body) {
         return new ShardResponse(from, busy.status(), Problem.MEDIA_TYPE, Buffer.buffer(Json.bytes(busy)));
     }
 
-    boolean isDone() {
+    boolean isSuccess() {
         return status >= OK && status < REDIRECTED;
     }
 
-    boolean isSilent() {
-        return status <= SILENT;
+    boolean isUnavailable() {
+        return status <= NO_RESPONSE;
     }
 
     /** Returns whether the shard may have executed the request although it did not respond. */
     boolean isOutcomeUnknown() {
-        return status == SILENT;
+        return status == NO_RESPONSE;
     }
 
-    boolean isUnknown() {
+    boolean isNotFound() {
         return status == NOT_FOUND;
     }
 
@@ -66,8 +66,8 @@ record ShardResponse(ShardAddress from, int status, String type, Buffer body) {
             return Json.mapper().createObjectNode();
         }
         try {
-            JsonNode answer = Json.tree(body.getBytes());
-            if (answer instanceof ObjectNode object) {
+            JsonNode json = Json.tree(body.getBytes());
+            if (json instanceof ObjectNode object) {
                 return object;
             }
             throw new IllegalStateException(from.broker() + " responded with JSON that is not an object: " + type);

@@ -9,37 +9,37 @@ final class ShardResponses {
     private ShardResponses() {}
 
     /** Completes with all results, in order. */
-    static <T> CompletableFuture<List<T>> whenAll(List<CompletableFuture<T>> asked) {
-        return CompletableFuture.allOf(asked.toArray(new CompletableFuture<?>[0]))
-                .thenApply(all -> asked.stream().map(CompletableFuture::join).toList());
+    static <T> CompletableFuture<List<T>> whenAll(List<CompletableFuture<T>> futures) {
+        return CompletableFuture.allOf(futures.toArray(new CompletableFuture<?>[0]))
+                .thenApply(all -> futures.stream().map(CompletableFuture::join).toList());
     }
 
     /** Throws the first error. A 404 or an unreachable shard is an error only if no shard succeeded. */
     static void check(List<ShardResponse> responses) {
         for (ShardResponse response : responses) {
-            if (!response.isDone() && !response.isSilent() && !response.isUnknown()) {
+            if (!response.isSuccess() && !response.isUnavailable() && !response.isNotFound()) {
                 throw response.problem();
             }
         }
-        if (responses.stream().anyMatch(ShardResponse::isDone)) {
+        if (responses.stream().anyMatch(ShardResponse::isSuccess)) {
             return;
         }
-        if (responses.stream().anyMatch(ShardResponse::isSilent)) {
+        if (responses.stream().anyMatch(ShardResponse::isUnavailable)) {
             throw ClusterResponse.unavailable(responses);
         }
         throw responses.get(0).problem();
     }
 
     /** Returns the successful responses, at least one; throws like {@link #check}. */
-    static List<ShardResponse> done(List<ShardResponse> responses) {
+    static List<ShardResponse> successful(List<ShardResponse> responses) {
         check(responses);
-        return responses.stream().filter(ShardResponse::isDone).toList();
+        return responses.stream().filter(ShardResponse::isSuccess).toList();
     }
 
     /** Merges the successful responses into one object. */
     static ObjectNode merged(List<ShardResponse> responses, Merge merge) {
         ObjectNode all = null;
-        for (ShardResponse response : done(responses)) {
+        for (ShardResponse response : successful(responses)) {
             ObjectNode one = response.json();
             merge.label(one, response.from().broker());
             all = all == null ? one : merge.apply(all, one);

@@ -1,15 +1,15 @@
 package io.ternmq.http.shards;
 
 import io.ternmq.broker.catalog.Topic;
-import io.ternmq.broker.command.RefusedException;
+import io.ternmq.broker.command.RejectedException;
 import io.ternmq.broker.request.MemoryLimit;
-import io.ternmq.broker.send.Draft;
+import io.ternmq.broker.send.ProduceRequest;
 import io.ternmq.broker.send.RoundRobin;
-import io.ternmq.http.call.Call;
+import io.ternmq.http.call.HttpCall;
 import io.ternmq.http.call.Problem;
-import io.ternmq.http.messaging.OrderStore;
-import io.ternmq.http.messaging.SendOrder;
-import io.ternmq.http.messaging.SendOrderCodec;
+import io.ternmq.http.messaging.HttpSendExecutor;
+import io.ternmq.http.messaging.HttpSendRequest;
+import io.ternmq.http.messaging.HttpSendRequestCodec;
 import io.ternmq.http.messaging.SendRouter;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,7 +32,7 @@ final class ShardSendRouter implements SendRouter {
     private static final int UNAVAILABLE = 503;
 
     private final Shards cluster;
-    private final ShardAddress own;
+    private final ShardAddress local;
     private final MemoryLimit memory;
     private final SendBatches batches = new SendBatches();
     private final RoundRobin turns = new RoundRobin();
@@ -40,114 +40,114 @@ final class ShardSendRouter implements SendRouter {
     /** @param memory charged for the requests being forwarded */
     ShardSendRouter(Shards cluster, MemoryLimit memory) {
         this.cluster = cluster;
-        this.own = cluster.shards().get(cluster.own());
+        this.local = cluster.shards().get(cluster.localNumber());
         this.memory = memory;
     }
 
     @Override
     public String broker() {
-        return own.broker();
+        return local.broker();
     }
 
     @Override
-    public boolean storesNext(String topic) {
-        if (hasOnePlace(topic)) {
-            return own.equals(cluster.first());
+    public boolean tryClaimLocalTurn(String topic) {
+        if (isPinnedToMetadataShard(topic)) {
+            return local.equals(cluster.metadataShard());
         }
         AtomicInteger turn = turns.counter(topic);
         int next = turn.get();
-        return Math.floorMod(next, cluster.shards().size()) == cluster.own()
+        return Math.floorMod(next, cluster.shards().size()) == cluster.localNumber()
                 && cluster.broker().readOnlyReason() == null
                 && turn.compareAndSet(next, next + 1);
     }
 
     /** True for a compacted topic, and for an unknown one, since only the metadata shard creates topics. */
-    private boolean hasOnePlace(String topic) {
-        Topic known = cluster.broker().catalog().topic(topic);
-        return known == null || known.isCompacted();
+    private boolean isPinnedToMetadataShard(String topic) {
+        Topic existing = cluster.broker().catalog().topic(topic);
+        return existing == null || existing.isCompacted();
     }
 
     @Override
-    public void route(Call call, SendOrder order, Consumer<SendOrder> storeHere) {
-        List<ShardAddress> places = places(call.get(ClusterApi.BROKER, ""), order);
-        if (places.get(0).equals(own)) {
-            storeHere.accept(order);
+    public void route(HttpCall httpCall, HttpSendRequest sendRequest, Consumer<HttpSendRequest> storeLocally) {
+        List<ShardAddress> candidates = candidates(httpCall.get(ClusterApi.BROKER, ""), sendRequest);
+        if (candidates.get(0).equals(local)) {
+            storeLocally.accept(sendRequest);
             return;
         }
         MemoryLimit.Share held = memory.newShare();
-        call.whenEnded(held::close);
-        SendOrder named = order.withIds(cluster.broker().timeMs());
-        byte[] encoded = SendOrderCodec.encode(named);
+        httpCall.onEnd(held::close);
+        HttpSendRequest named = sendRequest.withIds(cluster.broker().timeMs());
+        byte[] encoded = HttpSendRequestCodec.encode(named);
         if (!held.tryHold(encoded.length)) {
-            call.problem(Problem.of(RefusedException.busy()));
+            httpCall.problem(Problem.of(RejectedException.busy()));
             return;
         }
-        String who = ShardPass.who(call.client().principal());
+        String caller = ShardToken.encodeCaller(httpCall.client().principal());
         store(
-                call,
-                places,
-                place -> batches.send(cluster.client(), place, who, encoded),
-                () -> storeHere.accept(named));
+                httpCall,
+                candidates,
+                target -> batches.send(cluster.client(), target, caller, encoded),
+                () -> storeLocally.accept(named));
     }
 
     /** Returns the candidate shards in failover order. */
-    private List<ShardAddress> places(String named, SendOrder order) {
+    private List<ShardAddress> candidates(String named, HttpSendRequest sendRequest) {
         if (!named.isEmpty()) {
             return List.of(cluster.find(named));
         }
-        if (order.partition() != Draft.ANY_QUEUE || hasOnePlace(order.topic())) {
-            return List.of(cluster.first());
+        if (sendRequest.partition() != ProduceRequest.ANY_QUEUE || isPinnedToMetadataShard(sendRequest.topic())) {
+            return List.of(cluster.metadataShard());
         }
         int count = cluster.shards().size();
-        String key = order.placingKey();
+        String key = sendRequest.routingKey();
         if (key != null) {
             long hash = (key.hashCode() * SPREAD) >>> SPREAD_SHIFT;
             return List.of(cluster.shards().get((int) (hash % count)));
         }
-        List<ShardAddress> places = new ArrayList<>(count);
-        int first = turns.counter(order.topic()).getAndIncrement();
+        List<ShardAddress> candidates = new ArrayList<>(count);
+        int first = turns.counter(sendRequest.topic()).getAndIncrement();
         for (int i = 0; i < count; i++) {
             ShardAddress shard = cluster.shards().get(Math.floorMod(first + i, count));
-            if (shard.equals(own)
+            if (shard.equals(local)
                     ? cluster.broker().readOnlyReason() == null
-                    : !cluster.client().isAway(shard)) {
-                places.add(shard);
+                    : !cluster.client().isUnreachable(shard)) {
+                candidates.add(shard);
             }
         }
-        return places.isEmpty() ? List.of(own) : places;
+        return candidates.isEmpty() ? List.of(local) : candidates;
     }
 
     private void store(
-            Call call,
-            List<ShardAddress> places,
-            Function<ShardAddress, CompletableFuture<ShardResponse>> ask,
-            Runnable storeHere) {
-        ShardAddress place = places.get(0);
-        if (place.equals(own)) {
-            storeHere.run();
+            HttpCall httpCall,
+            List<ShardAddress> candidates,
+            Function<ShardAddress, CompletableFuture<ShardResponse>> forward,
+            Runnable storeLocally) {
+        ShardAddress target = candidates.get(0);
+        if (target.equals(local)) {
+            storeLocally.run();
             return;
         }
         // Retry once after a leader change; the shard deduplicates by message id.
-        CompletableFuture<ShardResponse> asked = ask.apply(place)
+        CompletableFuture<ShardResponse> result = forward.apply(target)
                 .thenCompose(response -> response.isOutcomeUnknown()
-                        ? ask.apply(place).thenApply(again -> again.isSilent() ? response : again)
+                        ? forward.apply(target).thenApply(again -> again.isUnavailable() ? response : again)
                         : CompletableFuture.completedFuture(response));
-        call.then(asked, response -> {
-            if (places.size() > 1 && !response.isDone() && isTakenElsewhere(response)) {
-                store(call, places.subList(1, places.size()), ask, storeHere);
+        httpCall.then(result, response -> {
+            if (candidates.size() > 1 && !response.isSuccess() && shouldFailOver(response)) {
+                store(httpCall, candidates.subList(1, candidates.size()), forward, storeLocally);
             } else if (response.isOutcomeUnknown()) {
-                call.problem(OrderStore.unknownOutcome(UNAVAILABLE, place.broker() + ": " + response.body()));
+                httpCall.problem(HttpSendExecutor.unknownOutcome(UNAVAILABLE, target.broker() + ": " + response.body()));
             } else {
-                ClusterResponse answer = ClusterResponse.of(response);
-                call.answer(answer.status(), answer.type(), answer.body());
+                ClusterResponse relayed = ClusterResponse.of(response);
+                httpCall.respond(relayed.status(), relayed.type(), relayed.body());
             }
         });
     }
 
     /** Returns whether to try another shard: this one is unreachable, busy, or does not have a new topic yet. */
-    private static boolean isTakenElsewhere(ShardResponse response) {
-        return response.isSilent()
-                || response.isUnknown()
+    private static boolean shouldFailOver(ShardResponse response) {
+        return response.isUnavailable()
+                || response.isNotFound()
                 || response.status() == BUSY
                 || response.status() == UNAVAILABLE;
     }

@@ -1,9 +1,9 @@
 package io.ternmq.http.shards;
 
 import io.ternmq.broker.access.Broker;
-import io.ternmq.broker.access.OtherShard;
+import io.ternmq.broker.access.PeerShard;
 import io.ternmq.broker.catalog.Catalog;
-import io.ternmq.broker.command.RefusedException;
+import io.ternmq.broker.command.RejectedException;
 import io.ternmq.http.call.Problem;
 import io.ternmq.http.call.ProblemException;
 import java.util.List;
@@ -16,17 +16,17 @@ import java.util.stream.Collectors;
  * The shards of a cluster, as seen from the local shard.
  *
  * @param shards indexed by number
- * @param own the local shard's number
+ * @param localNumber the local shard's number
  * @param broker provides the other shards' metadata
- * @param aside runs work that is too slow for an event loop
+ * @param executor runs work that is too slow for an event loop
  */
-record Shards(List<ShardAddress> shards, int own, ShardClient client, Broker broker, Executor aside) {
+record Shards(List<ShardAddress> shards, int localNumber, ShardClient client, Broker broker, Executor executor) {
     /** Sends a request to one shard. */
-    CompletableFuture<ShardResponse> one(ShardAddress shard, ShardRequest request) {
-        return client.ask(shard, request);
+    CompletableFuture<ShardResponse> request(ShardAddress shard, ShardRequest request) {
+        return client.request(shard, request);
     }
 
-    ShardAddress first() {
+    ShardAddress metadataShard() {
         return shards.get(0);
     }
 
@@ -36,7 +36,7 @@ record Shards(List<ShardAddress> shards, int own, ShardClient client, Broker bro
                 .filter(shard -> shard.broker().equals(name))
                 .findFirst()
                 .orElseThrow(() ->
-                        new ProblemException(Problem.wrongValue(ShardRequest.BROKER, name, "one of " + brokers())));
+                        new ProblemException(Problem.invalidValue(ShardRequest.BROKER, name, "one of " + brokers())));
     }
 
     /** Returns all broker names, for error messages. */
@@ -50,27 +50,27 @@ record Shards(List<ShardAddress> shards, int own, ShardClient client, Broker bro
     }
 
     /** Sends a request to all shards and merges their responses. */
-    CompletableFuture<ClusterResponse> all(ShardRequest request, Function<List<ShardResponse>, ClusterResponse> merge) {
-        return client.ask(shards, request).thenApplyAsync(merge, aside);
+    CompletableFuture<ClusterResponse> requestAll(ShardRequest request, Function<List<ShardResponse>, ClusterResponse> merge) {
+        return client.request(shards, request).thenApplyAsync(merge, executor);
     }
 
     /** Identifies a shard's leader node by that node's address for the local shard. */
-    String node(ShardAddress shard) {
-        return broker.otherShards().stream()
+    String leaderNode(ShardAddress shard) {
+        return broker.peerShards().stream()
                 .filter(other -> other.brokerName().equals(shard.broker()))
                 .findFirst()
-                .map(other -> MergedNodes.moved(other.address(), -other.portsAbove()))
+                .map(other -> MergedNodes.shiftPort(other.address(), -other.portOffset()))
                 .orElseGet(() -> broker.replicas().leader());
     }
 
     /** Returns this node's copy of a shard's topics and groups. */
     Catalog catalog(ShardAddress shard) {
-        return shard.equals(shards.get(own))
+        return shard.equals(shards.get(localNumber))
                 ? broker.catalog()
-                : broker.otherShards().stream()
+                : broker.peerShards().stream()
                         .filter(other -> other.brokerName().equals(shard.broker()))
                         .findFirst()
-                        .map(OtherShard::catalog)
-                        .orElseThrow(RefusedException::busy);
+                        .map(PeerShard::catalog)
+                        .orElseThrow(RejectedException::busy);
     }
 }

@@ -15,17 +15,17 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What a restart, a crash and damage leave of figures. */
 class HistoryFileTest {
-    private static final HistoryFolder.Span SPAN = new HistoryFolder.Span(10, 3, 100, 4);
+    private static final HistoryDirectory.Span SPAN = new HistoryDirectory.Span(10, 3, 100, 4);
 
     @TempDir
     private Path folder;
 
     @Test
     void goesOnAfterARestart() throws IOException {
-        HistoryFolder first = HistoryFolder.open(folder, SPAN);
+        HistoryDirectory first = HistoryDirectory.open(folder, SPAN);
         first.append(10, Map.of("a", 1.0, "idle", 0.0));
         first.append(20, Map.of("b", 2_000_000.0));
-        HistoryFolder second = HistoryFolder.open(folder, SPAN);
+        HistoryDirectory second = HistoryDirectory.open(folder, SPAN);
         second.append(30, Map.of("a", 3.0, "b", 1.0));
         second.append(40, Map.of("b", 5.0));
         assertThat(rows(second, 0, "a")).containsExactly("10=1.0", "20=0.0", "30=3.0", "40=0.0");
@@ -35,7 +35,7 @@ class HistoryFileTest {
 
     @Test
     void deletesWhatIsTooOldAndKeepsNoMoreSeriesThanItMay() throws IOException {
-        HistoryFolder kept = HistoryFolder.open(folder, SPAN);
+        HistoryDirectory kept = HistoryDirectory.open(folder, SPAN);
         for (long time = 10; time <= 1_000; time += 10) {
             kept.append(time, Map.of("s" + time, 1.0, "a", 1.0));
         }
@@ -43,19 +43,19 @@ class HistoryFileTest {
             assertThat(files.count()).isLessThanOrEqualTo(SPAN.filesMax());
         }
         assertThat(rows(kept, 900, "a")).hasSize(11);
-        assertThat(HistoryFolder.open(folder, SPAN).stepMs()).isEqualTo(10);
+        assertThat(HistoryDirectory.open(folder, SPAN).stepMs()).isEqualTo(10);
     }
 
     @Test
     void whatIsTornOrDamagedTakesNothingElseAlong() throws IOException {
-        HistoryFolder kept = HistoryFolder.open(folder, SPAN);
+        HistoryDirectory kept = HistoryDirectory.open(folder, SPAN);
         kept.append(10, Map.of("a", 1.0));
         kept.append(20, Map.of("a", 2.0));
         Path file = folder.resolve("10.history");
         byte[] whole = Files.readAllBytes(file);
         for (int length = whole.length - 1; length >= 0; length--) {
             Files.write(file, Arrays.copyOf(whole, length));
-            HistoryFolder torn = HistoryFolder.open(folder, SPAN);
+            HistoryDirectory torn = HistoryDirectory.open(folder, SPAN);
             torn.append(30, Map.of("a", 3.0));
             assertThat(rows(torn, 0, "a"))
                     .as("cut to " + length)
@@ -66,7 +66,7 @@ class HistoryFileTest {
             byte[] damaged = whole.clone();
             damaged[i] ^= 0x10;
             Files.write(file, damaged);
-            assertThat(rows(HistoryFolder.open(folder, SPAN), 0, "a"))
+            assertThat(rows(HistoryDirectory.open(folder, SPAN), 0, "a"))
                     .as("damaged at " + i)
                     .isSubsetOf("10=1.0", "20=2.0");
         }
@@ -82,7 +82,7 @@ class HistoryFileTest {
         assertThat(ShortFloat.value(ShortFloat.of(Double.MAX_VALUE))).isFinite().isGreaterThan(1e30f);
     }
 
-    private static List<String> rows(HistoryFolder kept, long fromMs, String series) throws IOException {
+    private static List<String> rows(HistoryDirectory kept, long fromMs, String series) throws IOException {
         List<String> rows = new ArrayList<>();
         kept.read(
                 fromMs,

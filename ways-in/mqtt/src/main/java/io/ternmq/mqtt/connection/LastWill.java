@@ -1,11 +1,11 @@
 package io.ternmq.mqtt.connection;
 
 import io.ternmq.broker.account.Principal;
-import io.ternmq.broker.command.RefusedException;
+import io.ternmq.broker.command.RejectedException;
 import io.ternmq.broker.memory.Charge;
-import io.ternmq.broker.request.Answer;
+import io.ternmq.broker.request.Callback;
 import io.ternmq.mqtt.session.PendingWill;
-import io.ternmq.mqtt.session.Session;
+import io.ternmq.mqtt.session.MqttSession;
 import io.ternmq.mqtt.topic.TopicName;
 import java.util.Objects;
 import java.util.concurrent.Future;
@@ -16,12 +16,12 @@ import org.jspecify.annotations.Nullable;
  * A connection's Will Message, charged to the memory budget from CONNECT until it is published or discarded. Event
  * loop only.
  */
-final class LastWill implements PendingWill, Answer<Boolean> {
-    private final Connections connections;
+final class LastWill implements PendingWill, Callback<Boolean> {
+    private final MqttConnections mqttConnections;
     private final Principal login;
     private final Charge charge;
     private @Nullable Will will;
-    private @Nullable Session session;
+    private @Nullable MqttSession mqttSession;
     private @Nullable Future<?> timer;
 
     /**
@@ -29,22 +29,22 @@ final class LastWill implements PendingWill, Answer<Boolean> {
      *
      * @param charge the will's memory, which this object releases
      */
-    LastWill(Connections connections, Principal login, Will will, Charge charge) {
-        this.connections = connections;
+    LastWill(MqttConnections mqttConnections, Principal login, Will will, Charge charge) {
+        this.mqttConnections = mqttConnections;
         this.login = login;
         this.will = will;
         this.charge = charge;
     }
 
     /** Called when the connection is lost. Publishes the will now or after the Will Delay Interval. */
-    void trigger(Session ended) {
-        session = ended;
+    void trigger(MqttSession ended) {
+        mqttSession = ended;
         long delayS = will == null ? 0 : Math.min(will.delayS(), ended.expiryS());
         if (delayS == 0) {
             publish();
         } else {
-            timer = connections.access().loop().schedule(this::publish, delayS, TimeUnit.SECONDS);
-            ended.delay(this);
+            timer = mqttConnections.access().loop().schedule(this::publish, delayS, TimeUnit.SECONDS);
+            ended.delayWill(this);
         }
     }
 
@@ -52,15 +52,15 @@ final class LastWill implements PendingWill, Answer<Boolean> {
     @Override
     public void publish() {
         Will due = will;
-        if (due == null || session == null) {
+        if (due == null || mqttSession == null) {
             return;
         }
-        if (connections
+        if (mqttConnections
                 .logins()
-                .now(login)
+                .refresh(login)
                 .maySend(TopicName.of(due.content().topic()).topic())) {
-            forget();
-            connections.publishing().publish(connections.access().own(), session, due.content(), 0, this);
+            clear();
+            mqttConnections.publishing().publish(mqttConnections.access().internalClient(), mqttSession, due.content(), 0, this);
         } else {
             discard();
         }
@@ -69,12 +69,12 @@ final class LastWill implements PendingWill, Answer<Boolean> {
     @Override
     public void discard() {
         if (will != null) {
-            forget();
+            clear();
             charge.resize(0);
         }
     }
 
-    private void forget() {
+    private void clear() {
         will = null;
         if (timer != null) {
             timer.cancel(false);
@@ -83,27 +83,27 @@ final class LastWill implements PendingWill, Answer<Boolean> {
     }
 
     @Override
-    public void done(Boolean stored) {
+    public void onSuccess(Boolean stored) {
         charge.resize(0);
     }
 
     @Override
-    public void refused(RefusedException why) {
-        failed("Dropped", why.detail());
+    public void onRejected(RejectedException rejection) {
+        failed("Dropped", rejection.detail());
     }
 
     @Override
-    public void unknown(String detail) {
+    public void onUnknown(String detail) {
         failed("May have lost", detail);
     }
 
-    private void failed(String what, String detail) {
+    private void failed(String verb, String detail) {
         charge.resize(0);
-        connections
-                .complaints()
+        mqttConnections
+                .warnings()
                 .warn(
                         "will",
-                        what + " the will of the MQTT client '"
-                                + Objects.requireNonNull(session).clientId() + "': " + detail);
+                        verb + " the will of the MQTT client '"
+                                + Objects.requireNonNull(mqttSession).clientId() + "': " + detail);
     }
 }

@@ -12,22 +12,22 @@ import io.netty.handler.codec.mqtt.MqttPublishMessage;
 import io.netty.handler.codec.mqtt.MqttReasonCodeAndPropertiesVariableHeader;
 import io.netty.handler.codec.mqtt.MqttSubscribeMessage;
 import io.netty.handler.codec.mqtt.MqttUnsubscribeMessage;
-import io.ternmq.mqtt.session.Session;
+import io.ternmq.mqtt.session.MqttSession;
 
 /** Dispatches the decoded packets of one connection, one at a time. Event loop only. */
 final class PacketHandler {
     private static final int FAILURE = 0x80;
     private static final int WITH_WILL = 0x04;
 
-    private final Connections connections;
-    private final ClientConnection client;
+    private final MqttConnections mqttConnections;
+    private final MqttConnection client;
     private final PublishHandler publishes;
     private boolean isConnecting;
 
-    PacketHandler(Connections connections, ClientConnection client) {
-        this.connections = connections;
+    PacketHandler(MqttConnections mqttConnections, MqttConnection client) {
+        this.mqttConnections = mqttConnections;
         this.client = client;
-        this.publishes = new PublishHandler(connections, client);
+        this.publishes = new PublishHandler(mqttConnections, client);
     }
 
     /**
@@ -36,7 +36,7 @@ final class PacketHandler {
      * @param heapBytes the memory admitted for the request, charged until the response
      */
     void handle(MqttMessage packet, long heapBytes) {
-        client.heard();
+        client.markActive();
         if (packet.decoderResult().isFailure()) {
             Throwable cause = packet.decoderResult().cause();
             reject(
@@ -45,35 +45,35 @@ final class PacketHandler {
             return;
         }
         MqttMessageType type = packet.fixedHeader().messageType();
-        Session session = client.session();
+        MqttSession mqttSession = client.session();
         if (type == MqttMessageType.CONNECT && !isConnecting) {
             isConnecting = true;
-            client.hold(heapBytes);
-            new ConnectHandler(connections, client).connect((MqttConnectMessage) packet);
-        } else if (session == null || type == MqttMessageType.CONNECT) {
+            client.suspend(heapBytes);
+            new ConnectHandler(mqttConnections, client).connect((MqttConnectMessage) packet);
+        } else if (mqttSession == null || type == MqttMessageType.CONNECT) {
             client.end(ReasonCode.PROTOCOL_ERROR, type + " is not expected in this state");
         } else {
-            handle(session, type, packet, heapBytes);
+            handle(mqttSession, type, packet, heapBytes);
         }
     }
 
-    private void handle(Session session, MqttMessageType type, MqttMessage packet, long heapBytes) {
+    private void handle(MqttSession mqttSession, MqttMessageType type, MqttMessage packet, long heapBytes) {
         switch (type) {
-            case PUBLISH -> publishes.publish(session, (MqttPublishMessage) packet, heapBytes);
-            case PUBREL -> publishes.release(session, packetId(packet));
-            case PUBACK -> session.acknowledged(packetId(packet));
-            case PUBREC -> received(client, session, packet);
-            case PUBCOMP -> session.completed(packetId(packet));
+            case PUBLISH -> publishes.publish(mqttSession, (MqttPublishMessage) packet, heapBytes);
+            case PUBREL -> publishes.release(mqttSession, packetId(packet));
+            case PUBACK -> mqttSession.acknowledged(packetId(packet));
+            case PUBREC -> received(client, mqttSession, packet);
+            case PUBCOMP -> mqttSession.completed(packetId(packet));
             case SUBSCRIBE -> {
-                client.hold(heapBytes);
-                new SubscribeHandler(connections, client).subscribe(session, (MqttSubscribeMessage) packet);
+                client.suspend(heapBytes);
+                new SubscribeHandler(mqttConnections, client).subscribe(mqttSession, (MqttSubscribeMessage) packet);
             }
             case UNSUBSCRIBE -> {
-                client.hold(heapBytes);
-                new SubscribeHandler(connections, client).unsubscribe(session, (MqttUnsubscribeMessage) packet);
+                client.suspend(heapBytes);
+                new SubscribeHandler(mqttConnections, client).unsubscribe(mqttSession, (MqttUnsubscribeMessage) packet);
             }
-            case PINGREQ -> client.answer(Packets.PING_ANSWER);
-            case DISCONNECT -> disconnect(session, packet);
+            case PINGREQ -> client.reply(Packets.PINGRESP);
+            case DISCONNECT -> disconnect(mqttSession, packet);
             default -> client.end(ReasonCode.PROTOCOL_ERROR, type + " (expected: a packet that clients send)");
         }
     }
@@ -82,38 +82,38 @@ final class PacketHandler {
         return ((MqttMessageIdVariableHeader) packet.variableHeader()).messageId();
     }
 
-    private static void received(ClientConnection client, Session session, MqttMessage packet) {
+    private static void received(MqttConnection client, MqttSession mqttSession, MqttMessage packet) {
         int packetId = packetId(packet);
-        boolean isRefused = packet.variableHeader() instanceof MqttPubReplyMessageVariableHeader reply
+        boolean isRejected = packet.variableHeader() instanceof MqttPubReplyMessageVariableHeader reply
                 && (reply.reasonCode() & 0xFF) >= FAILURE;
-        if (isRefused) {
-            session.acknowledged(packetId);
-        } else if (!session.received(packetId)) {
-            client.answer(Packets.reply(
-                    MqttMessageType.PUBREL, packetId, ReasonCode.PACKET_ID_NOT_FOUND, "", client.isFive()));
+        if (isRejected) {
+            mqttSession.acknowledged(packetId);
+        } else if (!mqttSession.received(packetId)) {
+            client.reply(Packets.reply(
+                    MqttMessageType.PUBREL, packetId, ReasonCode.PACKET_ID_NOT_FOUND, "", client.isV5()));
         } else {
             client.flush();
         }
     }
 
-    private void disconnect(Session session, MqttMessage packet) {
-        boolean isPeaceful = true;
+    private void disconnect(MqttSession mqttSession, MqttMessage packet) {
+        boolean isNormalDisconnect = true;
         if (packet.variableHeader() instanceof MqttReasonCodeAndPropertiesVariableHeader header) {
-            isPeaceful = (header.reasonCode() & 0xFF) != WITH_WILL && (header.reasonCode() & 0xFF) < FAILURE;
+            isNormalDisconnect = (header.reasonCode() & 0xFF) != WITH_WILL && (header.reasonCode() & 0xFF) < FAILURE;
             MqttProperties properties = header.properties();
             if (properties.getProperty(MqttProperties.SESSION_EXPIRY_INTERVAL) instanceof IntegerProperty expiry) {
-                connections.sessions().expireAfter(session, Integer.toUnsignedLong(expiry.value()));
+                mqttConnections.sessions().expireAfter(mqttSession, Integer.toUnsignedLong(expiry.value()));
             }
         }
-        if (isPeaceful) {
-            client.goesInPeace();
+        if (isNormalDisconnect) {
+            client.discardWill();
         }
         client.close();
     }
 
     /** Closes the connection because of a malformed or oversized packet. */
     void reject(int reason, String text) {
-        connections.complaints().warn("garbage", "Closed the MQTT client " + client.remoteAddress() + ": " + text);
+        mqttConnections.warnings().warn("garbage", "Closed the MQTT client " + client.remoteAddress() + ": " + text);
         client.end(reason, text);
     }
 }

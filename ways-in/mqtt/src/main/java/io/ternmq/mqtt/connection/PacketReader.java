@@ -50,9 +50,9 @@ public final class PacketReader extends ChannelInboundHandlerAdapter {
 
     private static final byte[] CONNECT_5 = {0x10, 14, 0, 4, 'M', 'Q', 'T', 'T', 5, 2, 0, 0, 0, 0, 1, 'x'};
 
-    private final Connections connections;
+    private final MqttConnections mqttConnections;
     private final Channel channel;
-    private final ClientConnection client;
+    private final MqttConnection client;
     private final PacketHandler handler;
     private final MemoryAccount memory;
     private final Charge charge;
@@ -71,29 +71,29 @@ public final class PacketReader extends ChannelInboundHandlerAdapter {
     private boolean isReading;
     private boolean isInputClosed;
 
-    private PacketReader(Connections connections, Channel channel) {
-        this.connections = connections;
+    private PacketReader(MqttConnections mqttConnections, Channel channel) {
+        this.mqttConnections = mqttConnections;
         this.channel = channel;
-        this.client = new ClientConnection(channel, connections, this);
-        this.handler = new PacketHandler(connections, client);
-        this.memory = connections.access().broker().memory();
+        this.client = new MqttConnection(channel, mqttConnections, this);
+        this.handler = new PacketHandler(mqttConnections, client);
+        this.memory = mqttConnections.access().broker().memory();
         this.charge = memory.newCharge(MemoryUse.REQUESTS);
     }
 
     /** Appends the MQTT handlers to a new connection's pipeline. */
-    public static void addTo(Channel channel, Connections connections) {
-        PacketReader reader = new PacketReader(connections, channel);
+    public static void addTo(Channel channel, MqttConnections mqttConnections) {
+        PacketReader reader = new PacketReader(mqttConnections, channel);
         channel.pipeline().addLast(reader, reader.newDecoder(), MqttEncoder.INSTANCE, reader.new Tail());
     }
 
     private ChannelHandler newDecoder() {
-        return new MqttDecoder(connections.limits().packetBytesMax(), CLIENT_ID_BYTES_MAX);
+        return new MqttDecoder(mqttConnections.limits().packetBytesMax(), CLIENT_ID_BYTES_MAX);
     }
 
     @Override
     public void channelActive(ChannelHandlerContext ctx) {
         context = ctx;
-        if (!connections.opened(client)) {
+        if (!mqttConnections.opened(client)) {
             client.close();
         }
     }
@@ -104,7 +104,7 @@ public final class PacketReader extends ChannelInboundHandlerAdapter {
             ReferenceCountUtil.release(message);
             return;
         }
-        readMs = connections.access().nowMs();
+        readMs = mqttConnections.access().nowMs();
         buffer = ByteToMessageDecoder.MERGE_CUMULATOR.cumulate(ctx.alloc(), buffer, (ByteBuf) message);
         resume();
     }
@@ -167,8 +167,8 @@ public final class PacketReader extends ChannelInboundHandlerAdapter {
             if (!buffer.isReadable()) {
                 return false;
             }
-            FrameHeader header = FrameHeader.peek(buffer, client.isFive());
-            if (header.packetBytes() == FrameHeader.INCOMPLETE || !isWithinLimits(header)) {
+            PacketSizeEstimate header = PacketSizeEstimate.peek(buffer, client.isV5());
+            if (header.packetBytes() == PacketSizeEstimate.INCOMPLETE || !isWithinLimits(header)) {
                 return false;
             }
             boolean isComplete = buffer.readableBytes() >= header.packetBytes();
@@ -187,9 +187,9 @@ public final class PacketReader extends ChannelInboundHandlerAdapter {
         return true;
     }
 
-    private boolean isWithinLimits(FrameHeader header) {
-        int packetBytesMax = connections.limits().packetBytesMax();
-        if (header.packetBytes() == FrameHeader.MALFORMED) {
+    private boolean isWithinLimits(PacketSizeEstimate header) {
+        int packetBytesMax = mqttConnections.limits().packetBytesMax();
+        if (header.packetBytes() == PacketSizeEstimate.MALFORMED) {
             handler.reject(ReasonCode.MALFORMED_PACKET, "remaining length: more than 4 bytes");
         } else if (header.packetBytes() > packetBytesMax) {
             handler.reject(
@@ -212,18 +212,18 @@ public final class PacketReader extends ChannelInboundHandlerAdapter {
         }
         // The buffers of paused connections count against the budget too, so waiting only for free memory could
         // deadlock.
-        boolean fits = isComplete && connections.hasFewRequests(bytes);
-        if (fits || memory.hasRoom(MemoryUse.REQUESTS, bytes - charge.bytes())) {
+        boolean fits = isComplete && mqttConnections.hasFewRequests(bytes);
+        if (fits || memory.hasCapacity(MemoryUse.REQUESTS, bytes - charge.bytes())) {
             if (!isComplete) {
-                admittedMs = connections.access().nowMs();
+                admittedMs = mqttConnections.access().nowMs();
                 readMs = admittedMs;
             }
             admittedBytes = bytes;
             waitingSinceMs = Long.MAX_VALUE;
             return true;
         }
-        waitingSinceMs = Math.min(waitingSinceMs, connections.access().nowMs());
-        connections.requestWaits();
+        waitingSinceMs = Math.min(waitingSinceMs, mqttConnections.access().nowMs());
+        mqttConnections.requestWaits();
         if (!isRetryScheduled) {
             isRetryScheduled = true;
             client.later(RETRY_MS, () -> {
@@ -256,7 +256,7 @@ public final class PacketReader extends ChannelInboundHandlerAdapter {
         }
         if (lateDecoder == null) {
             lateDecoder = new EmbeddedChannel(newDecoder());
-            lateDecoder.writeInbound(Unpooled.wrappedBuffer(client.isFive() ? CONNECT_5 : CONNECT_3));
+            lateDecoder.writeInbound(Unpooled.wrappedBuffer(client.isV5() ? CONNECT_5 : CONNECT_3));
             lateDecoder.releaseInbound();
         }
         lateDecoder.writeInbound(frame);
@@ -288,7 +288,7 @@ public final class PacketReader extends ChannelInboundHandlerAdapter {
      * wait. Call once per second.
      */
     void sweep(long nowMs, boolean othersWait) {
-        long stalledMs = connections.limits().stalledMs();
+        long stalledMs = mqttConnections.limits().stalledMs();
         boolean isHolding = othersWait && charge.bytes() > FREE_BUFFER_BYTES && !isPaused();
         boolean isStalled =
                 nowMs - readMs > DeliveryMemory.LAG_MS_MAX || (admittedBytes > 0 && nowMs - admittedMs > stalledMs);
@@ -332,8 +332,8 @@ public final class PacketReader extends ChannelInboundHandlerAdapter {
         @Override
         public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
             if (cause instanceof DecoderException && cause.getCause() instanceof SSLException handshake) {
-                connections
-                        .complaints()
+                mqttConnections
+                        .warnings()
                         .warn("TLS", "Closed connection from " + client.remoteAddress() + ": " + handshake.getMessage());
             } else if (cause instanceof IOException) {
                 LOG.debug("{} disconnected: {}", client.remoteAddress(), cause.getMessage());

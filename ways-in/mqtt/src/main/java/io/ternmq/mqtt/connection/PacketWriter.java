@@ -6,8 +6,8 @@ import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.handler.codec.mqtt.MqttMessage;
 import io.ternmq.mqtt.memory.DeliveryMemory;
-import io.ternmq.mqtt.memory.PublicationCache;
-import io.ternmq.mqtt.message.Publication;
+import io.ternmq.mqtt.memory.ApplicationMessageCache;
+import io.ternmq.mqtt.message.ApplicationMessage;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -29,13 +29,13 @@ final class PacketWriter {
 
     private final Channel channel;
     private final DeliveryMemory memory;
-    private final PublicationCache cache;
+    private final ApplicationMessageCache cache;
     private final WriteBufferWaterMark usual;
 
     /** Control packets that must not be written into the middle of {@link #partial}. */
     private List<MqttMessage> deferred = List.of();
 
-    private @Nullable Publication partial;
+    private @Nullable ApplicationMessage partial;
     private int partialOffset;
     private long partialSinceMs;
     private int unreadReplies;
@@ -43,7 +43,7 @@ final class PacketWriter {
     private boolean isClosed;
     private long chargedBytes;
 
-    PacketWriter(Channel channel, DeliveryMemory memory, PublicationCache cache) {
+    PacketWriter(Channel channel, DeliveryMemory memory, ApplicationMessageCache cache) {
         this.channel = channel;
         this.memory = memory;
         this.cache = cache;
@@ -61,12 +61,12 @@ final class PacketWriter {
     }
 
     /** Writes a PUBLISH. Requires {@link #isReady}. */
-    void publish(PublishEncoder packet, Publication message, boolean isRepeated, long nowMs) {
+    void publish(PublishEncoder packet, ApplicationMessage message, boolean isDuplicate, long nowMs) {
         adaptWindow();
         byte[] payload = message.payload();
         int firstBytes = Math.min(payload.length, chunkBytes());
         ByteBuf out = channel.alloc().ioBuffer(packet.packetBytes() - payload.length + firstBytes);
-        packet.writeHeader(out, isRepeated);
+        packet.writeHeader(out, isDuplicate);
         channel.write(out.writeBytes(payload, 0, firstBytes), channel.voidPromise());
         if (firstBytes < payload.length) {
             cache.pin(message);
@@ -93,7 +93,7 @@ final class PacketWriter {
 
     /** Continues writing a large payload while the channel is writable. */
     void resume() {
-        for (Publication message = partial; message != null && channel.isWritable(); message = partial) {
+        for (ApplicationMessage message = partial; message != null && channel.isWritable(); message = partial) {
             adaptWindow();
             int length = Math.min(chunkBytes(), message.payload().length - partialOffset);
             ByteBuf chunk = channel.alloc().ioBuffer(length).writeBytes(message.payload(), partialOffset, length);

@@ -21,7 +21,7 @@ import java.util.List;
 
 /** Builds the packets that the server sends, omitting MQTT 5 features for MQTT 3.1.1 clients. */
 final class Packets {
-    static final MqttMessage PING_ANSWER = new MqttMessage(header(MqttMessageType.PINGRESP, 0));
+    static final MqttMessage PINGRESP = new MqttMessage(header(MqttMessageType.PINGRESP, 0));
 
     private static final int FIRST_FAILURE = 0x80;
 
@@ -31,15 +31,15 @@ final class Packets {
         return new MqttFixedHeader(type, false, MqttQoS.valueOf(qos), false, 0);
     }
 
-    static MqttConnAckMessage connected(MqttConnectReturnCode code, boolean wasThere, MqttProperties properties) {
+    static MqttConnAckMessage connAck(MqttConnectReturnCode code, boolean sessionPresent, MqttProperties properties) {
         return new MqttConnAckMessage(
-                header(MqttMessageType.CONNACK, 0), new MqttConnAckVariableHeader(code, wasThere, properties));
+                header(MqttMessageType.CONNACK, 0), new MqttConnAckVariableHeader(code, sessionPresent, properties));
     }
 
     /** Builds a PUBACK, PUBREC, PUBREL or PUBCOMP. */
-    static MqttMessage reply(MqttMessageType type, int packetId, int reason, String text, boolean isFive) {
+    static MqttMessage reply(MqttMessageType type, int packetId, int reason, String text, boolean isV5) {
         MqttFixedHeader header = header(type, type == MqttMessageType.PUBREL ? 1 : 0);
-        return isFive
+        return isV5
                 ? new MqttMessage(
                         header, new MqttPubReplyMessageVariableHeader(packetId, (byte) reason, reasonText(text)))
                 : new MqttMessage(header, MqttMessageIdVariableHeader.from(packetId));
@@ -55,8 +55,8 @@ final class Packets {
     }
 
     /** Builds a SUBACK. MQTT 3.1.1 has a single failure code. */
-    static MqttMessage subscribed(int packetId, List<Integer> codes, String text, boolean isFive) {
-        List<Integer> known = isFive
+    static MqttMessage subAck(int packetId, List<Integer> codes, String text, boolean isV5) {
+        List<Integer> known = isV5
                 ? codes
                 : codes.stream().map(code -> Math.min(code, FIRST_FAILURE)).toList();
         return new MqttSubAckMessage(
@@ -65,14 +65,14 @@ final class Packets {
                 new MqttSubAckPayload(known));
     }
 
-    static MqttMessage unsubscribed(int packetId, List<Short> codes) {
+    static MqttMessage unsubAck(int packetId, List<Short> codes) {
         return new MqttUnsubAckMessage(
                 header(MqttMessageType.UNSUBACK, 0),
                 new MqttMessageIdAndPropertiesVariableHeader(packetId, MqttProperties.NO_PROPERTIES),
                 new MqttUnsubAckPayload(codes));
     }
 
-    static MqttMessage disconnected(int reason, String text) {
+    static MqttMessage disconnect(int reason, String text) {
         return new MqttMessage(
                 header(MqttMessageType.DISCONNECT, 0),
                 new MqttReasonCodeAndPropertiesVariableHeader((byte) reason, reasonText(text)));

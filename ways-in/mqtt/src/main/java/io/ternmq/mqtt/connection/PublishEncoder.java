@@ -3,8 +3,8 @@ package io.ternmq.mqtt.connection;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.handler.codec.mqtt.MqttProperties;
-import io.ternmq.mqtt.message.Publication;
-import io.ternmq.mqtt.session.Delivery;
+import io.ternmq.mqtt.message.ApplicationMessage;
+import io.ternmq.mqtt.session.MqttDelivery;
 
 /**
  * Encodes a PUBLISH packet up to its payload (MQTT 5, section 3.3). Netty's encoder would copy the payload for each
@@ -17,10 +17,10 @@ final class PublishEncoder {
     private static final int DIGIT_MASK = 0x7F;
     private static final int CONTINUES = 0x80;
 
-    private final Delivery delivery;
-    private final Publication message;
+    private final MqttDelivery mqttDelivery;
+    private final ApplicationMessage message;
     private final int packetId;
-    private final boolean isFive;
+    private final boolean isV5;
     private final long secondsLeft;
     private final int topicBytes;
     private final int propertyBytes;
@@ -32,22 +32,22 @@ final class PublishEncoder {
      * @param packetId 0 for QoS 0
      * @param secondsLeft the time until the message expires; {@link Long#MAX_VALUE} for never
      */
-    PublishEncoder(Delivery delivery, Publication message, int packetId, boolean isFive, long secondsLeft) {
-        this.delivery = delivery;
+    PublishEncoder(MqttDelivery mqttDelivery, ApplicationMessage message, int packetId, boolean isV5, long secondsLeft) {
+        this.mqttDelivery = mqttDelivery;
         this.message = message;
         this.packetId = packetId;
-        this.isFive = isFive;
+        this.isV5 = isV5;
         this.secondsLeft = secondsLeft;
         this.topicBytes = ByteBufUtil.utf8Bytes(message.topic());
         int properties = message.properties().length + (secondsLeft == Long.MAX_VALUE ? 0 : 1 + Integer.BYTES);
-        for (int identifier : delivery.identifiers()) {
+        for (int identifier : mqttDelivery.identifiers()) {
             properties += 1 + variableBytes(identifier);
         }
         this.propertyBytes = properties;
         this.remainingBytes = Short.BYTES
                 + topicBytes
                 + (packetId == 0 ? 0 : Short.BYTES)
-                + (isFive ? variableBytes(properties) + properties : 0)
+                + (isV5 ? variableBytes(properties) + properties : 0)
                 + message.payload().length;
     }
 
@@ -56,19 +56,19 @@ final class PublishEncoder {
     }
 
     /** Writes everything but the payload. */
-    void writeHeader(ByteBuf out, boolean isRepeated) {
-        int qos = packetId == 0 ? 0 : Math.min(delivery.qos(), message.qos());
-        out.writeByte(PUBLISH | (isRepeated ? DUP : 0) | qos << 1 | (delivery.isRetained() ? 1 : 0));
+    void writeHeader(ByteBuf out, boolean isDuplicate) {
+        int qos = packetId == 0 ? 0 : Math.min(mqttDelivery.qos(), message.qos());
+        out.writeByte(PUBLISH | (isDuplicate ? DUP : 0) | qos << 1 | (mqttDelivery.isRetained() ? 1 : 0));
         writeVariable(out, remainingBytes);
         out.writeShort(topicBytes);
         int unused = ByteBufUtil.reserveAndWriteUtf8(out, message.topic(), topicBytes);
         if (packetId != 0) {
             out.writeShort(packetId);
         }
-        if (isFive) {
+        if (isV5) {
             writeVariable(out, propertyBytes);
             out.writeBytes(message.properties());
-            for (int identifier : delivery.identifiers()) {
+            for (int identifier : mqttDelivery.identifiers()) {
                 out.writeByte(MqttProperties.SUBSCRIPTION_IDENTIFIER);
                 writeVariable(out, identifier);
             }

@@ -1,6 +1,6 @@
 package io.ternmq.mqtt.connection;
 
-import io.ternmq.broker.command.Refusal;
+import io.ternmq.broker.command.ErrorCode;
 
 /** The MQTT 5 reason codes that the server sends. */
 final class ReasonCode {
@@ -26,8 +26,8 @@ final class ReasonCode {
     private ReasonCode() {}
 
     /** Maps a broker error code to the reason code for a rejected message or filter. */
-    static int of(Refusal refusal) {
-        return switch (refusal.kind()) {
+    static int of(ErrorCode errorCode) {
+        return switch (errorCode.kind()) {
             case FORBIDDEN -> NOT_AUTHORIZED;
             case NOT_FOUND -> TOPIC_INVALID;
             case BUSY, READ_ONLY -> QUOTA_EXCEEDED;

@@ -7,10 +7,10 @@ import io.netty.handler.codec.mqtt.MqttSubscriptionOption;
 import io.netty.handler.codec.mqtt.MqttTopicSubscription;
 import io.netty.handler.codec.mqtt.MqttUnsubscribeMessage;
 import io.ternmq.broker.account.Principal;
-import io.ternmq.broker.command.RefusedException;
-import io.ternmq.broker.request.Answer;
-import io.ternmq.mqtt.session.Session;
-import io.ternmq.mqtt.session.Wanted;
+import io.ternmq.broker.command.RejectedException;
+import io.ternmq.broker.request.Callback;
+import io.ternmq.mqtt.session.MqttSession;
+import io.ternmq.mqtt.session.SubscriptionRequest;
 import io.ternmq.mqtt.topic.SharedFilter;
 import io.ternmq.mqtt.topic.TopicFilter;
 import io.ternmq.mqtt.topic.TopicName;
@@ -21,39 +21,39 @@ import org.jspecify.annotations.Nullable;
 
 /** Handles SUBSCRIBE and UNSUBSCRIBE. */
 final class SubscribeHandler {
-    private final Connections connections;
-    private final ClientConnection client;
+    private final MqttConnections mqttConnections;
+    private final MqttConnection client;
 
-    SubscribeHandler(Connections connections, ClientConnection client) {
-        this.connections = connections;
+    SubscribeHandler(MqttConnections mqttConnections, MqttConnection client) {
+        this.mqttConnections = mqttConnections;
         this.client = client;
     }
 
-    private record Obstacle(int code, String text) {}
+    private record FilterError(int code, String text) {}
 
-    void subscribe(Session session, MqttSubscribeMessage packet) {
+    void subscribe(MqttSession mqttSession, MqttSubscribeMessage packet) {
         int packetId = packet.variableHeader().messageId();
         int identifier =
                 packet.idAndPropertiesVariableHeader().properties().getProperty(MqttProperties.SUBSCRIPTION_IDENTIFIER)
                                 instanceof IntegerProperty given
                         ? given.value()
                         : 0;
-        List<MqttTopicSubscription> asked = packet.payload().topicSubscriptions();
+        List<MqttTopicSubscription> requested = packet.payload().topicSubscriptions();
         List<Integer> codes = new ArrayList<>();
-        List<Wanted> wanted = new ArrayList<>();
+        List<SubscriptionRequest> accepted = new ArrayList<>();
         String[] text = {""};
-        for (MqttTopicSubscription each : asked) {
-            Obstacle obstacle = obstacle(each.topicFilter());
-            codes.add(obstacle == null ? granted(each) : obstacle.code);
-            if (obstacle == null) {
-                wanted.add(wanted(each, identifier));
+        for (MqttTopicSubscription each : requested) {
+            FilterError error = validateFilter(each.topicFilter());
+            codes.add(error == null ? grantedQos(each) : error.code);
+            if (error == null) {
+                accepted.add(toRequest(each, identifier));
             } else {
-                text[0] = obstacle.text;
+                text[0] = error.text;
             }
         }
-        connections.subscribing().subscribe(session, wanted, new Answer<>() {
+        mqttConnections.subscribing().subscribe(mqttSession, accepted, new Callback<>() {
             @Override
-            public void done(List<String> rejections) {
+            public void onSuccess(List<String> rejections) {
                 int next = 0;
                 for (int i = 0; i < codes.size(); i++) {
                     String rejection = codes.get(i) < ReasonCode.UNSPECIFIED ? rejections.get(next++) : "";
@@ -62,23 +62,23 @@ final class SubscribeHandler {
                         text[0] = rejection;
                     }
                 }
-                client.presence().renew(session);
-                client.answer(
-                        Packets.subscribed(packetId, codes, client.reason(text[0], codes.size()), client.isFive()));
-                session.pump();
-                client.goOn();
+                client.presence().renew(mqttSession);
+                client.reply(
+                        Packets.subAck(packetId, codes, client.reason(text[0], codes.size()), client.isV5()));
+                mqttSession.pump();
+                client.resume();
             }
 
             /**
              * Disconnects, because the client's and the server's view of the subscriptions would otherwise diverge.
              */
             @Override
-            public void refused(RefusedException why) {
+            public void onRejected(RejectedException why) {
                 client.end(why);
             }
 
             @Override
-            public void unknown(String detail) {
+            public void onUnknown(String detail) {
                 client.close();
             }
         });
@@ -88,79 +88,79 @@ final class SubscribeHandler {
      * Caps shared subscriptions at QoS 1. With QoS 2, a member that never reconnects would withhold its message from
      * the group.
      */
-    private static int granted(MqttTopicSubscription each) {
+    private static int grantedQos(MqttTopicSubscription each) {
         int qos = each.qualityOfService().value();
         return each.topicFilter().startsWith(SharedFilter.PREFIX) ? Math.min(1, qos) : qos;
     }
 
-    private static Wanted wanted(MqttTopicSubscription each, int identifier) {
+    private static SubscriptionRequest toRequest(MqttTopicSubscription each, int identifier) {
         MqttSubscriptionOption option = each.option();
-        Wanted.Kept kept = switch (option.retainHandling()) {
-            case SEND_AT_SUBSCRIBE -> Wanted.Kept.ALWAYS;
-            case SEND_AT_SUBSCRIBE_IF_NOT_YET_EXISTS -> Wanted.Kept.WHEN_NEW;
-            case DONT_SEND_AT_SUBSCRIBE -> Wanted.Kept.NEVER;
+        SubscriptionRequest.RetainHandling retainHandling = switch (option.retainHandling()) {
+            case SEND_AT_SUBSCRIBE -> SubscriptionRequest.RetainHandling.ALWAYS;
+            case SEND_AT_SUBSCRIBE_IF_NOT_YET_EXISTS -> SubscriptionRequest.RetainHandling.WHEN_NEW;
+            case DONT_SEND_AT_SUBSCRIBE -> SubscriptionRequest.RetainHandling.NEVER;
         };
-        return new Wanted(
+        return new SubscriptionRequest(
                 each.topicFilter(),
                 option.qos().value(),
                 option.isNoLocal(),
                 option.isRetainAsPublished(),
-                kept,
+                retainHandling,
                 identifier);
     }
 
     /** Returns why the filter is rejected, or null if it is allowed. */
-    private @Nullable Obstacle obstacle(String text) {
+    private @Nullable FilterError validateFilter(String text) {
         boolean isShared = text.startsWith(SharedFilter.PREFIX);
-        String problem = isShared ? SharedFilter.problem(text) : TopicFilter.problem(text);
+        String problem = isShared ? SharedFilter.validate(text) : TopicFilter.validate(text);
         if (problem != null) {
-            return new Obstacle(ReasonCode.FILTER_INVALID, problem);
+            return new FilterError(ReasonCode.FILTER_INVALID, problem);
         }
         if (!isShared && text.startsWith("$")) {
-            return new Obstacle(
+            return new FilterError(
                     ReasonCode.FILTER_INVALID,
                     "filter: '" + text + "' (expected: none with $, the server has no such topics)");
         }
-        Principal who = client.principal();
-        if (isShared && !who.mayReceive(SharedFilter.of(text).group())) {
-            return new Obstacle(
+        Principal principal = client.principal();
+        if (isShared && !principal.mayReceive(SharedFilter.of(text).group())) {
+            return new FilterError(
                     ReasonCode.NOT_AUTHORIZED,
                     "the user may not be a member of the group '"
                             + SharedFilter.of(text).group() + "'");
         }
-        String topic = (isShared ? SharedFilter.of(text).filter() : TopicFilter.of(text)).queueTopic();
+        String topic = (isShared ? SharedFilter.of(text).filter() : TopicFilter.of(text)).brokerTopic();
         if (topic == null) {
-            return who.isKnown() ? null : new Obstacle(ReasonCode.NOT_AUTHORIZED, "not authenticated");
+            return principal.isAuthenticated() ? null : new FilterError(ReasonCode.NOT_AUTHORIZED, "not authenticated");
         }
-        if (!TopicName.isForApplications(topic) || !who.mayReceiveAlone(topic)) {
-            return new Obstacle(ReasonCode.NOT_AUTHORIZED, "the user may not receive from the topic '" + topic + "'");
+        if (!TopicName.isForApplications(topic) || !principal.mayReceiveWithoutGroup(topic)) {
+            return new FilterError(ReasonCode.NOT_AUTHORIZED, "the user may not receive from the topic '" + topic + "'");
         }
         return null;
     }
 
-    void unsubscribe(Session session, MqttUnsubscribeMessage packet) {
+    void unsubscribe(MqttSession mqttSession, MqttUnsubscribeMessage packet) {
         int packetId = packet.variableHeader().messageId();
-        connections.subscribing().unsubscribe(session, packet.payload().topics(), new Answer<>() {
+        mqttConnections.subscribing().unsubscribe(mqttSession, packet.payload().topics(), new Callback<>() {
             @Override
-            public void done(List<Boolean> known) {
-                List<Short> codes = new ArrayList<>(Collections.nCopies(known.size(), (short) ReasonCode.SUCCESS));
+            public void onSuccess(List<Boolean> existed) {
+                List<Short> codes = new ArrayList<>(Collections.nCopies(existed.size(), (short) ReasonCode.SUCCESS));
                 for (int i = 0; i < codes.size(); i++) {
-                    if (!known.get(i)) {
+                    if (!existed.get(i)) {
                         codes.set(i, (short) ReasonCode.NO_SUBSCRIPTION);
                     }
                 }
-                client.presence().renew(session);
-                client.answer(Packets.unsubscribed(packetId, codes));
-                client.goOn();
+                client.presence().renew(mqttSession);
+                client.reply(Packets.unsubAck(packetId, codes));
+                client.resume();
             }
 
             @Override
-            public void refused(RefusedException why) {
-                client.end(why);
+            public void onRejected(RejectedException rejection) {
+                client.end(rejection);
             }
 
             @Override
-            public void unknown(String detail) {
+            public void onUnknown(String detail) {
                 client.close();
             }
         });

@@ -1,20 +1,20 @@
 package io.ternmq.mqtt.follow;
 
-import io.ternmq.broker.command.Refusal;
-import io.ternmq.broker.command.RefusedException;
-import io.ternmq.broker.member.Subscription;
+import io.ternmq.broker.command.ErrorCode;
+import io.ternmq.broker.command.RejectedException;
+import io.ternmq.broker.member.TopicSubscription;
 import io.ternmq.broker.memory.MemoryUse;
-import io.ternmq.broker.receive.Gathering;
+import io.ternmq.broker.receive.ResponseCollector;
 import io.ternmq.broker.receive.Offsets;
-import io.ternmq.broker.receive.Read;
-import io.ternmq.broker.receive.ReadEnd;
+import io.ternmq.broker.receive.OffsetReadRequest;
+import io.ternmq.broker.receive.OffsetReadResult;
 import io.ternmq.broker.record.CommittedOffset;
-import io.ternmq.broker.send.Bundle;
+import io.ternmq.broker.send.AtomicBatch;
 import io.ternmq.broker.tail.QueueWatch;
 import io.ternmq.log.RecordSink;
-import io.ternmq.mqtt.access.Access;
-import io.ternmq.mqtt.message.Publication;
-import io.ternmq.mqtt.message.PublicationBatch;
+import io.ternmq.mqtt.access.MqttContext;
+import io.ternmq.mqtt.message.ApplicationMessage;
+import io.ternmq.mqtt.message.ApplicationMessageBatch;
 import io.ternmq.protocol.message.MessageRecord;
 import java.util.List;
 import java.util.function.IntConsumer;
@@ -32,15 +32,15 @@ final class QueueReads {
     private static final int BYTES_MAX = 512 * 1024;
 
     /** With less free memory than the largest message needs, only one read runs, and it may exceed the budget. */
-    private static final long ROOM_FOR_CONCURRENT_READS_BYTES = 5L * 1024 * 1024;
+    private static final long CONCURRENT_READS_FREE_BYTES_MIN = 5L * 1024 * 1024;
 
     private static final long RETRY_MS = 500;
 
-    private final Access access;
-    private final Arrivals arrivals;
-    private final IntConsumer whenMoved;
+    private final MqttContext mqttContext;
+    private final TailListener listener;
+    private final IntConsumer onAdvanced;
     private final QueueWatch watch;
-    private final Int2ObjectHashMap<FollowedTopic> topics = new Int2ObjectHashMap<>();
+    private final Int2ObjectHashMap<TailedTopic> topics = new Int2ObjectHashMap<>();
     private final Int2ObjectHashMap<QueueRead> active = new Int2ObjectHashMap<>();
     private final QueueSet readable = new QueueSet();
     private final QueueSet failed = new QueueSet();
@@ -50,18 +50,18 @@ final class QueueReads {
     /**
      * Creates the reader.
      *
-     * @param whenMoved receives the number of each queue whose offset has advanced
+     * @param onAdvanced receives the number of each queue whose offset has advanced
      */
-    QueueReads(Access access, Arrivals arrivals, IntConsumer whenMoved) {
-        this.access = access;
-        this.arrivals = arrivals;
-        this.whenMoved = whenMoved;
-        this.watch = new QueueWatch(() -> access.own().replies().add(this::messagesCommitted));
-        access.broker().watch(watch);
+    QueueReads(MqttContext mqttContext, TailListener listener, IntConsumer onAdvanced) {
+        this.mqttContext = mqttContext;
+        this.listener = listener;
+        this.onAdvanced = onAdvanced;
+        this.watch = new QueueWatch(() -> mqttContext.internalClient().replies().add(this::messagesCommitted));
+        mqttContext.broker().watch(watch);
     }
 
     /** Starts watching a partition. The caller sets its offset afterwards, so that no message is missed in between. */
-    void add(FollowedTopic topic, int queueId) {
+    void add(TailedTopic topic, int queueId) {
         topics.put(topic.queueNo(queueId), topic);
         watch.add(topic.queueNo(queueId));
     }
@@ -82,21 +82,21 @@ final class QueueReads {
      * messages.
      */
     @Nullable
-    CommittedOffset progress(int queueNo) {
-        FollowedTopic topic = topics.get(queueNo);
+    CommittedOffset offsetToPersist(int queueNo) {
+        TailedTopic topic = topics.get(queueNo);
         QueueRead read = active.get(queueNo);
-        if (topic == null || (read != null && read.isNoted)) {
+        if (topic == null || (read != null && read.isCheckpointed)) {
             return null;
         }
         int queueId = topic.queueId(queueNo);
         long offset = topic.offset(queueId);
-        return offset > 0 ? new CommittedOffset(Followers.GROUP, topic.name(), queueId, offset) : null;
+        return offset > 0 ? new CommittedOffset(LogTailers.GROUP, topic.name(), queueId, offset) : null;
     }
 
     /** Returns the name of the queue's topic, or null if the queue is not tailed. */
     @Nullable
     String topicName(int queueNo) {
-        FollowedTopic topic = topics.get(queueNo);
+        TailedTopic topic = topics.get(queueNo);
         return topic == null ? null : topic.name();
     }
 
@@ -114,7 +114,7 @@ final class QueueReads {
     private void scheduleStart() {
         if (!isStartScheduled) {
             isStartScheduled = true;
-            access.own().later(0, () -> {
+            mqttContext.internalClient().later(0, () -> {
                 isStartScheduled = false;
                 start();
             });
@@ -143,11 +143,11 @@ final class QueueReads {
     private boolean hasSlot() {
         return active.isEmpty()
                 || (active.size() < ACTIVE_MAX
-                        && access.broker().memory().hasRoom(MemoryUse.DELIVERIES, ROOM_FOR_CONCURRENT_READS_BYTES));
+                        && mqttContext.broker().memory().hasCapacity(MemoryUse.DELIVERIES, CONCURRENT_READS_FREE_BYTES_MIN));
     }
 
     private void start(int queueNo) {
-        FollowedTopic topic = topics.get(queueNo);
+        TailedTopic topic = topics.get(queueNo);
         QueueRead running = active.get(queueNo);
         if (running != null) {
             running.hasMore = true;
@@ -160,7 +160,7 @@ final class QueueReads {
 
     private void retryLater(int queueNo) {
         if (failed.isEmpty()) {
-            access.own().later(RETRY_MS, () -> {
+            mqttContext.internalClient().later(RETRY_MS, () -> {
                 while (!failed.isEmpty()) {
                     readable.add(failed.remove());
                 }
@@ -171,29 +171,29 @@ final class QueueReads {
     }
 
     /** One read of one queue, until its messages are routed. */
-    private final class QueueRead implements Gathering<RecordSink, ReadEnd>, Source {
-        private final FollowedTopic topic;
+    private final class QueueRead implements ResponseCollector<RecordSink, OffsetReadResult>, TailSource {
+        private final TailedTopic topic;
         private final int queueNo;
         private final int queueId;
-        private final PublicationBatch batch;
+        private final ApplicationMessageBatch batch;
         private boolean hasMore;
-        private boolean isNoted;
+        private boolean isCheckpointed;
 
-        QueueRead(FollowedTopic topic, int queueNo, boolean isAlone) {
+        QueueRead(TailedTopic topic, int queueNo, boolean isAlone) {
             this.topic = topic;
             this.queueNo = queueNo;
             this.queueId = topic.queueId(queueNo);
-            this.batch = new PublicationBatch(access.broker().memory(), BYTES_MAX, isAlone);
+            this.batch = new ApplicationMessageBatch(mqttContext.broker().memory(), BYTES_MAX, isAlone);
         }
 
         void start() {
-            if (topic.offset(queueId) != FollowedTopic.STORED) {
+            if (topic.offset(queueId) != TailedTopic.STORED) {
                 read();
                 return;
             }
-            access.receiving()
+            mqttContext.receiving()
                     .offsets()
-                    .committed(access.own(), Followers.GROUP, topic.name(), queueId, after((Long stored) -> {
+                    .committed(mqttContext.internalClient(), LogTailers.GROUP, topic.name(), queueId, after((Long stored) -> {
                         // A queue without a stored offset was empty or did not exist when the subscription was
                         // created.
                         topic.offset(queueId, stored == Offsets.NONE ? 0 : stored);
@@ -202,10 +202,10 @@ final class QueueReads {
         }
 
         private void read() {
-            Subscription everything =
-                    Subscription.parse(topic.name(), Subscription.TYPE_TAG, Subscription.EVERYTHING, 0);
-            Read request = new Read(
-                    Followers.GROUP,
+            TopicSubscription everything =
+                    TopicSubscription.parse(topic.name(), TopicSubscription.TYPE_TAG, TopicSubscription.EVERYTHING, 0);
+            OffsetReadRequest request = new OffsetReadRequest(
+                    LogTailers.GROUP,
                     topic.name(),
                     queueId,
                     everything,
@@ -214,8 +214,8 @@ final class QueueReads {
                     COUNT_MAX,
                     BYTES_MAX,
                     0,
-                    Read.NOTHING_COMMITTED);
-            access.receiving().read(access.own(), request, this);
+                    OffsetReadRequest.NOTHING_COMMITTED);
+            mqttContext.receiving().read(mqttContext.internalClient(), request, this);
         }
 
         @Override
@@ -223,28 +223,28 @@ final class QueueReads {
             batch.release();
             MessageRecord record = new MessageRecord();
             return (buffer, index, length, offset) ->
-                    !batch.isFull() && batch.add(Publication.of(record.wrap(buffer, index, length)));
+                    !batch.isFull() && batch.add(ApplicationMessage.of(record.wrap(buffer, index, length)));
         }
 
         @Override
-        public void drop() {
+        public void discard() {
             batch.release();
         }
 
         @Override
-        public void done(ReadEnd end) {
+        public void onSuccess(OffsetReadResult end) {
             hasMore |= end.nextOffset() < end.maxOffset();
             if (batch.messages().isEmpty() || topics.get(queueNo) != topic) {
                 routed(end.nextOffset());
             } else {
-                arrivals.arrived(this, batch.messages(), () -> routed(end.nextOffset()));
+                listener.onMessages(this, batch.messages(), () -> routed(end.nextOffset()));
             }
         }
 
         private void routed(long nextOffset) {
             if (nextOffset != topic.offset(queueId)) {
                 topic.offset(queueId, nextOffset);
-                whenMoved.accept(queueNo);
+                onAdvanced.accept(queueNo);
             }
             if (hasMore) {
                 readable.add(queueNo);
@@ -259,24 +259,24 @@ final class QueueReads {
         }
 
         @Override
-        public void noteDone(Publication last, Bundle bundle) {
-            isNoted = true;
-            Bundle unused = bundle.goOnAt(
-                    List.of(new CommittedOffset(Followers.GROUP, topic.name(), queueId, last.queueOffset() + 1)));
+        public void checkpointAfter(ApplicationMessage last, AtomicBatch atomicBatch) {
+            isCheckpointed = true;
+            AtomicBatch unused = atomicBatch.setOffsets(
+                    List.of(new CommittedOffset(LogTailers.GROUP, topic.name(), queueId, last.queueOffset() + 1)));
         }
 
         /** A deleted topic is removed when the catalog reports it. */
         @Override
-        public void refused(RefusedException why) {
-            if (why.refusal() != Refusal.STOPPED) {
+        public void onRejected(RejectedException rejection) {
+            if (rejection.errorCode() != ErrorCode.STOPPED) {
                 retryLater(queueNo);
             }
             end();
         }
 
         @Override
-        public void unknown(String detail) {
-            refused(RefusedException.busy());
+        public void onUnknown(String detail) {
+            onRejected(RejectedException.busy());
         }
     }
 }

@@ -1,6 +1,6 @@
 /**
  * Tails the log, reading each message once for all subscribers regardless of the protocol that produced it. A queue is
- * tailed as soon as a subscription may match it. Start at {@link io.ternmq.mqtt.follow.Followers}.
+ * tailed as soon as a subscription may match it. Start at {@link io.ternmq.mqtt.follow.LogTailers}.
  */
 @NullMarked
 package io.ternmq.mqtt.follow;

@@ -33,7 +33,7 @@ public final class DeliveryMemory {
 
     /** Returns whether the budget is nearly exhausted and subscribers hold a significant part of it. */
     public boolean isTight() {
-        return held.bytes() > reservedBytes / 2 && !account.hasRoom(MemoryUse.DELIVERIES, reservedBytes / 8);
+        return held.bytes() > reservedBytes / 2 && !account.hasCapacity(MemoryUse.DELIVERIES, reservedBytes / 8);
     }
 
     /** Returns the bytes that each connection may keep while memory is tight, however slow it is. */

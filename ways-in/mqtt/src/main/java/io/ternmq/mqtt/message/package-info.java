@@ -1,6 +1,6 @@
 /**
  * Converts between MQTT application messages and log records. MQTT-specific fields are stored in properties prefixed
- * with {@code MQTT_}. Start at {@link io.ternmq.mqtt.message.Publication}.
+ * with {@code MQTT_}. Start at {@link io.ternmq.mqtt.message.ApplicationMessage}.
  */
 @NullMarked
 package io.ternmq.mqtt.message;

@@ -1,8 +1,8 @@
 package io.ternmq.mqtt.session;
 
 import io.ternmq.broker.account.Authorizer;
-import io.ternmq.mqtt.memory.PublicationCache;
-import io.ternmq.mqtt.message.Publication;
+import io.ternmq.mqtt.memory.ApplicationMessageCache;
+import io.ternmq.mqtt.message.ApplicationMessage;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -17,39 +17,39 @@ import org.jspecify.annotations.Nullable;
  * The queued and unacknowledged messages of a connected client, from its session queue and from memory. Every message
  * to an MQTT client passes {@link #send}, which authorizes it. Lives as long as the connection. Event loop only.
  */
-final class Outbox implements PublicationCache.Loader {
+final class Outbox implements ApplicationMessageCache.Loader {
     /** Maximum in-memory messages queued per client. */
     static final int WAITING_MAX = 100_000;
 
     private static final int PACKET_ID_MAX = 65_535;
-    private static final int LOADED_AT_ONCE = 32;
+    private static final int LOAD_BATCH_SIZE = 32;
     private static final int IN_FLIGHT_MAX_WHILE_TIGHT = 4;
 
     /** Java's collections never shrink, so those that held more than this are replaced once they are empty. */
-    private static final int KEPT_CAPACITY = 32;
+    private static final int RETAINED_CAPACITY = 32;
 
     private final SessionContext context;
-    private final Peer peer;
+    private final SessionConnection sessionConnection;
     private final int inFlightMax;
-    private final @Nullable Backlog backlog;
-    private Deque<Delivery> waiting = new ArrayDeque<>();
+    private final @Nullable SessionQueue sessionQueue;
+    private Deque<MqttDelivery> waiting = new ArrayDeque<>();
     private Map<Integer, Sent> sent = new LinkedHashMap<>();
     private int largestCount;
     private long deliveryBytes;
     private long chargedBytes;
-    private int nextPacketId = Backlog.PACKET_IDS + 1;
+    private int nextPacketId = SessionQueue.PACKET_IDS + 1;
     private boolean isLoading;
     private boolean isPumping;
-    private boolean isWanted;
+    private boolean needsPump;
     private boolean isClosed;
 
     /** A sent message that awaits acknowledgement. */
     private static final class Sent {
-        private final Delivery delivery;
+        private final MqttDelivery mqttDelivery;
         private boolean isReceived;
 
-        Sent(Delivery delivery, boolean isReceived) {
-            this.delivery = delivery;
+        Sent(MqttDelivery mqttDelivery, boolean isReceived) {
+            this.mqttDelivery = mqttDelivery;
             this.isReceived = isReceived;
         }
     }
@@ -69,40 +69,40 @@ final class Outbox implements PublicationCache.Loader {
      * Creates the outbox.
      *
      * @param inFlightMax the client's Receive Maximum
-     * @param backlog the session's queue; null unless the session is persistent
+     * @param sessionQueue the session's queue; null unless the session is persistent
      */
-    Outbox(SessionContext context, Peer peer, int inFlightMax, @Nullable Backlog backlog) {
+    Outbox(SessionContext context, SessionConnection sessionConnection, int inFlightMax, @Nullable SessionQueue sessionQueue) {
         this.context = context;
-        this.peer = peer;
+        this.sessionConnection = sessionConnection;
         this.inFlightMax = inFlightMax;
-        this.backlog = backlog;
+        this.sessionQueue = sessionQueue;
     }
 
-    Peer peer() {
-        return peer;
+    SessionConnection peer() {
+        return sessionConnection;
     }
 
     /** Closes the outbox and returns shared subscription messages to their groups. */
     void close() {
         isClosed = true;
         context.cache().cancel(this);
-        List<Delivery> unfinished = new ArrayList<>(waiting);
-        sent.values().forEach(each -> unfinished.add(each.delivery));
+        List<MqttDelivery> unfinished = new ArrayList<>(waiting);
+        sent.values().forEach(each -> unfinished.add(each.mqttDelivery));
         waiting.clear();
         sent.clear();
         charge();
-        unfinished.forEach(delivery -> delivery.settle(false));
+        unfinished.forEach(mqttDelivery -> mqttDelivery.settle(false));
     }
 
     /** Queues an in-memory message. Returns false if the queue is full. */
-    boolean add(Delivery delivery, long nowMs) {
+    boolean add(MqttDelivery mqttDelivery, long nowMs) {
         if (waiting.size() >= WAITING_MAX) {
             return false;
         }
-        delivery.sinceMs(nowMs);
-        waiting.add(delivery);
+        mqttDelivery.sinceMs(nowMs);
+        waiting.add(mqttDelivery);
         largestCount = Math.max(largestCount, waiting.size());
-        deliveryBytes += delivery.heapBytes();
+        deliveryBytes += mqttDelivery.heapBytes();
         charge();
         return true;
     }
@@ -111,18 +111,18 @@ final class Outbox implements PublicationCache.Loader {
      * Sends as much as the client accepts. Reentrant, because a read may complete synchronously and call this again.
      */
     void pump() {
-        isWanted = true;
+        needsPump = true;
         if (isClosed || isPumping) {
             return;
         }
         isPumping = true;
         try {
-            while (isWanted && !isClosed && peer.isReady()) {
-                isWanted = false;
+            while (needsPump && !isClosed && sessionConnection.isReady()) {
+                needsPump = false;
                 boolean hasSent = sendWaiting();
-                if ((backlog != null && peer.isReady() && sendQueued(backlog))
+                if ((sessionQueue != null && sessionConnection.isReady() && sendQueued(sessionQueue))
                         || hasSent) { // Alternate between both queues, so that neither starves.
-                    isWanted = true;
+                    needsPump = true;
                 }
             }
         } finally {
@@ -130,23 +130,23 @@ final class Outbox implements PublicationCache.Loader {
         }
         shrink();
         charge();
-        peer.flush();
+        sessionConnection.flush();
     }
 
-    private boolean hasRoom() {
+    private boolean hasWindow() {
         return sent.size() < inFlightMax
                 && (sent.size() < IN_FLIGHT_MAX_WHILE_TIGHT || !context.memory().isTight());
     }
 
     /** Expands some of the retained matches at the head of the queue into deliveries. */
     private void expandRetained() {
-        Delivery first = waiting.peek();
+        MqttDelivery first = waiting.peek();
         RetainedMatches matches = first == null ? null : first.matches();
         if (first == null || matches == null) {
             return;
         }
-        Delivery[] portion = matches.take(LOADED_AT_ONCE);
-        long nowMs = context.access().nowMs();
+        MqttDelivery[] portion = matches.poll(LOAD_BATCH_SIZE);
+        long nowMs = context.mqttContext().nowMs();
         first.sinceMs(nowMs); // A subscriber that makes progress does not count as lagging.
         if (matches.isEmpty()) {
             deliveryBytes -= waiting.remove().heapBytes();
@@ -162,8 +162,8 @@ final class Outbox implements PublicationCache.Loader {
     /** Sends the next in-memory message. Returns whether there may be more. */
     private boolean sendWaiting() {
         expandRetained();
-        Delivery next = waiting.peek();
-        Publication message = next == null || (next.qos() > 0 && !hasRoom()) ? null : find(next);
+        MqttDelivery next = waiting.peek();
+        ApplicationMessage message = next == null || (next.qos() > 0 && !hasWindow()) ? null : find(next);
         if (next == null || message == null) {
             return false;
         }
@@ -179,25 +179,25 @@ final class Outbox implements PublicationCache.Loader {
     }
 
     /** Sends the next message of the session queue. Returns whether there may be more. */
-    private boolean sendQueued(Backlog queue) {
-        Delivery next = !isClosed && hasRoom() ? queue.next() : null;
+    private boolean sendQueued(SessionQueue queue) {
+        MqttDelivery next = !isClosed && hasWindow() ? queue.next() : null;
         if (next == null) {
             return false;
         }
-        int packetId = Backlog.packetId(next.offset());
+        int packetId = SessionQueue.packetId(next.offset());
         if (queue.isReceived(next.offset())) {
-            boolean unused = queue.take(next);
+            boolean unused = queue.dequeue(next);
             awaitAcknowledgement(next, packetId, true);
             queue.received(next.offset());
             return true;
         }
-        Publication message = find(next);
+        ApplicationMessage message = find(next);
         if (message == null) {
             return false;
         }
         boolean isAcknowledged = Math.min(next.qos(), message.qos()) > 0;
-        boolean isRepeated = queue.take(next);
-        if (send(next, message, isAcknowledged ? packetId : 0, isAcknowledged && isRepeated) != Outcome.IN_FLIGHT) {
+        boolean isDuplicate = queue.dequeue(next);
+        if (send(next, message, isAcknowledged ? packetId : 0, isAcknowledged && isDuplicate) != Outcome.IN_FLIGHT) {
             queue.done(next.offset());
         }
         return true;
@@ -207,33 +207,33 @@ final class Outbox implements PublicationCache.Loader {
      * The single delivery point. Live, retained, queued, resent, shared and will messages are all checked against
      * current permissions.
      */
-    private Outcome send(Delivery delivery, Publication message, int packetId, boolean isRepeated) {
-        if (context.topicIds().isDeleted(message.queueTopic(), delivery.topicId(), delivery.place())) {
+    private Outcome send(MqttDelivery mqttDelivery, ApplicationMessage message, int packetId, boolean isDuplicate) {
+        if (context.topicIds().isDeleted(message.brokerTopic(), mqttDelivery.topicId(), mqttDelivery.location())) {
             return Outcome.FINISHED;
         }
-        Authorizer authorizer = context.access().broker().authorizer();
-        String group = delivery.group();
+        Authorizer authorizer = context.mqttContext().broker().authorizer();
+        String group = mqttDelivery.group();
         boolean isAuthorized = group == null
-                ? authorizer.mayDeliver(peer.principal(), message.queueTopic())
-                : authorizer.mayDeliver(peer.principal(), message.queueTopic(), group);
+                ? authorizer.mayDeliver(sessionConnection.principal(), message.brokerTopic())
+                : authorizer.mayDeliver(sessionConnection.principal(), message.brokerTopic(), group);
         if (!isAuthorized) {
             return Outcome.DENIED;
         }
-        if (!peer.publish(delivery, message, packetId, isRepeated)) {
-            return message.secondsLeft(context.access().nowMs()) == 0 ? Outcome.FINISHED : Outcome.TOO_LARGE;
+        if (!sessionConnection.publish(mqttDelivery, message, packetId, isDuplicate)) {
+            return message.secondsLeft(context.mqttContext().nowMs()) == 0 ? Outcome.FINISHED : Outcome.TOO_LARGE;
         }
         if (packetId == 0) {
             return Outcome.FINISHED;
         }
-        awaitAcknowledgement(delivery, packetId, false);
+        awaitAcknowledgement(mqttDelivery, packetId, false);
         return Outcome.IN_FLIGHT;
     }
 
-    private void awaitAcknowledgement(Delivery delivery, int packetId, boolean isReceived) {
-        delivery.sinceMs(context.access().nowMs());
-        sent.put(packetId, new Sent(delivery, isReceived));
+    private void awaitAcknowledgement(MqttDelivery mqttDelivery, int packetId, boolean isReceived) {
+        mqttDelivery.sinceMs(context.mqttContext().nowMs());
+        sent.put(packetId, new Sent(mqttDelivery, isReceived));
         largestCount = Math.max(largestCount, sent.size());
-        deliveryBytes += delivery.heapBytes();
+        deliveryBytes += mqttDelivery.heapBytes();
     }
 
     private int freePacketId() {
@@ -246,12 +246,12 @@ final class Outbox implements PublicationCache.Loader {
     }
 
     private static int after(int packetId) {
-        return packetId == PACKET_ID_MAX ? Backlog.PACKET_IDS + 1 : packetId + 1;
+        return packetId == PACKET_ID_MAX ? SessionQueue.PACKET_IDS + 1 : packetId + 1;
     }
 
     /** Returns the message, or null while it is being loaded; {@link #pump} then runs again. */
-    private @Nullable Publication find(Delivery delivery) {
-        Publication message = context.cache().get(delivery.place());
+    private @Nullable ApplicationMessage find(MqttDelivery mqttDelivery) {
+        ApplicationMessage message = context.cache().get(mqttDelivery.location());
         if (message == null && !isLoading) {
             isLoading = true;
             context.cache().load(this);
@@ -260,43 +260,43 @@ final class Outbox implements PublicationCache.Loader {
     }
 
     @Override
-    public long[] missingPlaces() {
-        Delivery first = waiting.peek();
-        boolean isBlocked = first != null && first.qos() > 0 && !hasRoom();
-        Collection<Delivery> queued = backlog == null || isClosed ? List.of() : backlog.ahead();
+    public long[] missingLocations() {
+        MqttDelivery first = waiting.peek();
+        boolean isBlocked = first != null && first.qos() > 0 && !hasWindow();
+        Collection<MqttDelivery> queued = sessionQueue == null || isClosed ? List.of() : sessionQueue.ahead();
         return Stream.concat(
                         waiting.stream()
-                                .limit(isBlocked ? 0 : LOADED_AT_ONCE)
-                                .takeWhile(delivery -> delivery.matches() == null),
-                        queued.stream().limit(LOADED_AT_ONCE))
-                .mapToLong(Delivery::place)
-                .filter(place -> context.cache().get(place) == null)
+                                .limit(isBlocked ? 0 : LOAD_BATCH_SIZE)
+                                .takeWhile(mqttDelivery -> mqttDelivery.matches() == null),
+                        queued.stream().limit(LOAD_BATCH_SIZE))
+                .mapToLong(MqttDelivery::location)
+                .filter(location -> context.cache().get(location) == null)
                 .distinct()
                 .toArray();
     }
 
     /** Drops the deliveries of a message that retention has deleted. */
     @Override
-    public void gone(long place) {
+    public void onDeleted(long location) {
         if (isClosed) {
             return;
         }
-        List<Delivery> lost = waiting.stream()
-                .limit(LOADED_AT_ONCE)
-                .filter(delivery -> delivery.place() == place)
+        List<MqttDelivery> lost = waiting.stream()
+                .limit(LOAD_BATCH_SIZE)
+                .filter(mqttDelivery -> mqttDelivery.location() == location)
                 .toList();
-        for (Delivery delivery : lost) {
-            waiting.remove(delivery);
-            deliveryBytes -= delivery.heapBytes();
+        for (MqttDelivery mqttDelivery : lost) {
+            waiting.remove(mqttDelivery);
+            deliveryBytes -= mqttDelivery.heapBytes();
         }
-        if (backlog != null) {
-            backlog.gone(place);
+        if (sessionQueue != null) {
+            sessionQueue.onDeleted(location);
         }
-        lost.forEach(delivery -> delivery.settle(true));
+        lost.forEach(mqttDelivery -> mqttDelivery.settle(true));
     }
 
     @Override
-    public void loaded() {
+    public void onLoaded() {
         isLoading = false;
         pump();
     }
@@ -305,10 +305,10 @@ final class Outbox implements PublicationCache.Loader {
     void acknowledged(int packetId) {
         Sent known = sent.remove(packetId);
         if (known != null) {
-            deliveryBytes -= known.delivery.heapBytes();
-            known.delivery.settle(true);
-            if (backlog != null && known.delivery.offset() != Delivery.NO_OFFSET) {
-                backlog.done(known.delivery.offset());
+            deliveryBytes -= known.mqttDelivery.heapBytes();
+            known.mqttDelivery.settle(true);
+            if (sessionQueue != null && known.mqttDelivery.offset() != MqttDelivery.NO_OFFSET) {
+                sessionQueue.done(known.mqttDelivery.offset());
             }
         }
         pump();
@@ -321,10 +321,10 @@ final class Outbox implements PublicationCache.Loader {
             return false;
         }
         known.isReceived = true;
-        if (known.delivery.offset() == Delivery.NO_OFFSET || backlog == null) {
-            peer.release(packetId);
+        if (known.mqttDelivery.offset() == MqttDelivery.NO_OFFSET || sessionQueue == null) {
+            sessionConnection.release(packetId);
         } else {
-            backlog.received(known.delivery.offset());
+            sessionQueue.received(known.mqttDelivery.offset());
         }
         return true;
     }
@@ -334,10 +334,10 @@ final class Outbox implements PublicationCache.Loader {
      * the client would treat a message resent after a crash as new.
      */
     void receiptStored(long offset) {
-        int packetId = Backlog.packetId(offset);
+        int packetId = SessionQueue.packetId(offset);
         if (sent.containsKey(packetId)) {
-            peer.release(packetId);
-            peer.flush();
+            sessionConnection.release(packetId);
+            sessionConnection.flush();
         }
     }
 
@@ -359,20 +359,20 @@ final class Outbox implements PublicationCache.Loader {
      * @return whether messages from before that time remain queued or unacknowledged
      */
     boolean shed(long beforeMs) {
-        List<Delivery> dropped = new ArrayList<>();
-        waiting.removeIf(delivery -> delivery.qos() == 0
-                && delivery.sinceMs() < beforeMs
-                && delivery.group() == null
-                && dropped.add(delivery));
-        dropped.forEach(delivery -> deliveryBytes -= delivery.heapBytes());
+        List<MqttDelivery> dropped = new ArrayList<>();
+        waiting.removeIf(mqttDelivery -> mqttDelivery.qos() == 0
+                && mqttDelivery.sinceMs() < beforeMs
+                && mqttDelivery.group() == null
+                && dropped.add(mqttDelivery));
+        dropped.forEach(mqttDelivery -> deliveryBytes -= mqttDelivery.heapBytes());
         charge();
-        Delivery queued = waiting.peek();
+        MqttDelivery queued = waiting.peek();
         return (queued != null && queued.sinceMs() < beforeMs)
-                || (!sent.isEmpty() && sent.values().iterator().next().delivery.sinceMs() < beforeMs);
+                || (!sent.isEmpty() && sent.values().iterator().next().mqttDelivery.sinceMs() < beforeMs);
     }
 
     private void shrink() {
-        if (largestCount > KEPT_CAPACITY && waiting.isEmpty() && sent.isEmpty()) {
+        if (largestCount > RETAINED_CAPACITY && waiting.isEmpty() && sent.isEmpty()) {
             waiting = new ArrayDeque<>();
             sent = new LinkedHashMap<>();
             largestCount = 0;
@@ -380,8 +380,8 @@ final class Outbox implements PublicationCache.Loader {
     }
 
     private void charge() {
-        long capacityBytes = largestCount > KEPT_CAPACITY ? (long) Long.BYTES * largestCount : 0;
-        long bytes = isClosed ? 0 : deliveryBytes + capacityBytes + (backlog == null ? 0 : backlog.aheadBytes());
+        long capacityBytes = largestCount > RETAINED_CAPACITY ? (long) Long.BYTES * largestCount : 0;
+        long bytes = isClosed ? 0 : deliveryBytes + capacityBytes + (sessionQueue == null ? 0 : sessionQueue.aheadBytes());
         context.memory().add(bytes - chargedBytes);
         chargedBytes = bytes;
     }

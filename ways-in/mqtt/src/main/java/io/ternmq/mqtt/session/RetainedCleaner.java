@@ -1,20 +1,20 @@
 package io.ternmq.mqtt.session;
 
-import io.ternmq.broker.command.RefusedException;
-import io.ternmq.broker.request.Answer;
-import io.ternmq.broker.send.Bundle;
-import io.ternmq.mqtt.access.Access;
-import io.ternmq.mqtt.message.PublicationDraft;
+import io.ternmq.broker.command.RejectedException;
+import io.ternmq.broker.request.Callback;
+import io.ternmq.broker.send.AtomicBatch;
+import io.ternmq.mqtt.access.MqttContext;
+import io.ternmq.mqtt.message.MqttProduceRequest;
 import io.ternmq.mqtt.topic.TopicName;
 import java.util.HashMap;
 import java.util.Map;
 
 /** Frees the retained messages of deleted topics. Delivery does not depend on it. Event loop only. */
 final class RetainedCleaner {
-    private static final long BUNDLE_BYTES_MAX = 256 * 1024;
+    private static final long BATCH_BYTES_MAX = 256 * 1024;
 
     private final SessionContext context;
-    private final Retained retained;
+    private final RetainedIndex retainedIndex;
 
     /**
      * Also set on the shard thread. Initially true, because a topic may have been deleted while MQTT was not running.
@@ -23,10 +23,10 @@ final class RetainedCleaner {
 
     private boolean isStoring;
 
-    RetainedCleaner(SessionContext context, Retained retained) {
+    RetainedCleaner(SessionContext context, RetainedIndex retainedIndex) {
         this.context = context;
-        this.retained = retained;
-        context.access().broker().catalog().whenTopicChanges(topic -> {
+        this.retainedIndex = retainedIndex;
+        context.mqttContext().broker().catalog().addTopicListener(topic -> {
             if (TopicName.isForApplications(topic)) {
                 isDue = true;
             }
@@ -34,13 +34,13 @@ final class RetainedCleaner {
     }
 
     /** Checks a newly stored retained message, because its topic's deletion may have overtaken the response. */
-    void stored(String topic, Retained.Entry entry) {
+    void stored(String topic, RetainedIndex.Entry entry) {
         if (isDeleted(topic, entry)) {
             isDue = true;
         }
     }
 
-    private boolean isDeleted(String topic, Retained.Entry entry) {
+    private boolean isDeleted(String topic, RetainedIndex.Entry entry) {
         return context.topicIds().isDeleted(TopicName.of(topic).topic(), entry.topicId(), entry.position());
     }
 
@@ -50,46 +50,46 @@ final class RetainedCleaner {
             return;
         }
         isDue = false;
-        Access access = context.access();
-        Bundle bundle = access.sending().bundle();
-        Map<String, Retained.Entry> removed = new HashMap<>();
-        for (Map.Entry<String, Retained.Entry> each : retained.entries()) {
-            if (bundle.bytes() < BUNDLE_BYTES_MAX && isDeleted(each.getKey(), each.getValue())) {
-                Bundle removal = access.sending().bundle();
-                PublicationDraft.addTombstone(removal, each.getKey());
-                context.rows().removeRetained(removal, each.getKey());
-                context.rows().ifStillRetained(bundle, each.getKey(), each.getValue(), removal);
+        MqttContext mqttContext = context.mqttContext();
+        AtomicBatch atomicBatch = mqttContext.sending().newBatch();
+        Map<String, RetainedIndex.Entry> removed = new HashMap<>();
+        for (Map.Entry<String, RetainedIndex.Entry> each : retainedIndex.entries()) {
+            if (atomicBatch.bytes() < BATCH_BYTES_MAX && isDeleted(each.getKey(), each.getValue())) {
+                AtomicBatch removal = mqttContext.sending().newBatch();
+                MqttProduceRequest.addTombstone(removal, each.getKey());
+                context.store().removeRetained(removal, each.getKey());
+                context.store().ifStillRetained(atomicBatch, each.getKey(), each.getValue(), removal);
                 removed.put(each.getKey(), each.getValue());
             }
         }
         if (!removed.isEmpty()) {
-            store(bundle, removed);
+            store(atomicBatch, removed);
         }
     }
 
-    private void store(Bundle bundle, Map<String, Retained.Entry> removed) {
-        Access access = context.access();
+    private void store(AtomicBatch atomicBatch, Map<String, RetainedIndex.Entry> removed) {
+        MqttContext mqttContext = context.mqttContext();
         isStoring = true;
         isDue = true;
-        access.sending().store(access.own(), bundle, new Answer<>() {
+        mqttContext.sending().store(mqttContext.internalClient(), atomicBatch, new Callback<>() {
             @Override
-            public void done(Bundle stored) {
+            public void onSuccess(AtomicBatch stored) {
                 isStoring = false;
                 removed.forEach((topic, entry) -> {
-                    if (entry.equals(retained.get(topic))) {
-                        retained.remove(topic);
+                    if (entry.equals(retainedIndex.get(topic))) {
+                        retainedIndex.remove(topic);
                     }
                 });
                 sweep();
             }
 
             @Override
-            public void refused(RefusedException why) {
+            public void onRejected(RejectedException rejection) {
                 isStoring = false;
             }
 
             @Override
-            public void unknown(String detail) {
+            public void onUnknown(String detail) {
                 isStoring = false;
             }
         });

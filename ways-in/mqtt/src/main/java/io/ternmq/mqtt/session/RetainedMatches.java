@@ -8,7 +8,7 @@ final class RetainedMatches {
     /** The heap size of one match. */
     static final int MATCH_BYTES = Long.BYTES + Integer.BYTES;
 
-    private final SessionRows.Options options;
+    private final MqttSessionStore.Options options;
     private final long[] positions;
     private final int[] topicIds;
     private int next;
@@ -18,12 +18,12 @@ final class RetainedMatches {
      *
      * @param topics topics that currently have a retained message; later messages reach the subscription as usual
      */
-    RetainedMatches(Retained retained, List<String> topics, SessionRows.Options options) {
+    RetainedMatches(RetainedIndex retainedIndex, List<String> topics, MqttSessionStore.Options options) {
         this.options = options;
         this.positions = new long[topics.size()];
         this.topicIds = new int[topics.size()];
         for (int i = 0; i < positions.length; i++) {
-            Retained.Entry entry = Objects.requireNonNull(retained.get(topics.get(i)));
+            RetainedIndex.Entry entry = Objects.requireNonNull(retainedIndex.get(topics.get(i)));
             positions[i] = entry.position();
             topicIds[i] = entry.topicId();
         }
@@ -38,10 +38,10 @@ final class RetainedMatches {
     }
 
     /** Removes and returns up to {@code countMax} deliveries. */
-    Delivery[] take(int countMax) {
-        Delivery[] portion = new Delivery[Math.min(countMax, positions.length - next)];
+    MqttDelivery[] poll(int countMax) {
+        MqttDelivery[] portion = new MqttDelivery[Math.min(countMax, positions.length - next)];
         for (int i = 0; i < portion.length; i++, next++) {
-            portion[i] = Delivery.ofRetained(new Retained.Entry(positions[next], topicIds[next]), options);
+            portion[i] = MqttDelivery.ofRetained(new RetainedIndex.Entry(positions[next], topicIds[next]), options);
         }
         return portion;
     }

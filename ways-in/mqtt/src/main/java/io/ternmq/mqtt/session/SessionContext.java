@@ -1,31 +1,31 @@
 package io.ternmq.mqtt.session;
 
 import io.ternmq.broker.memory.MemoryAccount;
-import io.ternmq.mqtt.access.Access;
-import io.ternmq.mqtt.follow.SharedFeeds;
+import io.ternmq.mqtt.access.MqttContext;
+import io.ternmq.mqtt.follow.CrossShardBridges;
 import io.ternmq.mqtt.memory.DeliveryMemory;
-import io.ternmq.mqtt.memory.PublicationCache;
+import io.ternmq.mqtt.memory.ApplicationMessageCache;
 
 /**
  * The services shared by all sessions.
  *
- * @param access the broker context
+ * @param mqttContext the broker context
  * @param limits the session limits
- * @param rows persists sessions
+ * @param store persists sessions
  * @param memory accounts for the memory held for subscribers
  * @param cache holds the messages being delivered
- * @param feeds bridge peer shards to shared subscriptions
+ * @param bridges bridge peer shards to shared subscriptions
  * @param topicIds detects messages of deleted topics
  */
 record SessionContext(
-        Access access,
+        MqttContext mqttContext,
         SessionLimits limits,
-        SessionRows rows,
+        MqttSessionStore store,
         DeliveryMemory memory,
-        PublicationCache cache,
-        SharedFeeds feeds,
+        ApplicationMessageCache cache,
+        CrossShardBridges bridges,
         TopicIds topicIds) {
     MemoryAccount account() {
-        return access.broker().memory();
+        return mqttContext.broker().memory();
     }
 }

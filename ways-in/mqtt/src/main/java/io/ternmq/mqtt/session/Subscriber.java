@@ -5,16 +5,16 @@ import io.ternmq.mqtt.topic.TopicFilter;
 
 /** One subscription of a session. Compared by identity in the filter tree. */
 final class Subscriber {
-    private final Session session;
+    private final MqttSession mqttSession;
 
-    private final SessionRows.Options options;
+    private final MqttSessionStore.Options options;
 
-    Subscriber(Session session, SessionRows.Options options) {
-        this.session = session;
+    Subscriber(MqttSession mqttSession, MqttSessionStore.Options options) {
+        this.mqttSession = mqttSession;
         this.options = options;
     }
 
-    private static boolean isShared(SessionRows.Options options) {
+    private static boolean isShared(MqttSessionStore.Options options) {
         return options.filter().startsWith(SharedFilter.PREFIX);
     }
 
@@ -22,8 +22,8 @@ final class Subscriber {
         return isShared(options);
     }
 
-    Session session() {
-        return session;
+    MqttSession session() {
+        return mqttSession;
     }
 
     /** Parsed on demand: keeping it would double the size of a subscription. */
@@ -31,7 +31,7 @@ final class Subscriber {
         return isShared() ? SharedFilter.of(options.filter()).filter() : TopicFilter.of(options.filter());
     }
 
-    SessionRows.Options options() {
+    MqttSessionStore.Options options() {
         return options;
     }
 }

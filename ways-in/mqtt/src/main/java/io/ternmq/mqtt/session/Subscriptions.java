@@ -46,8 +46,8 @@ final class Subscriptions {
         this.transitory = new Kind(memory.newCharge(MemoryUse.SUBSCRIPTIONS));
     }
 
-    static MemoryUse useOf(Session session) {
-        return session.isKept() ? MemoryUse.METADATA : MemoryUse.SUBSCRIPTIONS;
+    static MemoryUse useOf(MqttSession mqttSession) {
+        return mqttSession.isPersistent() ? MemoryUse.METADATA : MemoryUse.SUBSCRIPTIONS;
     }
 
     /** Returns an upper bound of the memory charged for adding the subscription. */
@@ -96,7 +96,7 @@ final class Subscriptions {
     }
 
     private Kind kindOf(Subscriber subscriber) {
-        return subscriber.session().isKept() ? persistent : transitory;
+        return subscriber.session().isPersistent() ? persistent : transitory;
     }
 
     private static String groupOf(Subscriber subscriber) {

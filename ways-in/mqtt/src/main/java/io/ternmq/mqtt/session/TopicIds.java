@@ -2,8 +2,8 @@ package io.ternmq.mqtt.session;
 
 import io.ternmq.broker.catalog.Catalog;
 import io.ternmq.broker.catalog.Topic;
-import io.ternmq.mqtt.message.Place;
-import io.ternmq.mqtt.message.Publication;
+import io.ternmq.mqtt.message.MessageLocation;
+import io.ternmq.mqtt.message.ApplicationMessage;
 
 /**
  * Distinguishes a topic from a deleted one with the same name. A topic's id is the number of its first queue in the
@@ -41,21 +41,21 @@ final class TopicIds {
     }
 
     /** Returns the topic id for a message that has just been read. */
-    int of(Publication message) {
-        Topic topic = catalog.topic(message.queueTopic());
+    int of(ApplicationMessage message) {
+        Topic topic = catalog.topic(message.brokerTopic());
         if (topic != null) {
             return of(topic);
         }
-        return Place.shard(message.place()) == 0 ? DELETED : UNTRACKED;
+        return MessageLocation.shard(message.location()) == 0 ? DELETED : UNTRACKED;
     }
 
     /** Returns whether the message's topic was deleted, even if its name has been reused. */
-    boolean isDeleted(String topicName, int id, long place) {
+    boolean isDeleted(String topicName, int id, long location) {
         Topic topic = catalog.topic(topicName);
         if (topic == null) {
-            return id != UNTRACKED && (id != LEGACY || Place.shard(place) == 0);
+            return id != UNTRACKED && (id != LEGACY || MessageLocation.shard(location) == 0);
         }
         // A peer shard's topic can reach the metadata shard after the upgrade without having been deleted.
-        return id == LEGACY ? Place.shard(place) == 0 && of(topic) > legacyMax : of(topic) > id;
+        return id == LEGACY ? MessageLocation.shard(location) == 0 && of(topic) > legacyMax : of(topic) > id;
     }
 }

@@ -6,7 +6,7 @@
  *                                               └─► reference in the session queue ─► outbox ─► client
  * </pre>
  *
- * <p>Start at {@link io.ternmq.mqtt.session.Sessions}. Everything runs on the MQTT event loop.
+ * <p>Start at {@link io.ternmq.mqtt.session.MqttSessions}. Everything runs on the MQTT event loop.
  */
 @NullMarked
 package io.ternmq.mqtt.session;

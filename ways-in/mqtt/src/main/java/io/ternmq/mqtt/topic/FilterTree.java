@@ -100,8 +100,8 @@ public final class FilterTree<T> {
             return;
         }
         List<String> levels = TopicFilter.split(topic);
-        boolean isOwn = !topic.isEmpty() && topic.charAt(0) == TopicFilter.OWN;
-        if (isOwn) {
+        boolean isSystemTopic = !topic.isEmpty() && topic.charAt(0) == TopicFilter.SYSTEM_PREFIX;
+        if (isSystemTopic) {
             visit(root.children.get(levels.get(0)), levels, 1, found);
         } else {
             visit(root, levels, 0, found);
@@ -112,7 +112,7 @@ public final class FilterTree<T> {
         if (node == null) {
             return;
         }
-        Node<T> all = node.children.get(TopicFilter.ALL);
+        Node<T> all = node.children.get(TopicFilter.MULTI_LEVEL);
         if (all != null) {
             all.values.forEach(found);
         }
@@ -121,6 +121,6 @@ public final class FilterTree<T> {
             return;
         }
         visit(node.children.get(levels.get(at)), levels, at + 1, found);
-        visit(node.children.get(TopicFilter.ONE), levels, at + 1, found);
+        visit(node.children.get(TopicFilter.SINGLE_LEVEL), levels, at + 1, found);
     }
 }

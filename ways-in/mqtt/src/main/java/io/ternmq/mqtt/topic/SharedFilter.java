@@ -16,7 +16,7 @@ public record SharedFilter(String group, TopicFilter filter) {
 
     private static final int GROUP_CHARS_MAX = 200;
 
-    /** Parses a filter that was validated with {@link #problem}. */
+    /** Parses a filter that was validated with {@link #validate}. */
     public static SharedFilter of(String text) {
         int slash = text.indexOf(TopicName.SEPARATOR, PREFIX.length());
         String filter = text.substring(slash + 1);
@@ -33,7 +33,7 @@ public record SharedFilter(String group, TopicFilter filter) {
     }
 
     /** Returns an error message if the filter is invalid, or else null. */
-    public static @Nullable String problem(String text) {
+    public static @Nullable String validate(String text) {
         int slash = text.indexOf(TopicName.SEPARATOR, PREFIX.length());
         boolean isNamed = slash > PREFIX.length()
                 && text.substring(PREFIX.length(), slash).chars().noneMatch(c -> c == '+' || c == '#');
@@ -41,8 +41,8 @@ public record SharedFilter(String group, TopicFilter filter) {
             return "filter: '" + TopicName.printable(text) + "' (expected: $share/NAME/FILTER)";
         }
         String filter = text.substring(slash + 1);
-        String problem = TopicFilter.problem(filter);
-        if (problem == null && TopicFilter.of(filter).queueTopic() == null) {
+        String problem = TopicFilter.validate(filter);
+        if (problem == null && TopicFilter.of(filter).brokerTopic() == null) {
             return "filter: '" + text
                     + "' (expected: no wildcard in the first level of a shared subscription's filter)";
         }

@@ -9,19 +9,19 @@ import org.jspecify.annotations.Nullable;
  * @param levels the parts between the slashes
  */
 public record TopicFilter(List<String> levels) {
-    static final String ONE = "+";
+    static final String SINGLE_LEVEL = "+";
 
     /** Matches zero or more remaining levels. */
-    static final String ALL = "#";
+    static final String MULTI_LEVEL = "#";
 
     /** The prefix of system topics, which a leading wildcard does not match. */
-    static final char OWN = '$';
+    static final char SYSTEM_PREFIX = '$';
 
     public TopicFilter {
         levels = List.copyOf(levels);
     }
 
-    /** Parses a filter that was validated with {@link #problem}. */
+    /** Parses a filter that was validated with {@link #validate}. */
     public static TopicFilter of(String filter) {
         return new TopicFilter(split(filter));
     }
@@ -31,15 +31,15 @@ public record TopicFilter(List<String> levels) {
     }
 
     /** Returns an error message if the filter is invalid, or else null. */
-    public static @Nullable String problem(String filter) {
+    public static @Nullable String validate(String filter) {
         List<String> levels = split(filter);
-        boolean isSound = !filter.isEmpty() && filter.chars().noneMatch(Character::isISOControl);
-        for (int i = 0; i < levels.size() && isSound; i++) {
+        boolean isValid = !filter.isEmpty() && filter.chars().noneMatch(Character::isISOControl);
+        for (int i = 0; i < levels.size() && isValid; i++) {
             String level = levels.get(i);
-            boolean isWildcard = level.equals(ONE) || (level.equals(ALL) && i == levels.size() - 1);
-            isSound = isWildcard || (!level.contains(ONE) && !level.contains(ALL));
+            boolean isWildcard = level.equals(SINGLE_LEVEL) || (level.equals(MULTI_LEVEL) && i == levels.size() - 1);
+            isValid = isWildcard || (!level.contains(SINGLE_LEVEL) && !level.contains(MULTI_LEVEL));
         }
-        if (!isSound) {
+        if (!isValid) {
             return "filter: '" + TopicName.printable(filter)
                     + "' (expected: + alone in a level, # alone in the last one)";
         }
@@ -50,23 +50,23 @@ public record TopicFilter(List<String> levels) {
 
     /** Returns whether the filter has no wildcards. */
     public boolean isExact() {
-        return !levels.contains(ONE) && !levels.contains(ALL);
+        return !levels.contains(SINGLE_LEVEL) && !levels.contains(MULTI_LEVEL);
     }
 
     /** Returns the broker topic that the filter selects, or null if it starts with a wildcard. */
-    public @Nullable String queueTopic() {
+    public @Nullable String brokerTopic() {
         String first = levels.get(0);
-        return first.equals(ONE) || first.equals(ALL) ? null : TopicName.encode(first);
+        return first.equals(SINGLE_LEVEL) || first.equals(MULTI_LEVEL) ? null : TopicName.encode(first);
     }
 
     public boolean matches(String topic) {
-        boolean isOwn = !topic.isEmpty() && topic.charAt(0) == OWN;
-        if (isOwn && queueTopic() == null) {
+        boolean isSystemTopic = !topic.isEmpty() && topic.charAt(0) == SYSTEM_PREFIX;
+        if (isSystemTopic && brokerTopic() == null) {
             return false;
         }
         int from = 0;
         for (String level : levels) {
-            if (level.equals(ALL)) {
+            if (level.equals(MULTI_LEVEL)) {
                 return true;
             }
             if (from > topic.length()) {
@@ -74,7 +74,7 @@ public record TopicFilter(List<String> levels) {
             }
             int slash = topic.indexOf(TopicName.SEPARATOR, from);
             int end = slash < 0 ? topic.length() : slash;
-            boolean isSame = level.equals(ONE) || (level.length() == end - from && topic.startsWith(level, from));
+            boolean isSame = level.equals(SINGLE_LEVEL) || (level.length() == end - from && topic.startsWith(level, from));
             if (!isSame) {
                 return false;
             }

@@ -38,7 +38,7 @@ public record TopicName(String topic, @Nullable String tag) {
     /** Returns the MQTT topic name for a broker topic and tag. A tag that is invalid in MQTT is ignored. */
     public static String of(String topic, @Nullable String tag) {
         String first = decode(topic);
-        return tag == null || problem(tag) != null ? first : first + SEPARATOR + tag;
+        return tag == null || validate(tag) != null ? first : first + SEPARATOR + tag;
     }
 
     /** Returns the MQTT topic name, without a trailing empty level. */
@@ -48,7 +48,7 @@ public record TopicName(String topic, @Nullable String tag) {
     }
 
     /** Returns an error message if the name is invalid for publishing, or else null. */
-    public static @Nullable String problem(String name) {
+    public static @Nullable String validate(String name) {
         if (name.isEmpty()) {
             return "topic: '' (expected: at least one character)";
         }
@@ -70,7 +70,7 @@ public record TopicName(String topic, @Nullable String tag) {
 
     /** Returns whether MQTT clients may use the broker topic, which excludes system, retry and dead-letter topics. */
     public static boolean isForApplications(String topic) {
-        return !Names.isOwnTopic(topic) && !Names.isRetryTopic(topic) && !Names.isDeadLetterTopic(topic);
+        return !Names.isInternalTopic(topic) && !Names.isRetryTopic(topic) && !Names.isDeadLetterTopic(topic);
     }
 
     static String encode(String level) {
@@ -115,7 +115,7 @@ public record TopicName(String topic, @Nullable String tag) {
                     .newDecoder()
                     .decode(ByteBuffer.wrap(level.toByteArray()))
                     .toString();
-            return decoded.indexOf(SEPARATOR) >= 0 || problem(decoded) != null ? topic : decoded;
+            return decoded.indexOf(SEPARATOR) >= 0 || validate(decoded) != null ? topic : decoded;
         } catch (CharacterCodingException anotherName) {
             return topic;
         }

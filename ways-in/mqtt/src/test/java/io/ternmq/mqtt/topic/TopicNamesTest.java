@@ -71,16 +71,16 @@ class TopicNamesTest {
 
     @Property(tries = 5_000)
     void whateverIsWrittenIsAFilterOrHasAProblem(@ForAll String text) {
-        if (TopicFilter.problem(text) == null) {
+        if (TopicFilter.validate(text) == null) {
             assertThat(TopicFilter.of(text).toString()).isEqualTo(text);
             assertThat(TopicFilter.of(text).matches("a/b")).isIn(true, false);
         }
-        if (TopicName.problem(text) == null) {
+        if (TopicName.validate(text) == null) {
             assertThat(TopicName.of(text).toString()).isNotNull();
         }
         if (text.length() > 3) {
             String shared = "$share/" + text;
-            if (SharedFilter.problem(shared) == null) {
+            if (SharedFilter.validate(shared) == null) {
                 Names.checkGroup(SharedFilter.of(shared).group());
             }
         }
@@ -89,8 +89,8 @@ class TopicNamesTest {
     @Example
     void sharedFiltersAreGroups() {
         assertThat(SharedFilter.of("$share/workers/sensors/+/temp").group()).isEqualTo("workers|sensors|%2B|temp");
-        assertThat(SharedFilter.problem("$share/workers/#")).contains("first level");
-        assertThat(SharedFilter.problem("$share/workers")).contains("$share/NAME/FILTER");
+        assertThat(SharedFilter.validate("$share/workers/#")).contains("first level");
+        assertThat(SharedFilter.validate("$share/workers")).contains("$share/NAME/FILTER");
     }
 
     @Provide

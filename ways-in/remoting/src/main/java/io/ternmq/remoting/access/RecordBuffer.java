@@ -2,7 +2,7 @@ package io.ternmq.remoting.access;
 
 import io.netty.buffer.ByteBuf;
 import io.ternmq.log.RecordSink;
-import io.ternmq.remoting.connection.ClientConnection;
+import io.ternmq.remoting.connection.RemotingConnection;
 import org.agrona.DirectBuffer;
 
 /** Collects raw records as they are read, to send them unchanged. Not thread-safe. */
@@ -21,7 +21,7 @@ public final class RecordBuffer implements RecordSink {
      * @param connection the connection that will send the records
      * @param bytesExpected the estimated total size of the records
      */
-    public RecordBuffer(ClientConnection connection, int bytesExpected) {
+    public RecordBuffer(RemotingConnection connection, int bytesExpected) {
         this.bytes = connection.allocate(Math.max(INITIAL_BYTES_MIN, Math.min(bytesExpected, BYTES_MAX)));
     }
 
@@ -43,7 +43,7 @@ public final class RecordBuffer implements RecordSink {
     }
 
     /** Returns the collected records. The caller must release the buffer. */
-    public ByteBuf take() {
+    public ByteBuf buffer() {
         return bytes;
     }
 }

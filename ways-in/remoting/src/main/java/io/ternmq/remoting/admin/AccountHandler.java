@@ -5,18 +5,18 @@ import io.netty.buffer.ByteBufUtil;
 import io.ternmq.broker.account.AccountChange;
 import io.ternmq.broker.account.Grant;
 import io.ternmq.broker.account.Role;
-import io.ternmq.broker.command.Refusal;
-import io.ternmq.broker.command.RefusedException;
+import io.ternmq.broker.command.ErrorCode;
+import io.ternmq.broker.command.RejectedException;
 import io.ternmq.broker.manage.AccountView;
 import io.ternmq.broker.manage.Accounts;
 import io.ternmq.broker.manage.TokenView;
 import io.ternmq.broker.manage.Topics;
 import io.ternmq.protocol.message.MessageProperties;
 import io.ternmq.protocol.remoting.RemotingFrame;
-import io.ternmq.remoting.access.BrokerAccess;
-import io.ternmq.remoting.body.JsonObject;
+import io.ternmq.remoting.access.RemotingContext;
+import io.ternmq.remoting.body.JsonObjectBody;
 import io.ternmq.remoting.connection.Exchange;
-import io.ternmq.remoting.connection.RequestHandler;
+import io.ternmq.remoting.connection.RemotingHandler;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
@@ -30,11 +30,11 @@ import org.jspecify.annotations.Nullable;
  * a {@code name}; the body has the user's attributes, encoded like message properties. The response lists the affected
  * users or tokens as JSON and contains no secret except a newly created token.
  */
-public final class AccountHandler implements RequestHandler {
-    private final BrokerAccess access;
+public final class AccountHandler implements RemotingHandler {
+    private final RemotingContext context;
 
-    public AccountHandler(BrokerAccess access) {
-        this.access = access;
+    public AccountHandler(RemotingContext context) {
+        this.context = context;
     }
 
     @Override
@@ -42,10 +42,10 @@ public final class AccountHandler implements RequestHandler {
         String action = request.getRequired("action");
         String name = Objects.requireNonNullElse(request.get("name"), "");
         Map<String, String> fields = fields(request.body());
-        access.show(exchange, desk -> answer(desk.accounts(), action, name, fields));
+        context.query(exchange, adminService -> execute(adminService.accounts(), action, name, fields));
     }
 
-    private static JsonObject answer(Accounts accounts, String action, String name, Map<String, String> fields) {
+    private static JsonObjectBody execute(Accounts accounts, String action, String name, Map<String, String> fields) {
         return switch (action) {
             case "list" -> users(accounts.list());
             case "get" -> users(List.of(accounts.get(name)));
@@ -55,22 +55,22 @@ public final class AccountHandler implements RequestHandler {
             case "delete" -> users(List.of(accounts.delete(name)));
             case "grant" -> users(List.of(accounts.grant(name, Grant.parse(field(fields, "grant")))));
             case "revoke" -> {
-                Grant.Subject subject = Grant.Subject.parse(field(fields, "on"));
-                yield users(List.of(accounts.revoke(name, subject.kind(), subject.pattern())));
+                Grant.Resource resource = Grant.Resource.parse(field(fields, "on"));
+                yield users(List.of(accounts.revoke(name, resource.kind(), resource.pattern())));
             }
             case "list-tokens" -> tokens(accounts.tokens(name.isEmpty() ? null : name));
             case "create-token" -> {
-                Accounts.NewToken made =
+                Accounts.NewToken created =
                         accounts.createToken(name, fields.getOrDefault("label", ""), time(fields.get("expires")));
-                yield tokens(List.of(made.view())).with("token", made.token());
+                yield tokens(List.of(created.view())).with("token", created.token());
             }
             case "delete-token" -> {
                 accounts.deleteToken(name);
                 yield tokens(List.of());
             }
             default ->
-                throw new RefusedException(
-                        Refusal.ILLEGAL,
+                throw new RejectedException(
+                        ErrorCode.ILLEGAL,
                         "action: " + action + " (expected: list, get, create, change, put, delete, grant, revoke,"
                                 + " list-tokens, create-token or delete-token)");
         };
@@ -96,7 +96,7 @@ public final class AccountHandler implements RequestHandler {
     private static String field(Map<String, String> fields, String name) {
         String value = fields.get(name);
         if (value == null) {
-            throw new RefusedException(Refusal.ILLEGAL, name + ": missing (expected: a value)");
+            throw new RejectedException(ErrorCode.ILLEGAL, name + ": missing (expected: a value)");
         }
         return value;
     }
@@ -105,12 +105,12 @@ public final class AccountHandler implements RequestHandler {
         return millis == null ? null : Instant.ofEpochMilli(Long.parseLong(millis));
     }
 
-    private static JsonObject users(List<AccountView> users) {
-        return JsonObject.of(
+    private static JsonObjectBody users(List<AccountView> users) {
+        return JsonObjectBody.of(
                 "users",
                 users.stream()
-                        .map(user -> JsonObject.of("name", user.name())
-                                .with("role", user.role().word())
+                        .map(user -> JsonObjectBody.of("name", user.name())
+                                .with("role", user.role().label())
                                 .with("enabled", user.enabled())
                                 .with("hasPassword", user.hasPassword())
                                 .with("hasSecret", user.hasSecret())
@@ -123,11 +123,11 @@ public final class AccountHandler implements RequestHandler {
                         .toList());
     }
 
-    private static JsonObject tokens(List<TokenView> tokens) {
-        return JsonObject.of(
+    private static JsonObjectBody tokens(List<TokenView> tokens) {
+        return JsonObjectBody.of(
                 "tokens",
                 tokens.stream()
-                        .map(token -> JsonObject.of("id", token.id())
+                        .map(token -> JsonObjectBody.of("id", token.id())
                                 .with("user", token.user())
                                 .with("label", token.label())
                                 .with("created", token.createdAt().toEpochMilli())

@@ -2,15 +2,15 @@ package io.ternmq.remoting.admin;
 
 import io.netty.buffer.Unpooled;
 import io.ternmq.broker.catalog.SettingKey;
-import io.ternmq.broker.traffic.Flow;
+import io.ternmq.broker.traffic.Throughput;
 import io.ternmq.broker.traffic.Meter;
 import io.ternmq.broker.traffic.Traffic.Direction;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.ResponseCode;
-import io.ternmq.remoting.access.BrokerAccess;
+import io.ternmq.remoting.access.RemotingContext;
 import io.ternmq.remoting.access.BrokerIdentity;
 import io.ternmq.remoting.body.JsonBody;
-import io.ternmq.remoting.body.JsonObject;
+import io.ternmq.remoting.body.JsonObjectBody;
 import io.ternmq.remoting.connection.Exchange;
 import java.nio.charset.StandardCharsets;
 import java.util.function.ToLongFunction;
@@ -19,25 +19,25 @@ import java.util.function.ToLongFunction;
 public final class BrokerRequests {
     private static final char TOPIC_END = '@';
 
-    private final BrokerAccess access;
+    private final RemotingContext context;
     private final long startedMs;
 
-    public BrokerRequests(BrokerAccess access) {
-        this.access = access;
-        this.startedMs = access.clock().time();
+    public BrokerRequests(RemotingContext context) {
+        this.context = context;
+        this.startedMs = context.clock().time();
     }
 
-    public void figures(Exchange exchange, RemotingFrame request) {
-        access.manage(
+    public void runtimeStats(Exchange exchange, RemotingFrame request) {
+        context.runAdmin(
                 exchange,
-                desk -> desk.condition().oldestMs(),
-                oldestMs -> exchange.succeed(JsonObject.of("table", BrokerFigures.of(access, startedMs, oldestMs))));
+                adminService -> adminService.serverStats().oldestMs(),
+                oldestMs -> exchange.succeed(JsonObjectBody.of("table", BrokerRuntimeStats.of(context, startedMs, oldestMs))));
     }
 
     public void settings(Exchange exchange, RemotingFrame request) {
-        BrokerIdentity identity = access.identity();
-        String settings = "autoCreateSubscriptionGroup=" + access.creation().groups() + "\n"
-                + "autoCreateTopicEnable=" + access.creation().topics() + "\n"
+        BrokerIdentity identity = context.identity();
+        String settings = "autoCreateSubscriptionGroup=" + context.creation().groups() + "\n"
+                + "autoCreateTopicEnable=" + context.creation().topics() + "\n"
                 + "brokerClusterName=" + identity.clusterName() + "\n"
                 + "brokerIP1=" + identity.address() + "\n"
                 + "brokerId=0\n"
@@ -51,58 +51,58 @@ public final class BrokerRequests {
     public void traffic(Exchange exchange, RemotingFrame request) {
         String name = request.getRequired("statsName");
         String key = request.getRequired("statsKey");
-        Meter.Figures figures = switch (name) {
-            case "TOPIC_PUT_NUMS", "TOPIC_PUT_SIZE" -> access.traffic().figures(Direction.SENT, key, "");
+        Meter.Windows stats = switch (name) {
+            case "TOPIC_PUT_NUMS", "TOPIC_PUT_SIZE" -> context.traffic().stats(Direction.SENT, key, "");
             case "GROUP_GET_NUMS", "GROUP_GET_SIZE" -> ofGroup(Direction.GIVEN, key);
             case "SNDBCK_PUT_NUMS" -> ofGroup(Direction.HANDED_BACK, key);
-            case "BROKER_PUT_NUMS" -> access.traffic().allSent();
-            case "BROKER_GET_NUMS" -> access.traffic().allGiven();
+            case "BROKER_PUT_NUMS" -> context.traffic().allSent();
+            case "BROKER_GET_NUMS" -> context.traffic().allDelivered();
             default -> null;
         };
-        if (figures == null) {
-            exchange.answer(ResponseCode.SYSTEM_ERROR, "unknown statistics name '" + name + "'");
+        if (stats == null) {
+            exchange.respond(ResponseCode.SYSTEM_ERROR, "unknown statistics name '" + name + "'");
             return;
         }
-        ToLongFunction<Flow> unit = name.endsWith("_SIZE") ? Flow::bytes : Flow::messages;
-        exchange.succeed(JsonObject.of("statsDay", flow(figures.day(), unit))
-                .with("statsHour", flow(figures.hour(), unit))
-                .with("statsMinute", flow(figures.minute(), unit)));
+        ToLongFunction<Throughput> unit = name.endsWith("_SIZE") ? Throughput::bytes : Throughput::messages;
+        exchange.succeed(JsonObjectBody.of("statsDay", statsItem(stats.day(), unit))
+                .with("statsHour", statsItem(stats.hour(), unit))
+                .with("statsMinute", statsItem(stats.minute(), unit)));
     }
 
-    private Meter.Figures ofGroup(Direction direction, String key) {
+    private Meter.Windows ofGroup(Direction direction, String key) {
         int end = key.indexOf(TOPIC_END);
         return end < 0
-                ? Meter.Figures.NONE
-                : access.traffic().figures(direction, key.substring(0, end), key.substring(end + 1));
+                ? Meter.Windows.NONE
+                : context.traffic().stats(direction, key.substring(0, end), key.substring(end + 1));
     }
 
-    private static JsonBody flow(Flow flow, ToLongFunction<Flow> unit) {
-        long sum = unit.applyAsLong(flow);
-        return JsonObject.of("avgpt", flow.calls() == 0 ? 0.0 : (double) sum / flow.calls())
+    private static JsonBody statsItem(Throughput throughput, ToLongFunction<Throughput> unit) {
+        long sum = unit.applyAsLong(throughput);
+        return JsonObjectBody.of("avgpt", throughput.calls() == 0 ? 0.0 : (double) sum / throughput.calls())
                 .with("sum", sum)
-                .with("tps", flow.messages() == 0 ? 0.0 : flow.messagesPerSecond() * sum / flow.messages());
+                .with("tps", throughput.messages() == 0 ? 0.0 : throughput.messagesPerSecond() * sum / throughput.messages());
     }
 
     public void putValue(Exchange exchange, RemotingFrame request) {
         SettingKey key = key(request);
         String value = request.getRequired("value");
-        access.change(exchange, desk -> {
-            String unused = desk.keyValues().put(key, value);
+        context.update(exchange, adminService -> {
+            String unused = adminService.keyValues().put(key, value);
         });
     }
 
     public void deleteValue(Exchange exchange, RemotingFrame request) {
         SettingKey key = key(request);
-        access.change(exchange, desk -> {
-            boolean unused = desk.keyValues().remove(key);
+        context.update(exchange, adminService -> {
+            boolean unused = adminService.keyValues().remove(key);
         });
     }
 
-    public void value(Exchange exchange, RemotingFrame request) {
+    public void getValue(Exchange exchange, RemotingFrame request) {
         SettingKey key = key(request);
-        access.manage(exchange, desk -> desk.keyValues().get(key), value -> {
+        context.runAdmin(exchange, adminService -> adminService.keyValues().get(key), value -> {
             if (value.isEmpty()) {
-                exchange.answer(ResponseCode.QUERY_NOT_FOUND, "no value for '" + key.key() + "' in " + key.namespace());
+                exchange.respond(ResponseCode.QUERY_NOT_FOUND, "no value for '" + key.key() + "' in " + key.namespace());
             } else {
                 exchange.begin(ResponseCode.SUCCESS, null).field("value", value.get());
                 exchange.end();
@@ -114,35 +114,35 @@ public final class BrokerRequests {
         return new SettingKey(request.getRequired("namespace"), request.getRequired("key"));
     }
 
-    public void values(Exchange exchange, RemotingFrame request) {
+    public void listValues(Exchange exchange, RemotingFrame request) {
         String namespace = request.getRequired("namespace");
-        access.manage(exchange, desk -> desk.keyValues().in(namespace), found -> {
+        context.runAdmin(exchange, adminService -> adminService.keyValues().in(namespace), found -> {
             if (found.isEmpty()) {
-                exchange.answer(ResponseCode.QUERY_NOT_FOUND, "no values in the namespace '" + namespace + "'");
+                exchange.respond(ResponseCode.QUERY_NOT_FOUND, "no values in the namespace '" + namespace + "'");
             } else {
-                exchange.succeed(JsonObject.of("table", found));
+                exchange.succeed(JsonObjectBody.of("table", found));
             }
         });
     }
 
     /** Removes the write permission from all routes so that an operator can drain the server. */
-    public void closeForWriting(Exchange exchange, RemotingFrame request) {
-        writing(exchange, request, access.broker().writes()::close, "wipeTopicCount");
+    public void disableWrites(Exchange exchange, RemotingFrame request) {
+        changeWritePermission(exchange, request, context.broker().writes()::close, "wipeTopicCount");
     }
 
     /** Restores the write permission in all routes. */
-    public void openForWriting(Exchange exchange, RemotingFrame request) {
-        writing(exchange, request, access.broker().writes()::open, "addTopicCount");
+    public void enableWrites(Exchange exchange, RemotingFrame request) {
+        changeWritePermission(exchange, request, context.broker().writes()::open, "addTopicCount");
     }
 
-    private void writing(Exchange exchange, RemotingFrame request, Runnable change, String countField) {
-        boolean isMeant =
-                request.getRequired("brokerName").equals(access.identity().brokerName());
-        if (isMeant) {
+    private void changeWritePermission(Exchange exchange, RemotingFrame request, Runnable change, String countField) {
+        boolean isThisBroker =
+                request.getRequired("brokerName").equals(context.identity().brokerName());
+        if (isThisBroker) {
             change.run();
         }
         exchange.begin(ResponseCode.SUCCESS, null)
-                .field(countField, isMeant ? access.catalog().topics().size() : 0);
+                .field(countField, isThisBroker ? context.catalog().topics().size() : 0);
         exchange.end();
     }
 }

@@ -4,14 +4,14 @@ import io.ternmq.broker.catalog.GroupConfig;
 import io.ternmq.broker.catalog.RetryPolicy;
 import io.ternmq.broker.member.ConsumerGroupView;
 import io.ternmq.broker.member.Member;
-import io.ternmq.broker.member.Subscription;
+import io.ternmq.broker.member.TopicSubscription;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.ResponseCode;
-import io.ternmq.remoting.access.BrokerAccess;
-import io.ternmq.remoting.body.ConsumerWords;
+import io.ternmq.remoting.access.RemotingContext;
+import io.ternmq.remoting.body.ConsumerEnumNames;
 import io.ternmq.remoting.body.GroupRow;
 import io.ternmq.remoting.body.JsonBody;
-import io.ternmq.remoting.body.JsonObject;
+import io.ternmq.remoting.body.JsonObjectBody;
 import io.ternmq.remoting.body.SubscriptionJson;
 import io.ternmq.remoting.connection.Exchange;
 import java.util.LinkedHashMap;
@@ -26,12 +26,12 @@ public final class GroupRequests {
      * value.
      */
     static final JsonBody NO_VERSION =
-            JsonObject.of("counter", 0).with("stateVersion", 0).with("timestamp", 0);
+            JsonObjectBody.of("counter", 0).with("stateVersion", 0).with("timestamp", 0);
 
-    private final BrokerAccess access;
+    private final RemotingContext context;
 
-    public GroupRequests(BrokerAccess access) {
-        this.access = access;
+    public GroupRequests(RemotingContext context) {
+        this.context = context;
     }
 
     /** Creates or updates a group. */
@@ -45,17 +45,17 @@ public final class GroupRequests {
 
     /** Applies the rows in order; the first rejection becomes the response. */
     private void put(Exchange exchange, List<GroupRow> rows) {
-        access.change(
+        context.update(
                 exchange,
-                desk -> rows.forEach(row -> {
-                    GroupConfig unused = desk.groups().put(config(row));
+                adminService -> rows.forEach(row -> {
+                    GroupConfig unused = adminService.groups().put(config(row));
                 }));
     }
 
     private GroupConfig config(GroupRow row) {
-        GroupConfig known = access.catalog().group(row.name());
-        Map<String, String> attributes = known == null ? Map.of() : known.attributes();
-        RetryPolicy retryPolicy = known == null ? RetryPolicy.CLASSIC : known.retryPolicy();
+        GroupConfig existing = context.catalog().group(row.name());
+        Map<String, String> attributes = existing == null ? Map.of() : existing.attributes();
+        RetryPolicy retryPolicy = existing == null ? RetryPolicy.CLASSIC : existing.retryPolicy();
         return new GroupConfig(
                 row.name(),
                 row.consumeEnabled(),
@@ -64,29 +64,29 @@ public final class GroupRequests {
                 row.retryQueues(),
                 row.retryMax(),
                 row.notifyMembers(),
-                Attributes.change(attributes, row.attributes()),
+                AttributeChanges.apply(attributes, row.attributes()),
                 row.retryPolicy() == null ? retryPolicy : row.retryPolicy());
     }
 
     /** Deletes a group if it exists. */
     public void delete(Exchange exchange, RemotingFrame request) {
         String group = request.getRequired("groupName");
-        boolean withProgress = request.getBoolean("cleanOffset", request.getBoolean("removeOffset", false));
-        access.change(exchange, desk -> {
-            boolean unused = desk.groups().remove(group, withProgress);
+        boolean withOffsets = request.getBoolean("cleanOffset", request.getBoolean("removeOffset", false));
+        context.update(exchange, adminService -> {
+            boolean unused = adminService.groups().remove(group, withOffsets);
         });
     }
 
-    public void show(Exchange exchange, RemotingFrame request) {
+    public void get(Exchange exchange, RemotingFrame request) {
         String group = request.getRequired("group");
-        access.show(exchange, desk -> GroupRow.of(desk.groups().config(group)));
+        context.query(exchange, adminService -> GroupRow.of(adminService.groups().config(group)));
     }
 
-    public void showAll(Exchange exchange, RemotingFrame request) {
-        access.show(exchange, desk -> {
+    public void list(Exchange exchange, RemotingFrame request) {
+        context.query(exchange, adminService -> {
             Map<String, JsonBody> groups = new LinkedHashMap<>();
-            desk.groups().configs().forEach(group -> groups.put(group.name(), GroupRow.of(group)));
-            return JsonObject.of("dataVersion", NO_VERSION)
+            adminService.groups().configs().forEach(group -> groups.put(group.name(), GroupRow.of(group)));
+            return JsonObjectBody.of("dataVersion", NO_VERSION)
                     .with("forbiddenTable", Map.of())
                     .with("subscriptionGroupTable", groups);
         });
@@ -95,25 +95,25 @@ public final class GroupRequests {
     /** Lists the groups that consume a topic. */
     public void consumersOfTopic(Exchange exchange, RemotingFrame request) {
         String topic = request.getRequired("topic");
-        access.show(
-                exchange, desk -> JsonObject.of("groupList", desk.consumption().groups(topic)));
+        context.query(
+                exchange, adminService -> JsonObjectBody.of("groupList", adminService.consumption().groups(topic)));
     }
 
     /** Lists the topics that a group consumes. */
     public void topicsOfGroup(Exchange exchange, RemotingFrame request) {
         String group = request.getRequired("group");
-        access.show(
+        context.query(
                 exchange,
-                desk -> JsonObject.of("brokerAddr", access.identity().address())
-                        .with("topicList", new TreeSet<>(desk.consumption().topics(group))));
+                adminService -> JsonObjectBody.of("brokerAddr", context.identity().address())
+                        .with("topicList", new TreeSet<>(adminService.consumption().topics(group))));
     }
 
     public void subscription(Exchange exchange, RemotingFrame request) {
         String group = request.getRequired("group");
         String topic = request.getRequired("topic");
-        exchange.connection().principal().toSeeGroup(group);
-        Subscription found = access.membership().subscription(group, topic);
-        exchange.succeed(JsonObject.of("group", group)
+        exchange.connection().principal().requireViewGroup(group);
+        TopicSubscription found = context.membership().subscription(group, topic);
+        exchange.succeed(JsonObjectBody.of("group", group)
                 .with("subscriptionData", found == null ? null : SubscriptionJson.of(found))
                 .with("topic", topic));
     }
@@ -121,13 +121,13 @@ public final class GroupRequests {
     /** Lists the client ids of a group's consumers, for client-side rebalancing. */
     public void consumerIds(Exchange exchange, RemotingFrame request) {
         String name = request.getRequired("consumerGroup");
-        exchange.connection().principal().toSeeGroup(name);
-        ConsumerGroupView group = access.membership().consumers(name);
+        exchange.connection().principal().requireViewGroup(name);
+        ConsumerGroupView group = context.membership().consumers(name);
         if (group == null) {
-            exchange.answer(ResponseCode.SYSTEM_ERROR, "no consumer of the group '" + name + "' is online");
+            exchange.respond(ResponseCode.SYSTEM_ERROR, "no consumer of the group '" + name + "' is online");
             return;
         }
-        exchange.succeed(JsonObject.of(
+        exchange.succeed(JsonObjectBody.of(
                 "consumerIdList",
                 group.members().stream()
                         .map(Member::clientId)
@@ -138,34 +138,34 @@ public final class GroupRequests {
 
     public void consumers(Exchange exchange, RemotingFrame request) {
         String name = request.getRequired("consumerGroup");
-        exchange.connection().principal().toSeeGroup(name);
-        ConsumerGroupView group = access.membership().consumers(name);
+        exchange.connection().principal().requireViewGroup(name);
+        ConsumerGroupView group = context.membership().consumers(name);
         if (group == null) {
-            exchange.answer(ResponseCode.CONSUMER_NOT_ONLINE, "no consumer of the group '" + name + "' is online");
+            exchange.respond(ResponseCode.CONSUMER_NOT_ONLINE, "no consumer of the group '" + name + "' is online");
             return;
         }
         Map<String, JsonBody> subscriptions = new LinkedHashMap<>();
         group.subscriptions().forEach(each -> subscriptions.put(each.topic(), SubscriptionJson.of(each)));
-        exchange.succeed(JsonObject.of("connectionSet", connections(group.members()))
-                .with("consumeFromWhere", ConsumerWords.of(group.kind().start()))
-                .with("consumeType", ConsumerWords.of(group.kind().fetch()))
-                .with("messageModel", ConsumerWords.of(group.kind().sharing()))
+        exchange.succeed(JsonObjectBody.of("connectionSet", connections(group.members()))
+                .with("consumeFromWhere", ConsumerEnumNames.of(group.kind().start()))
+                .with("consumeType", ConsumerEnumNames.of(group.kind().fetch()))
+                .with("messageModel", ConsumerEnumNames.of(group.kind().sharing()))
                 .with("subscriptionTable", subscriptions));
     }
 
     public void producers(Exchange exchange, RemotingFrame request) {
         String name = request.getRequired("producerGroup");
-        List<Member> members = access.membership().producers(name);
+        List<Member> members = context.membership().producers(name);
         if (members.isEmpty()) {
-            exchange.answer(ResponseCode.SYSTEM_ERROR, "no producer of the group '" + name + "' is online");
+            exchange.respond(ResponseCode.SYSTEM_ERROR, "no producer of the group '" + name + "' is online");
         } else {
-            exchange.succeed(JsonObject.of("connectionSet", connections(members)));
+            exchange.succeed(JsonObjectBody.of("connectionSet", connections(members)));
         }
     }
 
-    private static List<JsonObject> connections(List<Member> members) {
+    private static List<JsonObjectBody> connections(List<Member> members) {
         return members.stream()
-                .map(member -> JsonObject.of("clientAddr", member.connection().remoteAddress())
+                .map(member -> JsonObjectBody.of("clientAddr", member.connection().remoteAddress())
                         .with("clientId", member.clientId())
                         .with("language", member.language())
                         .with("version", member.version()))
@@ -173,19 +173,19 @@ public final class GroupRequests {
     }
 
     public void allProducers(Exchange exchange, RemotingFrame request) {
-        long nowMs = access.clock().time();
-        Map<String, List<JsonObject>> groups = new LinkedHashMap<>();
-        access.membership()
+        long nowMs = context.clock().time();
+        Map<String, List<JsonObjectBody>> groups = new LinkedHashMap<>();
+        context.membership()
                 .producerGroups()
                 .forEach((group, members) -> groups.put(
                         group,
                         members.stream()
-                                .map(member -> JsonObject.of("clientId", member.clientId())
+                                .map(member -> JsonObjectBody.of("clientId", member.clientId())
                                         .with("language", member.language())
                                         .with("lastUpdateTimestamp", nowMs)
                                         .with("remoteIP", member.connection().remoteAddress())
                                         .with("version", member.version()))
                                 .toList()));
-        exchange.succeed(JsonObject.of("data", groups));
+        exchange.succeed(JsonObjectBody.of("data", groups));
     }
 }

@@ -1,17 +1,17 @@
 package io.ternmq.remoting.admin;
 
 import io.netty.buffer.ByteBuf;
-import io.ternmq.broker.manage.Desk;
-import io.ternmq.broker.manage.KeyQuery;
-import io.ternmq.broker.receive.Take;
+import io.ternmq.broker.manage.AdminService;
+import io.ternmq.broker.manage.MessageKeyQuery;
+import io.ternmq.broker.receive.LeaseRequest;
 import io.ternmq.broker.timer.NextTimers;
 import io.ternmq.broker.timer.RecallHandle;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.ResponseCode;
-import io.ternmq.remoting.access.BrokerAccess;
+import io.ternmq.remoting.access.RemotingContext;
 import io.ternmq.remoting.access.RecordBuffer;
 import io.ternmq.remoting.body.JsonBody;
-import io.ternmq.remoting.body.JsonObject;
+import io.ternmq.remoting.body.JsonObjectBody;
 import io.ternmq.remoting.connection.Exchange;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -30,39 +30,39 @@ public final class MessageRequests {
     private static final int PEEKED_COUNT_MAX = 256;
     private static final int PEEKED_BYTES_MAX = 256 * 1024;
 
-    private final BrokerAccess access;
+    private final RemotingContext context;
 
-    public MessageRequests(BrokerAccess access) {
-        this.access = access;
+    public MessageRequests(RemotingContext context) {
+        this.context = context;
     }
 
     /** Finds a topic's messages by key or tag, newest first. */
     public void byKey(Exchange exchange, RemotingFrame request) {
         boolean unique = request.getBoolean("_UNIQUE_KEY_QUERY", false);
-        KeyQuery query = new KeyQuery(
+        MessageKeyQuery query = new MessageKeyQuery(
                 request.getRequired("topic"),
                 BY_TAG.equals(request.get("indexType")),
                 request.getRequired("key"),
                 request.getLong("beginTimestamp"),
                 request.getLong("endTimestamp"),
                 unique ? FOUND_MAX : Math.max(1, Math.min(request.getInt("maxNum"), FOUND_MAX)));
-        gather(
+        readRecords(
                 exchange,
-                (desk, records) -> {
-                    desk.messages().find(query, records);
+                (adminService, records) -> {
+                    adminService.messages().find(query, records);
                     return 0L;
                 },
                 (records, rest) -> {
                     if (!records.isReadable()) {
                         records.release();
-                        exchange.answer(ResponseCode.QUERY_NOT_FOUND, "no message with that key or tag in the time range");
+                        exchange.respond(ResponseCode.QUERY_NOT_FOUND, "no message with that key or tag in the time range");
                         return;
                     }
                     exchange.begin(ResponseCode.SUCCESS, null)
-                            .field("indexLastUpdateTimestamp", access.clock().time())
+                            .field("indexLastUpdateTimestamp", context.clock().time())
                             .field(
                                     "indexLastUpdatePhyoffset",
-                                    access.broker().figures().committedPosition());
+                                    context.broker().stats().committedPosition());
                     exchange.end(records);
                 });
     }
@@ -80,12 +80,12 @@ public final class MessageRequests {
      * none.
      */
     void byPosition(Exchange exchange, long position, Consumer<ByteBuf> next) {
-        gather(exchange, (desk, records) -> desk.messages().read(position, records) ? 1L : 0L, (record, found) -> {
+        readRecords(exchange, (adminService, records) -> adminService.messages().read(position, records) ? 1L : 0L, (record, found) -> {
             if (found > 0) {
                 next.accept(record);
             } else {
                 record.release();
-                exchange.answer(ResponseCode.SYSTEM_ERROR, "no message at position " + position);
+                exchange.respond(ResponseCode.SYSTEM_ERROR, "no message at position " + position);
             }
         });
     }
@@ -96,20 +96,20 @@ public final class MessageRequests {
         String topic = request.getRequired("topic");
         int queueId = request.getInt("queueId");
         int count = Math.max(1, Math.min(request.getInt("maxMsgNums"), PEEKED_COUNT_MAX));
-        access.receiving().check(exchange.connection(), group, topic, queueId);
-        gather(
+        context.receiving().check(exchange.connection(), group, topic, queueId);
+        readRecords(
                 exchange,
-                (desk, records) -> desk.messages()
+                (adminService, records) -> adminService.messages()
                         .peek(
                                 group,
                                 topic,
-                                queueId == Take.ANY_QUEUE ? null : queueId,
+                                queueId == LeaseRequest.ANY_QUEUE ? null : queueId,
                                 count,
                                 PEEKED_BYTES_MAX,
                                 records),
                 (records, rest) -> {
                     exchange.begin(records.isReadable() ? ResponseCode.SUCCESS : ResponseCode.PULL_NOT_FOUND, null)
-                            .field("popTime", access.broker().timeMs())
+                            .field("popTime", context.broker().timeMs())
                             .field("invisibleTime", 0)
                             .field("reviveQid", 0)
                             .field("restNum", rest);
@@ -118,27 +118,27 @@ public final class MessageRequests {
     }
 
     /** The records read, plus a request-specific number. */
-    private record Gathered(ByteBuf records, long number) {}
+    private record RecordsRead(ByteBuf records, long number) {}
 
     /** Reads records on an admin thread. {@code next} must release them. */
-    private void gather(
-            Exchange exchange, BiFunction<Desk, RecordBuffer, Long> reading, ObjLongConsumer<ByteBuf> next) {
-        access.manage(
+    private void readRecords(
+            Exchange exchange, BiFunction<AdminService, RecordBuffer, Long> reader, ObjLongConsumer<ByteBuf> next) {
+        context.runAdmin(
                 exchange,
-                desk -> {
+                adminService -> {
                     RecordBuffer records = new RecordBuffer(exchange.connection(), BYTES_EXPECTED);
-                    boolean isWhole = false;
+                    boolean succeeded = false;
                     try {
-                        Gathered gathered = new Gathered(records.take(), reading.apply(desk, records));
-                        isWhole = true;
-                        return gathered;
+                        RecordsRead result = new RecordsRead(records.buffer(), reader.apply(adminService, records));
+                        succeeded = true;
+                        return result;
                     } finally {
-                        if (!isWhole) {
-                            records.take().release();
+                        if (!succeeded) {
+                            records.buffer().release();
                         }
                     }
                 },
-                gathered -> next.accept(gathered.records, gathered.number));
+                result -> next.accept(result.records, result.number));
     }
 
     /**
@@ -148,18 +148,18 @@ public final class MessageRequests {
         int count = request.getInt("count");
         String topic = Objects.requireNonNullElse(request.get("topic"), "");
         String id = Objects.requireNonNullElse(request.get("id"), "");
-        access.show(exchange, desk -> {
-            NextTimers.Found found = desk.timedMessages().find(topic, id, count);
-            return JsonObject.of("complete", found.complete())
+        context.query(exchange, adminService -> {
+            NextTimers.Found found = adminService.timedMessages().find(topic, id, count);
+            return JsonObjectBody.of("complete", found.complete())
                     .with("timers", found.timers().stream().map(this::timer).toList());
         });
     }
 
-    private JsonBody timer(NextTimers.Waiting timer) {
+    private JsonBody timer(NextTimers.PendingTimer timer) {
         String handle = timer.isTimer()
-                ? new RecallHandle(access.identity().brokerName(), timer.key()).encode()
+                ? new RecallHandle(context.identity().brokerName(), timer.key()).encode()
                 : null; // A message with a delay level cannot be recalled.
-        return JsonObject.of("topic", timer.key().topic())
+        return JsonObjectBody.of("topic", timer.key().topic())
                 .with("id", timer.key().uniqueKey())
                 .with("dueMs", timer.key().dueMs())
                 .with("bytes", timer.bytes())
@@ -169,14 +169,14 @@ public final class MessageRequests {
 
     /** Returns the number of pending scheduled messages per topic. */
     public void timerCounts(Exchange exchange, RemotingFrame request) {
-        long nowMs = access.clock().time();
-        access.show(exchange, desk -> {
+        long nowMs = context.clock().time();
+        context.query(exchange, adminService -> {
             Map<String, JsonBody> counts = new LinkedHashMap<>();
-            desk.timedMessages()
+            adminService.timedMessages()
                     .counts()
                     .forEach((topic, count) ->
-                            counts.put(topic, JsonObject.of("count", count).with("timeStamp", nowMs)));
-            return JsonObject.of("timingCount", counts);
+                            counts.put(topic, JsonObjectBody.of("count", count).with("timeStamp", nowMs)));
+            return JsonObjectBody.of("timingCount", counts);
         });
     }
 }

@@ -2,16 +2,16 @@ package io.ternmq.remoting.admin;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
-import io.ternmq.broker.command.Refusal;
-import io.ternmq.broker.command.RefusedException;
+import io.ternmq.broker.command.ErrorCode;
+import io.ternmq.broker.command.RejectedException;
 import io.ternmq.broker.request.Completion;
 import io.ternmq.broker.schedule.ScheduleRequests;
 import io.ternmq.protocol.message.MessageProperties;
 import io.ternmq.protocol.remoting.RemotingFrame;
-import io.ternmq.remoting.access.BrokerAccess;
-import io.ternmq.remoting.body.JsonObject;
+import io.ternmq.remoting.access.RemotingContext;
+import io.ternmq.remoting.body.JsonObjectBody;
 import io.ternmq.remoting.connection.Exchange;
-import io.ternmq.remoting.connection.RequestHandler;
+import io.ternmq.remoting.connection.RemotingHandler;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -23,25 +23,25 @@ import org.agrona.concurrent.UnsafeBuffer;
  * body has the schedule's definition, encoded like message properties. The response lists the affected schedules as
  * JSON.
  */
-public final class ScheduleHandler implements RequestHandler {
-    private final BrokerAccess access;
+public final class ScheduleHandler implements RemotingHandler {
+    private final RemotingContext context;
 
-    public ScheduleHandler(BrokerAccess access) {
-        this.access = access;
+    public ScheduleHandler(RemotingContext context) {
+        this.context = context;
     }
 
     @Override
     public void handle(Exchange exchange, RemotingFrame request) {
         String action = request.getRequired("action");
         String name = Objects.requireNonNullElse(request.get("name"), "");
-        CompletableFuture<List<Map<String, String>>> unused = access.broker()
-                .textRequests()
-                .ask(exchange.connection().principal(), ScheduleRequests.SUBJECT, action, name, fields(request.body()))
+        CompletableFuture<List<Map<String, String>>> unused = context.broker()
+                .genericRequests()
+                .dispatch(exchange.connection().principal(), ScheduleRequests.SUBJECT, action, name, fields(request.body()))
                 .whenComplete((found, failure) -> {
-                    Completion answer = failure == null
-                            ? () -> exchange.succeed(JsonObject.of("schedules", found))
-                            : () -> exchange.refuse(refusal(failure));
-                    exchange.replies().run(answer.otherwise(exchange::fail));
+                    Completion respond = failure == null
+                            ? () -> exchange.succeed(JsonObjectBody.of("schedules", found))
+                            : () -> exchange.reject(toRejection(failure));
+                    exchange.replies().run(respond.otherwise(exchange::fail));
                 });
     }
 
@@ -50,10 +50,10 @@ public final class ScheduleHandler implements RequestHandler {
         return MessageProperties.parse(new UnsafeBuffer(bytes), 0, bytes.length);
     }
 
-    private static RefusedException refusal(Throwable failure) {
+    private static RejectedException toRejection(Throwable failure) {
         Throwable cause = failure.getCause() == null ? failure : failure.getCause();
-        return cause instanceof RefusedException refused
-                ? refused
-                : new RefusedException(Refusal.FAILED, "schedules: internal error, see the server log");
+        return cause instanceof RejectedException rejected
+                ? rejected
+                : new RejectedException(ErrorCode.FAILED, "schedules: internal error, see the server log");
     }
 }

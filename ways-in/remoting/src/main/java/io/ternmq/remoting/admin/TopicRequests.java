@@ -4,13 +4,13 @@ import io.ternmq.broker.catalog.Topic;
 import io.ternmq.broker.catalog.TopicConfig;
 import io.ternmq.broker.manage.Messages;
 import io.ternmq.broker.manage.PartitionView;
-import io.ternmq.broker.member.Subscription;
+import io.ternmq.broker.member.TopicSubscription;
 import io.ternmq.broker.traffic.Traffic;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.ResponseCode;
-import io.ternmq.remoting.access.BrokerAccess;
+import io.ternmq.remoting.access.RemotingContext;
 import io.ternmq.remoting.body.JsonBody;
-import io.ternmq.remoting.body.JsonObject;
+import io.ternmq.remoting.body.JsonObjectBody;
 import io.ternmq.remoting.body.QueueName;
 import io.ternmq.remoting.body.SubscriptionJson;
 import io.ternmq.remoting.body.TopicRow;
@@ -26,10 +26,10 @@ public final class TopicRequests {
     /** Maximum number of index entries per response. */
     private static final int INDEX_ROWS_MAX = 1_024;
 
-    private final BrokerAccess access;
+    private final RemotingContext context;
 
-    public TopicRequests(BrokerAccess access) {
-        this.access = access;
+    public TopicRequests(RemotingContext context) {
+        this.context = context;
     }
 
     /** Creates or updates a topic. */
@@ -42,7 +42,7 @@ public final class TopicRequests {
                         request.getInt("writeQueueNums"),
                         request.getInt("perm"),
                         request.getBoolean("order", false),
-                        Attributes.parse(request.get("attributes")))));
+                        AttributeChanges.parse(request.get("attributes")))));
     }
 
     public void putAll(Exchange exchange, RemotingFrame request) {
@@ -51,41 +51,41 @@ public final class TopicRequests {
 
     /** Applies the rows in order; the first rejection becomes the response. */
     private void put(Exchange exchange, List<TopicRow> rows) {
-        access.change(
+        context.update(
                 exchange,
-                desk -> rows.forEach(row -> {
-                    Topic known = access.catalog().topic(row.name());
+                adminService -> rows.forEach(row -> {
+                    Topic existing = context.catalog().topic(row.name());
                     Map<String, String> attributes =
-                            known == null ? Map.of() : known.config().attributes();
-                    TopicConfig unused = desk.topics()
+                            existing == null ? Map.of() : existing.config().attributes();
+                    TopicConfig unused = adminService.topics()
                             .put(new TopicConfig(
                                     row.name(),
                                     row.readQueues(),
                                     row.writeQueues(),
                                     row.permission(),
                                     row.ordered(),
-                                    Attributes.change(attributes, row.attributes())));
+                                    AttributeChanges.apply(attributes, row.attributes())));
                 }));
     }
 
     /** Deletes a topic if it exists. */
     public void delete(Exchange exchange, RemotingFrame request) {
         String topic = request.getRequired("topic");
-        access.change(exchange, desk -> {
-            boolean unused = desk.topics().remove(topic);
+        context.update(exchange, adminService -> {
+            boolean unused = adminService.topics().remove(topic);
         });
     }
 
-    public void show(Exchange exchange, RemotingFrame request) {
+    public void get(Exchange exchange, RemotingFrame request) {
         String topic = request.getRequired("topic");
-        access.show(exchange, desk -> TopicRow.of(desk.topics().config(topic)));
+        context.query(exchange, adminService -> TopicRow.of(adminService.topics().config(topic)));
     }
 
-    public void showAll(Exchange exchange, RemotingFrame request) {
-        access.show(exchange, desk -> {
+    public void list(Exchange exchange, RemotingFrame request) {
+        context.query(exchange, adminService -> {
             Map<String, JsonBody> topics = new LinkedHashMap<>();
-            desk.topics().configs().forEach(topic -> topics.put(topic.name(), TopicRow.of(topic)));
-            return JsonObject.of("dataVersion", GroupRequests.NO_VERSION)
+            adminService.topics().configs().forEach(topic -> topics.put(topic.name(), TopicRow.of(topic)));
+            return JsonObjectBody.of("dataVersion", GroupRequests.NO_VERSION)
                     .with("mappingDataVersion", GroupRequests.NO_VERSION)
                     .with("topicConfigTable", topics)
                     .with("topicQueueMappingDetailMap", Map.of())
@@ -96,12 +96,12 @@ public final class TopicRequests {
     /** Returns the offset range of each queue of a topic. */
     public void stats(Exchange exchange, RemotingFrame request) {
         String topic = request.getRequired("topic");
-        access.show(exchange, desk -> {
+        context.query(exchange, adminService -> {
             Map<QueueName, JsonBody> queues = new LinkedHashMap<>();
-            for (PartitionView queue : desk.topics().partitions(topic)) {
+            for (PartitionView queue : adminService.topics().partitions(topic)) {
                 queues.put(
-                        access.queue(topic, queue.partition()),
-                        JsonObject.of(
+                        context.queue(topic, queue.partition()),
+                        JsonObjectBody.of(
                                         "lastUpdateTimestamp",
                                         queue.newest() == null
                                                 ? 0
@@ -109,11 +109,11 @@ public final class TopicRequests {
                                 .with("maxOffset", queue.endOffset())
                                 .with("minOffset", queue.firstOffset()));
             }
-            double sentPerSecond = access.traffic()
-                    .figures(Traffic.Direction.SENT, topic, "")
+            double sentPerSecond = context.traffic()
+                    .stats(Traffic.Direction.SENT, topic, "")
                     .minute()
                     .messagesPerSecond();
-            return JsonObject.of("offsetTable", queues).with("topicPutTps", sentPerSecond);
+            return JsonObjectBody.of("offsetTable", queues).with("topicPutTps", sentPerSecond);
         });
     }
 
@@ -123,9 +123,9 @@ public final class TopicRequests {
     public void index(Exchange exchange, RemotingFrame request) {
         String topic = request.getRequired("topic");
         int queueId = request.getInt("queueId");
-        Topic known = access.catalog().topic(topic);
-        if (known == null || !known.hasQueue(queueId)) {
-            exchange.answer(
+        Topic existing = context.catalog().topic(topic);
+        if (existing == null || !existing.hasQueue(queueId)) {
+            exchange.respond(
                     ResponseCode.SYSTEM_ERROR, "there is no queue " + queueId + " of the topic '" + topic + "'");
             return;
         }
@@ -133,27 +133,27 @@ public final class TopicRequests {
         int count = Math.max(1, Math.min(request.getInt("count"), INDEX_ROWS_MAX));
         String group =
                 Objects.requireNonNullElse(request.get("consumerGroup"), "").trim();
-        Subscription subscription = group.isEmpty() ? null : access.membership().subscription(group, topic);
-        String note =
-                !group.isEmpty() && subscription == null ? "no consumer of the group '" + group + "' is online" : null;
-        access.show(exchange, desk -> {
-            Messages.Indexed found = desk.messages().index(topic, queueId, from, count);
-            return JsonObject.of("filterData", note)
+        TopicSubscription topicSubscription = group.isEmpty() ? null : context.membership().subscription(group, topic);
+        String remark =
+                !group.isEmpty() && topicSubscription == null ? "no consumer of the group '" + group + "' is online" : null;
+        context.query(exchange, adminService -> {
+            Messages.Indexed found = adminService.messages().index(topic, queueId, from, count);
+            return JsonObjectBody.of("filterData", remark)
                     .with("maxQueueIndex", found.end())
                     .with("minQueueIndex", found.begin())
                     .with(
                             "queueData",
                             found.messages().stream()
-                                    .map(message -> row(message, subscription))
+                                    .map(message -> row(message, topicSubscription))
                                     .toList())
-                    .with("subscriptionData", subscription == null ? null : SubscriptionJson.of(subscription));
+                    .with("subscriptionData", topicSubscription == null ? null : SubscriptionJson.of(topicSubscription));
         });
     }
 
-    private static JsonBody row(Messages.IndexedMessage message, @Nullable Subscription subscription) {
-        boolean isThere = message.sizeBytes() > 0;
-        return JsonObject.of("eval", isThere && subscription != null && subscription.mayWant(message.tagHash()))
-                .with("msg", isThere ? null : "the message at this offset no longer exists")
+    private static JsonBody row(Messages.IndexedMessage message, @Nullable TopicSubscription topicSubscription) {
+        boolean exists = message.sizeBytes() > 0;
+        return JsonObjectBody.of("eval", exists && topicSubscription != null && topicSubscription.mayMatch(message.tagHash()))
+                .with("msg", exists ? null : "the message at this offset no longer exists")
                 .with("physicOffset", message.position())
                 .with("physicSize", message.sizeBytes())
                 .with("tagsCode", message.tagHash());

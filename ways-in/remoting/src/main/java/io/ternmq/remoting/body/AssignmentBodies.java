@@ -19,21 +19,21 @@ public final class AssignmentBodies {
      */
     public record Mode(String topic, String group, String mode, int sharedCount) {}
 
-    public static Assignments.Question question(ByteBuf body) {
-        Draft draft = Draft.read(body);
-        if (draft.topic.isEmpty() || draft.group.isEmpty()) {
-            throw new BodyFormatException("topic and consumerGroup: '" + draft.topic + "' and '" + draft.group
+    public static Assignments.AssignmentRequest query(ByteBuf body) {
+        Builder builder = Builder.read(body);
+        if (builder.topic.isEmpty() || builder.group.isEmpty()) {
+            throw new BodyFormatException("topic and consumerGroup: '" + builder.topic + "' and '" + builder.group
                     + "' (expected: a topic and a group)");
         }
-        return new Assignments.Question(draft.topic, draft.group, draft.clientId, draft.strategy, draft.isBroadcasting);
+        return new Assignments.AssignmentRequest(builder.topic, builder.group, builder.clientId, builder.strategy, builder.isBroadcasting);
     }
 
     public static Mode mode(ByteBuf body) {
-        Draft draft = Draft.read(body);
-        return new Mode(draft.topic, draft.group, draft.mode, draft.sharedCount);
+        Builder builder = Builder.read(body);
+        return new Mode(builder.topic, builder.group, builder.mode, builder.sharedCount);
     }
 
-    private static final class Draft {
+    private static final class Builder {
         private String topic = "";
         private String group = "";
         private String clientId = "";
@@ -42,10 +42,10 @@ public final class AssignmentBodies {
         private int sharedCount;
         private boolean isBroadcasting;
 
-        static Draft read(ByteBuf body) {
-            Draft draft = new Draft();
-            Json.readObject(body, draft::field);
-            return draft;
+        static Builder read(ByteBuf body) {
+            Builder builder = new Builder();
+            JsonStreams.readObject(body, builder::field);
+            return builder;
         }
 
         void field(String name, JsonParser value) throws IOException {

@@ -27,27 +27,27 @@ public final class BatchAcknowledgeBody {
 
     public static List<Row> parse(ByteBuf body) {
         List<Row> rows = new ArrayList<>();
-        Json.readObject(body, (name, value) -> {
+        JsonStreams.readObject(body, (name, value) -> {
             if (name.equals("acks")) {
-                rows.addAll(Json.readArray(value, BatchAcknowledgeBody::row));
+                rows.addAll(JsonStreams.readArray(value, BatchAcknowledgeBody::row));
             }
         });
         return rows;
     }
 
     private static Row row(JsonParser json) throws IOException {
-        Draft draft = new Draft();
-        Json.readFields(json, draft::field);
-        if (draft.group.isEmpty() || draft.topic.isEmpty()) {
+        Builder builder = new Builder();
+        JsonStreams.readFields(json, builder::field);
+        if (builder.group.isEmpty() || builder.topic.isEmpty()) {
             throw new BodyFormatException(
-                    "acks: '" + draft.group + "' and '" + draft.topic + "' (expected: a group in c, a topic in t)");
+                    "acks: '" + builder.group + "' and '" + builder.topic + "' (expected: a group in c, a topic in t)");
         }
         return new Row(
-                draft.group, draft.topic, draft.mark, draft.startOffset, draft.queueId, draft.popTimeMs, draft.offsets);
+                builder.group, builder.topic, builder.mark, builder.startOffset, builder.queueId, builder.popTimeMs, builder.offsets);
     }
 
     /** Accepts both short and long field names. Clients write the short ones. */
-    private static final class Draft {
+    private static final class Builder {
         private String group = "";
         private String topic = "";
         private char mark = '0';

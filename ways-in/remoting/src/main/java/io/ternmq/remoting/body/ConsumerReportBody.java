@@ -3,7 +3,7 @@ package io.ternmq.remoting.body;
 import com.fasterxml.jackson.core.JsonParser;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-import io.ternmq.broker.access.AskedConsumer.Verdict;
+import io.ternmq.broker.access.InspectableConsumer.Verdict;
 import io.ternmq.broker.access.ConsumerReport;
 import io.ternmq.broker.access.ConsumerReport.Held;
 import io.ternmq.broker.access.ConsumerReport.Pace;
@@ -30,28 +30,28 @@ public final class ConsumerReportBody {
     public static ConsumerReport report(ByteBuf body) {
         String text = body.toString(StandardCharsets.UTF_8);
         StringBuilder plain = new StringBuilder("{\"jstack\":")
-                .append(Objects.requireNonNullElse(ClientText.text(text, "jstack"), "null"));
+                .append(Objects.requireNonNullElse(NonStandardJson.extractString(text, "jstack"), "null"));
         for (String field : PLAIN_FIELDS) {
-            String value = ClientText.cut(text, field);
+            String value = NonStandardJson.extract(text, field);
             if (value != null) {
                 plain.append(",\"").append(field).append("\":").append(value);
             }
         }
-        Draft draft = new Draft();
-        read(plain.append('}').toString(), draft::field);
+        Builder builder = new Builder();
+        read(plain.append('}').toString(), builder::field);
         List<Held> held = new ArrayList<>();
         for (String table : List.of("mqTable", "mqPopTable")) {
             List<String> parts =
-                    ClientText.keysAndValues(Objects.requireNonNullElse(ClientText.cut(text, table), "{}"));
+                    NonStandardJson.keysAndValues(Objects.requireNonNullElse(NonStandardJson.extract(text, table), "{}"));
             for (int i = 0; i + 1 < parts.size(); i += 2) {
-                held.add(held(fields(parts.get(i)), fields(parts.get(i + 1))));
+                held.add(queueState(fields(parts.get(i)), fields(parts.get(i + 1))));
             }
         }
-        return new ConsumerReport(draft.settings, draft.wanted, held, draft.paces, draft.threads);
+        return new ConsumerReport(builder.settings, builder.subscriptions, held, builder.topicRates, builder.threads);
     }
 
     /** Parses the result of a consume-directly request. */
-    public static ConsumerTrial trial(ByteBuf body) {
+    public static ConsumerTrial consumeResult(ByteBuf body) {
         Map<String, String> fields = fields(body.toString(StandardCharsets.UTF_8));
         String result = fields.getOrDefault("consumeResult", "");
         Verdict verdict = switch (result) {
@@ -65,7 +65,7 @@ public final class ConsumerReportBody {
                 number(fields, "spentTimeMills"));
     }
 
-    private static Held held(Map<String, String> queue, Map<String, String> state) {
+    private static Held queueState(Map<String, String> queue, Map<String, String> state) {
         return new Held(
                 queue.getOrDefault("topic", ""),
                 (int) number(queue, "queueId"),
@@ -100,36 +100,36 @@ public final class ConsumerReportBody {
         return fields;
     }
 
-    private static void read(String object, Json.FieldReader reader) {
-        Json.readObject(Unpooled.copiedBuffer(object, StandardCharsets.UTF_8), reader);
+    private static void read(String object, JsonStreams.FieldReader reader) {
+        JsonStreams.readObject(Unpooled.copiedBuffer(object, StandardCharsets.UTF_8), reader);
     }
 
-    private static final class Draft {
+    private static final class Builder {
         private final Map<String, String> settings = new TreeMap<>();
-        private final List<Wanted> wanted = new ArrayList<>();
-        private final List<Pace> paces = new ArrayList<>();
+        private final List<Wanted> subscriptions = new ArrayList<>();
+        private final List<Pace> topicRates = new ArrayList<>();
         private @Nullable String threads;
 
         void field(String name, JsonParser value) throws IOException {
             switch (name) {
                 case "jstack" -> threads = value.getText();
                 case "properties" ->
-                    Json.readFields(value, (setting, text) -> {
+                    JsonStreams.readFields(value, (setting, text) -> {
                         if (text.currentToken().isScalarValue()) {
                             settings.put(setting, text.getText());
                         }
                     });
                 case "subscriptionSet" ->
-                    Json.readArray(value, new SubscriptionJson.Reader())
-                            .forEach(one -> wanted.add(new Wanted(one.topic(), one.expression())));
-                case "statusTable" -> Json.readFields(value, (topic, status) -> paces.add(pace(topic, status)));
+                    JsonStreams.readArray(value, new SubscriptionJson.Reader())
+                            .forEach(one -> subscriptions.add(new Wanted(one.topic(), one.expression())));
+                case "statusTable" -> JsonStreams.readFields(value, (topic, status) -> topicRates.add(rates(topic, status)));
                 default -> {}
             }
         }
 
-        private static Pace pace(String topic, JsonParser status) throws IOException {
+        private static Pace rates(String topic, JsonParser status) throws IOException {
             Map<String, Double> rates = new HashMap<>();
-            Json.readFields(status, (name, value) -> rates.put(name, value.getValueAsDouble()));
+            JsonStreams.readFields(status, (name, value) -> rates.put(name, value.getValueAsDouble()));
             return new Pace(
                     topic,
                     rates.getOrDefault("pullTPS", 0.0),

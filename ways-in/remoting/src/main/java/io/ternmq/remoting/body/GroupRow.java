@@ -36,7 +36,7 @@ public record GroupRow(
     private static final int RETRY_MAX_DEFAULT = 16;
 
     public static JsonBody of(GroupConfig group) {
-        return JsonObject.of("attributes", group.attributes())
+        return JsonObjectBody.of("attributes", group.attributes())
                 .with("brokerId", 0)
                 .with("consumeBroadcastEnable", group.broadcastEnabled())
                 .with("consumeEnable", group.consumeEnabled())
@@ -53,28 +53,28 @@ public record GroupRow(
     }
 
     public static GroupRow parse(ByteBuf body) {
-        Draft draft = new Draft();
-        Json.readObject(body, draft::field);
-        return draft.toRow();
+        Builder builder = new Builder();
+        JsonStreams.readObject(body, builder::field);
+        return builder.toRow();
     }
 
     public static List<GroupRow> parseList(ByteBuf body) {
         List<GroupRow> groups = new ArrayList<>();
-        Json.readObject(body, (name, value) -> {
+        JsonStreams.readObject(body, (name, value) -> {
             if (name.equals("groupConfigList")) {
-                groups.addAll(Json.readArray(value, GroupRow::parse));
+                groups.addAll(JsonStreams.readArray(value, GroupRow::parse));
             }
         });
         return groups;
     }
 
     private static GroupRow parse(JsonParser json) throws IOException {
-        Draft draft = new Draft();
-        Json.readFields(json, draft::field);
-        return draft.toRow();
+        Builder builder = new Builder();
+        JsonStreams.readFields(json, builder::field);
+        return builder.toRow();
     }
 
-    private static final class Draft {
+    private static final class Builder {
         private String name = "";
         private boolean consumeEnabled = true;
         private boolean broadcastEnabled = true;
@@ -95,7 +95,7 @@ public record GroupRow(
                 case "retryMaxTimes" -> retryMax = value.getValueAsInt();
                 case "notifyConsumerIdsChangedEnable" -> notifyMembers = value.getValueAsBoolean();
                 case "groupRetryPolicy" -> retryPolicy = RetryPolicyJson.parse(value);
-                case "attributes" -> attributes = Json.readTexts(value);
+                case "attributes" -> attributes = JsonStreams.readStringMap(value);
                 default -> {}
             }
         }

@@ -10,6 +10,6 @@ public interface JsonBody {
     void writeTo(JsonGenerator json) throws IOException;
 
     default byte[] toBytes() {
-        return Json.toBytes(this);
+        return JsonStreams.toBytes(this);
     }
 }

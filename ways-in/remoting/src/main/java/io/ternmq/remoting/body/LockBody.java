@@ -11,20 +11,20 @@ public record LockBody(String group, String clientId, List<QueueName> queues) {
     private static final int CLIENT_ID_CHARS_MAX = 255;
 
     public static LockBody parse(ByteBuf body) {
-        Draft draft = new Draft();
-        Json.readObject(body, draft::field);
-        if (draft.group.isEmpty() || draft.clientId.isEmpty()) {
-            throw new BodyFormatException("consumerGroup and clientId: '" + draft.group + "' and '" + draft.clientId
+        Builder builder = new Builder();
+        JsonStreams.readObject(body, builder::field);
+        if (builder.group.isEmpty() || builder.clientId.isEmpty()) {
+            throw new BodyFormatException("consumerGroup and clientId: '" + builder.group + "' and '" + builder.clientId
                     + "' (expected: a group and a client's id)");
         }
-        if (draft.clientId.length() > CLIENT_ID_CHARS_MAX) {
-            throw new BodyFormatException("clientId: " + draft.clientId.length() + " characters (expected: "
+        if (builder.clientId.length() > CLIENT_ID_CHARS_MAX) {
+            throw new BodyFormatException("clientId: " + builder.clientId.length() + " characters (expected: "
                     + CLIENT_ID_CHARS_MAX + " at most)");
         }
-        return new LockBody(draft.group, draft.clientId, draft.queues);
+        return new LockBody(builder.group, builder.clientId, builder.queues);
     }
 
-    private static final class Draft {
+    private static final class Builder {
         private String group = "";
         private String clientId = "";
         private List<QueueName> queues = new ArrayList<>();
@@ -33,7 +33,7 @@ public record LockBody(String group, String clientId, List<QueueName> queues) {
             switch (name) {
                 case "consumerGroup" -> group = value.getText();
                 case "clientId" -> clientId = value.getText();
-                case "mqSet" -> queues = Json.readArray(value, Draft::queue);
+                case "mqSet" -> queues = JsonStreams.readArray(value, Builder::queue);
                 default -> {}
             }
         }
@@ -41,7 +41,7 @@ public record LockBody(String group, String clientId, List<QueueName> queues) {
         private static QueueName queue(JsonParser json) throws IOException {
             String[] names = {"", ""};
             int[] queueId = {0};
-            Json.readFields(json, (name, value) -> {
+            JsonStreams.readFields(json, (name, value) -> {
                 switch (name) {
                     case "topic" -> names[0] = value.getText();
                     case "brokerName" -> names[1] = value.getText();

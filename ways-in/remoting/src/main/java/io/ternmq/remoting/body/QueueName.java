@@ -13,7 +13,7 @@ import java.io.IOException;
 public record QueueName(String topic, String brokerName, int queueId) implements JsonBody {
     @Override
     public void writeTo(JsonGenerator json) throws IOException {
-        JsonObject.of("brokerName", brokerName)
+        JsonObjectBody.of("brokerName", brokerName)
                 .with("queueId", queueId)
                 .with("topic", topic)
                 .writeTo(json);

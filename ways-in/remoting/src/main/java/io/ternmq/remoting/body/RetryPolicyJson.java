@@ -18,16 +18,16 @@ final class RetryPolicyJson {
 
     static JsonBody of(RetryPolicy policy) {
         if (policy instanceof RetryPolicy.Exponential exponential) {
-            return JsonObject.of(
+            return JsonObjectBody.of(
                             "exponentialRetryPolicy",
-                            JsonObject.of("initial", exponential.initialMs())
+                            JsonObjectBody.of("initial", exponential.initialMs())
                                     .with("max", exponential.maxMs())
                                     .with("multiplier", exponential.multiplier()))
                     .with("type", EXPONENTIAL);
         }
-        return JsonObject.of(
+        return JsonObjectBody.of(
                         "customizedRetryPolicy",
-                        policy instanceof RetryPolicy.Custom custom ? JsonObject.of("next", custom.delaysMs()) : null)
+                        policy instanceof RetryPolicy.Custom custom ? JsonObjectBody.of("next", custom.delaysMs()) : null)
                 .with("type", CUSTOMIZED);
     }
 
@@ -37,16 +37,16 @@ final class RetryPolicyJson {
      * @throws BodyFormatException if the policy is invalid
      */
     static RetryPolicy parse(JsonParser json) throws IOException {
-        Draft draft = new Draft();
+        Builder builder = new Builder();
         try {
-            Json.readFields(json, draft::field);
-            return draft.toPolicy();
+            JsonStreams.readFields(json, builder::field);
+            return builder.toPolicy();
         } catch (IllegalArgumentException e) {
             throw new BodyFormatException("groupRetryPolicy: " + e.getMessage(), e);
         }
     }
 
-    private static final class Draft {
+    private static final class Builder {
         private String type = CUSTOMIZED;
         private RetryPolicy.@Nullable Exponential exponential;
         private RetryPolicy.@Nullable Custom custom;
@@ -74,7 +74,7 @@ final class RetryPolicyJson {
 
     private static RetryPolicy.Exponential parseExponential(JsonParser json) throws IOException {
         long[] values = {5_000, 7_200_000, 2};
-        Json.readFields(json, (name, value) -> {
+        JsonStreams.readFields(json, (name, value) -> {
             switch (name) {
                 case "initial" -> values[0] = value.getValueAsLong();
                 case "max" -> values[1] = value.getValueAsLong();
@@ -87,9 +87,9 @@ final class RetryPolicyJson {
 
     private static RetryPolicy.@Nullable Custom parseCustom(JsonParser json) throws IOException {
         RetryPolicy.@Nullable Custom[] custom = {null};
-        Json.readFields(json, (name, value) -> {
+        JsonStreams.readFields(json, (name, value) -> {
             if (name.equals("next")) {
-                List<Long> delaysMs = Json.readArray(value, JsonParser::getValueAsLong);
+                List<Long> delaysMs = JsonStreams.readArray(value, JsonParser::getValueAsLong);
                 custom[0] = new RetryPolicy.Custom(delaysMs);
             }
         });

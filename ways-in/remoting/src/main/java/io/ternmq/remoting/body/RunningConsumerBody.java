@@ -2,7 +2,7 @@ package io.ternmq.remoting.body;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-import io.ternmq.broker.member.Subscription;
+import io.ternmq.broker.member.TopicSubscription;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,14 +14,14 @@ public final class RunningConsumerBody {
     private RunningConsumerBody() {}
 
     /** Returns the consumer's current subscriptions, or an empty list if it reports none. */
-    public static List<Subscription> subscriptionsOf(ByteBuf body) {
-        String set = ClientText.cut(body.toString(StandardCharsets.UTF_8), SUBSCRIPTIONS);
-        List<Subscription> subscriptions = new ArrayList<>();
+    public static List<TopicSubscription> subscriptionsOf(ByteBuf body) {
+        String set = NonStandardJson.extract(body.toString(StandardCharsets.UTF_8), SUBSCRIPTIONS);
+        List<TopicSubscription> subscriptions = new ArrayList<>();
         if (set != null) {
             String object = "{\"" + SUBSCRIPTIONS + "\":" + set + "}";
-            Json.readObject(
+            JsonStreams.readObject(
                     Unpooled.copiedBuffer(object, StandardCharsets.UTF_8),
-                    (field, value) -> subscriptions.addAll(Json.readArray(value, new SubscriptionJson.Reader())));
+                    (field, value) -> subscriptions.addAll(JsonStreams.readArray(value, new SubscriptionJson.Reader())));
         }
         return subscriptions;
     }

@@ -2,7 +2,7 @@ package io.ternmq.remoting.body;
 
 import com.fasterxml.jackson.core.JsonParser;
 import io.ternmq.broker.member.MemberMemory;
-import io.ternmq.broker.member.Subscription;
+import io.ternmq.broker.member.TopicSubscription;
 import java.io.IOException;
 import java.util.stream.IntStream;
 
@@ -10,40 +10,40 @@ import java.util.stream.IntStream;
 public final class SubscriptionJson {
     private SubscriptionJson() {}
 
-    static Subscription parse(JsonParser json) throws IOException {
-        Draft draft = new Draft();
-        Json.readFields(json, draft::field);
-        return Subscription.parse(draft.topic, draft.expressionType, draft.expression, draft.version);
+    static TopicSubscription parse(JsonParser json) throws IOException {
+        Builder builder = new Builder();
+        JsonStreams.readFields(json, builder::field);
+        return TopicSubscription.parse(builder.topic, builder.expressionType, builder.expression, builder.version);
     }
 
     /** Reads the subscriptions of one body, and stops once they exceed the per-connection memory limit. */
-    static final class Reader implements Json.ElementReader<Subscription> {
+    static final class Reader implements JsonStreams.ElementReader<TopicSubscription> {
         private static final long BYTES_MAX = MemberMemory.DEFAULT.connectionBytesMax();
         private long bytes;
 
         @Override
-        public Subscription element(JsonParser json) throws IOException {
-            Subscription subscription = parse(json);
-            bytes += subscription.heldBytes();
+        public TopicSubscription element(JsonParser json) throws IOException {
+            TopicSubscription topicSubscription = parse(json);
+            bytes += topicSubscription.heldBytes();
             if (bytes > BYTES_MAX) {
                 throw new BodyFormatException(
                         "subscriptions: too many, or too long (expected: at most " + BYTES_MAX + " bytes together)");
             }
-            return subscription;
+            return topicSubscription;
         }
     }
 
-    public static JsonBody of(Subscription subscription) {
-        return JsonObject.of("classFilterMode", false)
-                .with("codeSet", IntStream.of(subscription.tagHashes()).boxed().toList())
-                .with("expressionType", subscription.expressionType())
-                .with("subString", subscription.expression())
-                .with("subVersion", subscription.version())
-                .with("tagsSet", subscription.tags())
-                .with("topic", subscription.topic());
+    public static JsonBody of(TopicSubscription topicSubscription) {
+        return JsonObjectBody.of("classFilterMode", false)
+                .with("codeSet", IntStream.of(topicSubscription.tagHashes()).boxed().toList())
+                .with("expressionType", topicSubscription.expressionType())
+                .with("subString", topicSubscription.expression())
+                .with("subVersion", topicSubscription.version())
+                .with("tagsSet", topicSubscription.tags())
+                .with("topic", topicSubscription.topic());
     }
 
-    private static final class Draft {
+    private static final class Builder {
         private String topic = "";
         private String expressionType = "";
         private String expression = "";

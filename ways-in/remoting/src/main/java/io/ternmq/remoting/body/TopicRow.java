@@ -24,7 +24,7 @@ public record TopicRow(
     private static final int PERMISSION_DEFAULT = 6;
 
     public static JsonBody of(TopicConfig topic) {
-        return JsonObject.of("attributes", topic.attributes())
+        return JsonObjectBody.of("attributes", topic.attributes())
                 .with("order", topic.ordered())
                 .with("perm", topic.permission())
                 .with("readQueueNums", topic.readQueues())
@@ -36,21 +36,21 @@ public record TopicRow(
 
     public static List<TopicRow> parseList(ByteBuf body) {
         List<TopicRow> topics = new ArrayList<>();
-        Json.readObject(body, (name, value) -> {
+        JsonStreams.readObject(body, (name, value) -> {
             if (name.equals("topicConfigList")) {
-                topics.addAll(Json.readArray(value, TopicRow::parse));
+                topics.addAll(JsonStreams.readArray(value, TopicRow::parse));
             }
         });
         return topics;
     }
 
     private static TopicRow parse(JsonParser json) throws IOException {
-        Draft draft = new Draft();
-        Json.readFields(json, draft::field);
-        return draft.toRow();
+        Builder builder = new Builder();
+        JsonStreams.readFields(json, builder::field);
+        return builder.toRow();
     }
 
-    private static final class Draft {
+    private static final class Builder {
         private String name = "";
         private int readQueues = QUEUES_DEFAULT;
         private int writeQueues = QUEUES_DEFAULT;
@@ -65,7 +65,7 @@ public record TopicRow(
                 case "writeQueueNums" -> writeQueues = value.getValueAsInt();
                 case "perm" -> permission = value.getValueAsInt();
                 case "order" -> ordered = value.getValueAsBoolean();
-                case "attributes" -> attributes = Json.readTexts(value);
+                case "attributes" -> attributes = JsonStreams.readStringMap(value);
                 default -> {}
             }
         }

@@ -22,7 +22,7 @@ public record UserRow(
 
     public static UserRow parse(ByteBuf body) {
         @Nullable String[] found = new @Nullable String[3];
-        Json.readObject(body, (name, value) -> {
+        JsonStreams.readObject(body, (name, value) -> {
             if (value.getText().isEmpty()) {
                 return; // The tools send unset options as empty strings.
             }
@@ -46,7 +46,7 @@ public record UserRow(
     }
 
     public static JsonBody of(AccountView user) {
-        return JsonObject.of("username", user.name())
+        return JsonObjectBody.of("username", user.name())
                 .with("userStatus", user.enabled() ? ENABLED : "disable")
                 .with("userType", user.role() == Role.ADMIN ? SUPER : "Normal");
     }

@@ -1,47 +1,47 @@
 package io.ternmq.remoting.client;
 
-import io.ternmq.broker.access.GroupFounder;
+import io.ternmq.broker.access.GroupAutoCreator;
 import io.ternmq.broker.catalog.GroupConfig;
 import io.ternmq.broker.member.ConsumerJoin;
 import io.ternmq.broker.member.ConsumerKind;
 import io.ternmq.broker.member.Member;
-import io.ternmq.broker.member.Subscription;
+import io.ternmq.broker.member.TopicSubscription;
 import io.ternmq.protocol.remoting.LanguageCode;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.ResponseCode;
-import io.ternmq.remoting.access.BrokerAccess;
-import io.ternmq.remoting.body.HeartbeatBody;
+import io.ternmq.remoting.access.RemotingContext;
+import io.ternmq.remoting.body.HeartbeatRequestBody;
 import io.ternmq.remoting.connection.Exchange;
-import io.ternmq.remoting.connection.RequestHandler;
+import io.ternmq.remoting.connection.RemotingHandler;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
 /** Registers a client from its heartbeat. Unknown groups are auto-created first, each with its retry topic. */
-public final class HeartbeatHandler implements RequestHandler {
-    private final BrokerAccess access;
-    private final GroupFounder founder;
+public final class HeartbeatHandler implements RemotingHandler {
+    private final RemotingContext context;
+    private final GroupAutoCreator groupCreator;
 
-    public HeartbeatHandler(BrokerAccess access) {
-        this.access = access;
-        this.founder = new GroupFounder(access.broker(), access.creation());
+    public HeartbeatHandler(RemotingContext context) {
+        this.context = context;
+        this.groupCreator = new GroupAutoCreator(context.broker(), context.creation());
     }
 
     @Override
     public void handle(Exchange exchange, RemotingFrame request) {
-        HeartbeatBody heartbeat = HeartbeatBody.parse(request.body());
-        exchange.connection().callsItself(heartbeat.clientId());
+        HeartbeatRequestBody heartbeat = HeartbeatRequestBody.parse(request.body());
+        exchange.connection().setClientId(heartbeat.clientId());
         Member member = new Member(
                 heartbeat.clientId(),
                 LanguageCode.name(request.language()),
                 request.version(),
                 exchange.connection(),
                 exchange.connection().principal());
-        Map<String, List<Subscription>> consumers = new HashMap<>();
+        Map<String, List<TopicSubscription>> consumers = new HashMap<>();
         heartbeat.consumers().forEach(consumer -> consumers.put(consumer.group(), consumer.subscriptions()));
-        consumers.keySet().forEach(member.principal()::toReceive);
+        consumers.keySet().forEach(member.principal()::requireReceive);
         if (mayJoin(exchange, consumers, heartbeat)) {
-            founder.found(exchange.replies(), consumers.keySet(), () -> {
+            groupCreator.createMissing(exchange.replies(), consumers.keySet(), () -> {
                 // Check again: later heartbeats may have overtaken this one while its groups were being created.
                 if (mayJoin(exchange, consumers, heartbeat)) {
                     join(exchange, heartbeat, member);
@@ -52,43 +52,43 @@ public final class HeartbeatHandler implements RequestHandler {
 
     /** Validates a consumer's subscription before the consumer starts. */
     public void check(Exchange exchange, RemotingFrame request) {
-        Subscription subscription = HeartbeatBody.subscriptionOf(request.body());
-        String problem = subscription == null ? null : subscription.problem();
+        TopicSubscription topicSubscription = HeartbeatRequestBody.subscriptionOf(request.body());
+        String problem = topicSubscription == null ? null : topicSubscription.problem();
         if (problem == null) {
             exchange.succeed();
         } else {
-            exchange.answer(ResponseCode.SUBSCRIPTION_PARSE_FAILED, problem);
+            exchange.respond(ResponseCode.SUBSCRIPTION_PARSE_FAILED, problem);
         }
     }
 
     /** Returns false and sends an error response if the client would exceed the membership limits. */
-    private boolean mayJoin(Exchange exchange, Map<String, List<Subscription>> consumers, HeartbeatBody heartbeat) {
-        String obstacle = access.membership()
-                .obstacle(exchange.connection(), heartbeat.clientId(), consumers, heartbeat.producerGroups());
-        if (obstacle != null) {
-            exchange.answer(ResponseCode.SYSTEM_ERROR, "heartbeat: " + obstacle);
+    private boolean mayJoin(Exchange exchange, Map<String, List<TopicSubscription>> consumers, HeartbeatRequestBody heartbeat) {
+        String rejectionReason = context.membership()
+                .checkJoinLimits(exchange.connection(), heartbeat.clientId(), consumers, heartbeat.producerGroups());
+        if (rejectionReason != null) {
+            exchange.respond(ResponseCode.SYSTEM_ERROR, "heartbeat: " + rejectionReason);
         }
-        return obstacle == null;
+        return rejectionReason == null;
     }
 
-    private void join(Exchange exchange, HeartbeatBody heartbeat, Member member) {
-        boolean wantsSubscriptions = heartbeat.fingerprint() == 0;
+    private void join(Exchange exchange, HeartbeatRequestBody heartbeat, Member member) {
+        boolean needsSubscriptions = heartbeat.fingerprint() == 0;
         if (exchange.connection().isOpen()) {
-            for (HeartbeatBody.Consumer consumer : heartbeat.consumers()) {
-                wantsSubscriptions |= joinConsumers(heartbeat, consumer, member);
+            for (HeartbeatRequestBody.Consumer consumer : heartbeat.consumers()) {
+                needsSubscriptions |= joinConsumers(heartbeat, consumer, member);
             }
             for (String group : heartbeat.producerGroups()) {
-                access.membership().joinProducers(member, group);
+                context.membership().joinProducers(member, group);
             }
         }
         exchange.begin(ResponseCode.SUCCESS, null)
                 .field("IS_SUPPORT_HEART_BEAT_V2", true)
-                .field("IS_SUB_CHANGE", wantsSubscriptions);
+                .field("IS_SUB_CHANGE", needsSubscriptions);
         exchange.end();
     }
 
-    private boolean joinConsumers(HeartbeatBody heartbeat, HeartbeatBody.Consumer consumer, Member member) {
-        GroupConfig group = access.catalog().group(consumer.group());
+    private boolean joinConsumers(HeartbeatRequestBody heartbeat, HeartbeatRequestBody.Consumer consumer, Member member) {
+        GroupConfig group = context.catalog().group(consumer.group());
         if (group == null) {
             return false;
         }
@@ -99,6 +99,6 @@ public final class HeartbeatHandler implements RequestHandler {
                 heartbeat.abridged(),
                 heartbeat.fingerprint(),
                 group.notifyMembers() && consumer.kind().sharing() == ConsumerKind.Sharing.CLUSTERING);
-        return access.membership().joinConsumers(member, join).wantsSubscriptions();
+        return context.membership().joinConsumers(member, join).wantsSubscriptions();
     }
 }

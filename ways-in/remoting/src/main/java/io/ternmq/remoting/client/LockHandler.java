@@ -8,34 +8,34 @@ import io.ternmq.broker.member.QueueLocks.LockedQueue;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.RequestCode;
 import io.ternmq.protocol.remoting.ResponseCode;
-import io.ternmq.remoting.access.BrokerAccess;
-import io.ternmq.remoting.body.JsonObject;
+import io.ternmq.remoting.access.RemotingContext;
+import io.ternmq.remoting.body.JsonObjectBody;
 import io.ternmq.remoting.body.LockBody;
 import io.ternmq.remoting.body.QueueName;
 import io.ternmq.remoting.connection.Exchange;
-import io.ternmq.remoting.connection.ExchangeAnswer;
-import io.ternmq.remoting.connection.RequestHandler;
+import io.ternmq.remoting.connection.ExchangeCallback;
+import io.ternmq.remoting.connection.RemotingHandler;
 import java.util.List;
 
 /** Locks and unlocks queues for ordered consumers. */
-public final class LockHandler implements RequestHandler {
-    private final BrokerAccess access;
+public final class LockHandler implements RemotingHandler {
+    private final RemotingContext context;
     private final ConsumerRules rules;
     private final QueueLocking locking;
     private final String brokerName;
 
-    public LockHandler(BrokerAccess access) {
-        this.access = access;
-        this.rules = new ConsumerRules(access.broker(), access.creation());
-        this.locking = access.broker().locking();
-        this.brokerName = access.identity().brokerName();
+    public LockHandler(RemotingContext context) {
+        this.context = context;
+        this.rules = new ConsumerRules(context.broker(), context.creation());
+        this.locking = context.broker().locking();
+        this.brokerName = context.identity().brokerName();
     }
 
     @Override
     public void handle(Exchange exchange, RemotingFrame request) {
         LockBody body = LockBody.parse(request.body());
         List<LockedQueue> queues = body.queues().stream()
-                .filter(this::isHere)
+                .filter(this::isLocal)
                 .map(queue -> new LockedQueue(queue.topic(), queue.queueId()))
                 .distinct()
                 .toList();
@@ -45,9 +45,9 @@ public final class LockHandler implements RequestHandler {
                     body.group(),
                     body.clientId(),
                     queues,
-                    new ExchangeAnswer<>(exchange, count -> exchange.succeed()));
+                    new ExchangeCallback<>(exchange, count -> exchange.succeed()));
         } else if (rules.find(body.group()) == null) {
-            exchange.answer(
+            exchange.respond(
                     ResponseCode.SUBSCRIPTION_GROUP_NOT_EXIST, "the group '" + body.group() + "' does not exist");
         } else {
             locking.lock(
@@ -55,23 +55,23 @@ public final class LockHandler implements RequestHandler {
                     body.group(),
                     body.clientId(),
                     queues,
-                    new ExchangeAnswer<>(exchange, locked -> answer(exchange, locked)));
+                    new ExchangeCallback<>(exchange, locked -> respond(exchange, locked)));
         }
     }
 
-    private boolean isHere(QueueName queue) {
-        Topic topic = queue.brokerName().equals(brokerName) ? access.catalog().topic(queue.topic()) : null;
+    private boolean isLocal(QueueName queue) {
+        Topic topic = queue.brokerName().equals(brokerName) ? context.catalog().topic(queue.topic()) : null;
         return topic != null && topic.hasQueue(queue.queueId());
     }
 
-    private void answer(Exchange exchange, Locked locked) {
+    private void respond(Exchange exchange, Locked locked) {
         if (locked.full() && locked.queues().isEmpty()) {
-            exchange.answer(ResponseCode.SYSTEM_BUSY, "too many queues are locked, try again later");
+            exchange.respond(ResponseCode.SYSTEM_BUSY, "too many queues are locked, try again later");
         } else {
-            exchange.succeed(JsonObject.of(
+            exchange.succeed(JsonObjectBody.of(
                     "lockOKMQSet",
                     locked.queues().stream()
-                            .map(queue -> access.queue(queue.topic(), queue.queueId()))
+                            .map(queue -> context.queue(queue.topic(), queue.queueId()))
                             .toList()));
         }
     }

@@ -1,16 +1,16 @@
 package io.ternmq.remoting.client;
 
 import io.ternmq.broker.access.StoreTimes;
-import io.ternmq.broker.command.Refusal;
-import io.ternmq.broker.command.RefusedException;
+import io.ternmq.broker.command.ErrorCode;
+import io.ternmq.broker.command.RejectedException;
 import io.ternmq.broker.receive.Offsets;
 import io.ternmq.broker.record.CommittedOffset;
-import io.ternmq.broker.request.Answer;
+import io.ternmq.broker.request.Callback;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.ResponseCode;
-import io.ternmq.remoting.access.BrokerAccess;
+import io.ternmq.remoting.access.RemotingContext;
 import io.ternmq.remoting.connection.Exchange;
-import io.ternmq.remoting.connection.ExchangeAnswer;
+import io.ternmq.remoting.connection.ExchangeCallback;
 import java.util.function.Consumer;
 
 /** Handles consumers' requests for committed offsets and queue offsets. */
@@ -19,8 +19,8 @@ public final class OffsetRequests {
 
     private final Offsets offsets;
 
-    public OffsetRequests(BrokerAccess access) {
-        this.offsets = access.receiving().offsets();
+    public OffsetRequests(RemotingContext context) {
+        this.offsets = context.receiving().offsets();
     }
 
     /** Commits a group's offset. */
@@ -30,7 +30,7 @@ public final class OffsetRequests {
                 request.getRequired("topic"),
                 request.getInt("queueId"),
                 request.getLong("commitOffset"));
-        offsets.commit(exchange.connection(), offset, new ExchangeAnswer<>(exchange, committed -> exchange.succeed()));
+        offsets.commit(exchange.connection(), offset, new ExchangeCallback<>(exchange, committed -> exchange.succeed()));
     }
 
     /**
@@ -43,34 +43,34 @@ public final class OffsetRequests {
         String topic = request.getRequired("topic");
         int queueId = request.getInt("queueId");
         boolean startsAtZero = request.getBoolean("setZeroIfNotFound", true);
-        Consumer<Long> answer = offset -> {
+        Consumer<Long> callback = offset -> {
             if (offset != Offsets.NONE) {
-                answer(exchange, "offset", offset);
+                respond(exchange, "offset", offset);
             } else if (startsAtZero && offsets.isFirstMessageRecent(topic, queueId)) {
-                answer(exchange, "offset", 0);
+                respond(exchange, "offset", 0);
             } else {
-                exchange.answer(
+                exchange.respond(
                         ResponseCode.QUERY_NOT_FOUND,
                         "the group '" + group + "' has no offset for queue " + queueId + " of '" + topic + "'");
             }
         };
-        offsets.committed(exchange.connection(), group, topic, queueId, new ExchangeAnswer<>(exchange, answer, false));
+        offsets.committed(exchange.connection(), group, topic, queueId, new ExchangeCallback<>(exchange, callback, false));
     }
 
     /** Returns a queue's first offset. Like the other offset queries, returns 0 for an unknown queue. */
-    public void begin(Exchange exchange, RemotingFrame request) {
-        answer(exchange, "offset", range(exchange, request).begin());
+    public void minOffset(Exchange exchange, RemotingFrame request) {
+        respond(exchange, "offset", range(exchange, request).begin());
     }
 
     /** Returns the offset that the queue's next message will get. */
-    public void end(Exchange exchange, RemotingFrame request) {
-        answer(exchange, "offset", range(exchange, request).end());
+    public void maxOffset(Exchange exchange, RemotingFrame request) {
+        respond(exchange, "offset", range(exchange, request).end());
     }
 
     private Offsets.Range range(Exchange exchange, RemotingFrame request) {
         try {
             return offsets.range(exchange.connection(), request.getRequired("topic"), request.getInt("queueId"));
-        } catch (RefusedException unknownQueue) {
+        } catch (RejectedException unknownQueue) {
             throwIfForbidden(unknownQueue);
             return new Offsets.Range(0, 0);
         }
@@ -80,49 +80,49 @@ public final class OffsetRequests {
      * Looks up an offset by timestamp: the last message at or before it (upper boundary), or the first at or after it
      * (lower boundary).
      */
-    public void ofTime(Exchange exchange, RemotingFrame request) {
+    public void offsetForTime(Exchange exchange, RemotingFrame request) {
         boolean isUpper = UPPER.equalsIgnoreCase(request.get("boundaryType"));
         long timeMs = request.getLong("timestamp");
         long begin = range(exchange, request).begin();
         read(
                 exchange,
-                answer -> offsets.ofTime(
+                callback -> offsets.ofTime(
                         exchange.connection(),
                         request.getRequired("topic"),
                         request.getInt("queueId"),
                         isUpper ? timeMs + 1 : timeMs,
-                        answer),
-                offset -> answer(exchange, "offset", isUpper ? Math.max(begin, offset - 1) : offset),
-                () -> answer(exchange, "offset", 0));
+                        callback),
+                offset -> respond(exchange, "offset", isUpper ? Math.max(begin, offset - 1) : offset),
+                () -> respond(exchange, "offset", 0));
     }
 
     /** Returns the store time of a queue's first message. */
-    public void oldestTime(Exchange exchange, RemotingFrame request) {
+    public void earliestStoreTime(Exchange exchange, RemotingFrame request) {
         read(
                 exchange,
-                answer -> offsets.oldestMs(
-                        exchange.connection(), request.getRequired("topic"), request.getInt("queueId"), answer),
-                storedMs -> answer(exchange, "timestamp", storedMs),
-                () -> answer(exchange, "timestamp", StoreTimes.NONE));
+                callback -> offsets.oldestMs(
+                        exchange.connection(), request.getRequired("topic"), request.getInt("queueId"), callback),
+                storedMs -> respond(exchange, "timestamp", storedMs),
+                () -> respond(exchange, "timestamp", StoreTimes.NONE));
     }
 
     private static void read(
-            Exchange exchange, Consumer<Answer<Long>> reading, Consumer<Long> next, Runnable unknownQueue) {
+            Exchange exchange, Consumer<Callback<Long>> query, Consumer<Long> next, Runnable unknownQueue) {
         try {
-            reading.accept(new ExchangeAnswer<>(exchange, next));
-        } catch (RefusedException why) {
-            throwIfForbidden(why);
+            query.accept(new ExchangeCallback<>(exchange, next));
+        } catch (RejectedException rejection) {
+            throwIfForbidden(rejection);
             unknownQueue.run();
         }
     }
 
-    private static void throwIfForbidden(RefusedException why) {
-        if (why.refusal().kind() == Refusal.Kind.FORBIDDEN) {
-            throw why;
+    private static void throwIfForbidden(RejectedException rejection) {
+        if (rejection.errorCode().kind() == ErrorCode.Kind.FORBIDDEN) {
+            throw rejection;
         }
     }
 
-    private static void answer(Exchange exchange, String field, long value) {
+    private static void respond(Exchange exchange, String field, long value) {
         exchange.begin(ResponseCode.SUCCESS, null).field(field, value);
         exchange.end();
     }

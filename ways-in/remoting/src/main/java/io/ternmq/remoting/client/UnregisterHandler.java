@@ -3,36 +3,36 @@ package io.ternmq.remoting.client;
 import io.ternmq.broker.lease.LaneMember;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.ResponseCode;
-import io.ternmq.remoting.access.BrokerAccess;
+import io.ternmq.remoting.access.RemotingContext;
 import io.ternmq.remoting.connection.Exchange;
-import io.ternmq.remoting.connection.RequestHandler;
+import io.ternmq.remoting.connection.RemotingHandler;
 import io.ternmq.remoting.lease.LaneFields;
 
 /** Removes a client from its groups or, if the request names a lane, from that lane of a group and topic. */
-public final class UnregisterHandler implements RequestHandler {
-    private final BrokerAccess access;
+public final class UnregisterHandler implements RemotingHandler {
+    private final RemotingContext context;
 
-    public UnregisterHandler(BrokerAccess access) {
-        this.access = access;
+    public UnregisterHandler(RemotingContext context) {
+        this.context = context;
     }
 
     @Override
     public void handle(Exchange exchange, RemotingFrame request) {
-        String laneProblem = LaneFields.problem(request);
+        String laneProblem = LaneFields.validate(request);
         if (laneProblem != null) {
-            exchange.answer(ResponseCode.MESSAGE_ILLEGAL, laneProblem);
+            exchange.respond(ResponseCode.MESSAGE_ILLEGAL, laneProblem);
             return;
         }
         String producerGroup = request.get("producerGroup");
         if (producerGroup != null) {
-            access.membership().leaveProducers(exchange.connection(), producerGroup);
+            context.membership().leaveProducers(exchange.connection(), producerGroup);
         }
         String consumerGroup = request.get("consumerGroup");
         LaneMember lane = LaneFields.member(request, exchange.connection());
         if (consumerGroup != null && !lane.isBase()) {
-            access.receiving().leave(exchange.connection(), consumerGroup, request.getRequired("topic"), lane);
+            context.receiving().leave(exchange.connection(), consumerGroup, request.getRequired("topic"), lane);
         } else if (consumerGroup != null) {
-            access.receiving().leave(exchange.connection(), consumerGroup);
+            context.receiving().leave(exchange.connection(), consumerGroup);
         }
         exchange.succeed();
     }

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /** A server-to-client request. Immutable. */
 public final class ClientCall {
     /** The timeout for the client's response. */
-    public static final long ANSWER_MS_MAX = 5_000;
+    public static final long RESPONSE_TIMEOUT_MS = 5_000;
 
     private final int code;
     private final Map<String, String> fields;
@@ -40,12 +40,12 @@ public final class ClientCall {
 
     /** Called once with the result of a call, on the event loop of the client's connection. */
     @FunctionalInterface
-    public interface Outcome {
+    public interface ResponseListener {
         /**
          * Receives the response.
          *
-         * @param answer valid until this method returns; null on timeout or disconnect
+         * @param response valid until this method returns; null on timeout or disconnect
          */
-        void ended(@Nullable RemotingFrame answer);
+        void onComplete(@Nullable RemotingFrame response);
     }
 }

@@ -3,8 +3,8 @@ package io.ternmq.remoting.connection;
 import io.ternmq.broker.access.RateLimitedLog;
 import io.ternmq.broker.account.Authentication;
 import io.ternmq.broker.account.Principal;
-import io.ternmq.broker.command.Refusal;
-import io.ternmq.broker.command.RefusedException;
+import io.ternmq.broker.command.ErrorCode;
+import io.ternmq.broker.command.RejectedException;
 import io.ternmq.protocol.remoting.BadFieldException;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.RequestCode;
@@ -19,22 +19,22 @@ import org.slf4j.LoggerFactory;
 public final class Dispatcher {
     private static final Logger LOG = LoggerFactory.getLogger(Dispatcher.class);
 
-    private final Int2ObjectHashMap<RequestHandler> handlers = new Int2ObjectHashMap<>();
-    private final RateLimitedLog complaints;
-    private final Signatures signatures;
+    private final Int2ObjectHashMap<RemotingHandler> handlers = new Int2ObjectHashMap<>();
+    private final RateLimitedLog warnings;
+    private final SignatureAuthenticator signatureAuthenticator;
 
-    public Dispatcher(Map<Integer, RequestHandler> handlers, Authentication authentication, RateLimitedLog complaints) {
-        this.signatures = new Signatures(authentication);
+    public Dispatcher(Map<Integer, RemotingHandler> handlers, Authentication authentication, RateLimitedLog warnings) {
+        this.signatureAuthenticator = new SignatureAuthenticator(authentication);
         this.handlers.putAll(handlers);
-        this.complaints = complaints;
+        this.warnings = warnings;
     }
 
     /** Logs authentication and authorization failures, rate-limited because push consumers retry every second. */
-    void refused(ClientConnection connection, RefusedException why) {
-        if (why.refusal() == Refusal.NOT_PERMITTED || why.refusal() == Refusal.UNAUTHENTICATED) {
-            complaints.warn(
-                    why.refusal().name(),
-                    "Rejected request from " + connection.remoteAddress() + " (" + connection.id() + "): " + why.detail());
+    void logRejection(RemotingConnection connection, RejectedException rejection) {
+        if (rejection.errorCode() == ErrorCode.NOT_PERMITTED || rejection.errorCode() == ErrorCode.UNAUTHENTICATED) {
+            warnings.warn(
+                    rejection.errorCode().name(),
+                    "Rejected request from " + connection.remoteAddress() + " (" + connection.id() + "): " + rejection.detail());
         }
     }
 
@@ -43,48 +43,48 @@ public final class Dispatcher {
      * address. Clients do not report a rejected route lookup to the user, but they do report the rejection of the next
      * request.
      */
-    private Principal principal(ClientConnection connection, RemotingFrame request) {
+    private Principal authenticate(RemotingConnection connection, RemotingFrame request) {
         boolean isRoute = request.code() == RequestCode.GET_ROUTEINFO_BY_TOPIC;
         try {
-            Principal principal = signatures.signer(connection, request);
+            Principal principal = signatureAuthenticator.signer(connection, request);
             if (!isRoute) {
-                principal.toBeKnown();
+                principal.requireAuthenticated();
             }
             return principal;
-        } catch (RefusedException wrong) {
+        } catch (RejectedException authFailure) {
             if (isRoute) {
-                return Principal.STRANGER;
+                return Principal.UNAUTHENTICATED;
             }
-            throw wrong;
+            throw authFailure;
         }
     }
 
     /** Dispatches the request and turns any failure into an error response. */
     void dispatch(Exchange exchange, RemotingFrame request) {
         try {
-            exchange.connection().isNow(principal(exchange.connection(), request));
-        } catch (RefusedException why) {
-            exchange.refuse(why);
+            exchange.connection().setPrincipal(authenticate(exchange.connection(), request));
+        } catch (RejectedException rejection) {
+            exchange.reject(rejection);
             return;
         }
-        RequestHandler handler = handlers.get(request.code());
+        RemotingHandler handler = handlers.get(request.code());
         if (handler == null) {
             String remark = "request code " + request.code() + " is not supported";
-            complaints.warn(
+            warnings.warn(
                     "code " + request.code(),
                     remark + ", sent by " + exchange.connection().remoteAddress());
-            exchange.answer(ResponseCode.REQUEST_CODE_NOT_SUPPORTED, remark);
+            exchange.respond(ResponseCode.REQUEST_CODE_NOT_SUPPORTED, remark);
             return;
         }
         try {
             handler.handle(exchange, request);
         } catch (BadFieldException | BodyFormatException e) {
-            exchange.answer(ResponseCode.SYSTEM_ERROR, e.getMessage());
-        } catch (RefusedException why) {
-            exchange.refuse(why);
+            exchange.respond(ResponseCode.SYSTEM_ERROR, e.getMessage());
+        } catch (RejectedException rejection) {
+            exchange.reject(rejection);
         } catch (RuntimeException e) {
             LOG.error("Request {} from {} failed", request, exchange.connection().remoteAddress(), e);
-            exchange.answerIfOpen(ResponseCode.SYSTEM_ERROR, "internal error: " + e);
+            exchange.respondIfOpen(ResponseCode.SYSTEM_ERROR, "internal error: " + e);
         }
     }
 }

@@ -2,7 +2,7 @@ package io.ternmq.remoting.connection;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-import io.ternmq.broker.command.RefusedException;
+import io.ternmq.broker.command.RejectedException;
 import io.ternmq.broker.request.LoopReplies;
 import io.ternmq.protocol.remoting.HeaderFormat;
 import io.ternmq.protocol.remoting.RemotingFrame;
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * One-way requests are completed in the same way, but nothing is written.
  */
 public final class Exchange {
-    private final ClientConnection connection;
+    private final RemotingConnection connection;
     private final HeaderFormat format;
     private final int opaque;
     private final boolean oneway;
@@ -27,7 +27,7 @@ public final class Exchange {
     private final int heldBytes;
     private boolean open = true;
 
-    Exchange(ClientConnection connection, RemotingFrame request, int heldBytes) {
+    Exchange(RemotingConnection connection, RemotingFrame request, int heldBytes) {
         this.connection = connection;
         this.format = request.format();
         this.opaque = request.opaque();
@@ -36,7 +36,7 @@ public final class Exchange {
         this.heldBytes = heldBytes;
     }
 
-    public ClientConnection connection() {
+    public RemotingConnection connection() {
         return connection;
     }
 
@@ -72,29 +72,29 @@ public final class Exchange {
                 connection.write(connection.loop().encoder(), body);
             }
         } finally {
-            connection.answered(heldBytes); // Release the request's memory even if the write failed.
+            connection.requestCompleted(heldBytes); // Release the request's memory even if the write failed.
         }
     }
 
     /** Completes without a response, for requests where clients handle an error worse than a timeout. */
-    public void leaveUnanswered() {
+    public void endWithoutResponse() {
         open = false;
-        connection.answered(heldBytes);
+        connection.requestCompleted(heldBytes);
     }
 
     /** Responds with only a code and a remark. */
-    public void answer(int responseCode, @Nullable String remark) {
+    public void respond(int responseCode, @Nullable String remark) {
         begin(responseCode, remark);
         end();
     }
 
-    public void refuse(RefusedException why) {
-        connection.loop().dispatcher().refused(connection, why);
-        answer(Refusals.code(why.refusal()), why.detail());
+    public void reject(RejectedException rejection) {
+        connection.loop().dispatcher().logRejection(connection, rejection);
+        respond(RemotingErrorCodes.code(rejection.errorCode()), rejection.detail());
     }
 
     public void succeed() {
-        answer(ResponseCode.SUCCESS, null);
+        respond(ResponseCode.SUCCESS, null);
     }
 
     public void succeed(JsonBody body) {
@@ -108,13 +108,13 @@ public final class Exchange {
 
     /** Responds with an internal error, unless a response was already sent. The cause must have been logged. */
     public void fail() {
-        answerIfOpen(ResponseCode.SYSTEM_ERROR, "internal error");
+        respondIfOpen(ResponseCode.SYSTEM_ERROR, "internal error");
     }
 
-    /** Like {@link #answer}, but does nothing if a response was already sent. */
-    void answerIfOpen(int responseCode, String remark) {
+    /** Like {@link #respond}, but does nothing if a response was already sent. */
+    void respondIfOpen(int responseCode, String remark) {
         if (open) {
-            answer(responseCode, remark);
+            respond(responseCode, remark);
         }
     }
 }

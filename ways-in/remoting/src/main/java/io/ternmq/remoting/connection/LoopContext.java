@@ -24,25 +24,25 @@ public final class LoopContext {
 
     private final EventLoop loop;
     private final ClientLoop shard;
-    private final Admission admission;
+    private final AdmissionControl admissionControl;
     private final Dispatcher dispatcher;
     private final RemotingFrameEncoder encoder = new RemotingFrameEncoder();
-    private final Set<ClientConnection> connections = new LinkedHashSet<>();
-    private final Queue<ClientConnection> unflushed = new ArrayDeque<>();
-    private boolean isOver;
+    private final Set<RemotingConnection> connections = new LinkedHashSet<>();
+    private final Queue<RemotingConnection> unflushed = new ArrayDeque<>();
+    private boolean isClosing;
 
     /**
      * Creates the context.
      *
-     * @param admission the limits shared by all loops
+     * @param admissionControl the limits shared by all loops
      * @param dispatcher the dispatcher with this loop's handlers
      * @param shard creates the loop's link to the shard, given the flush action to run before the shard processes
      *     commands
      */
     public LoopContext(
-            EventLoop loop, Admission admission, Dispatcher dispatcher, Function<Runnable, ClientLoop> shard) {
+            EventLoop loop, AdmissionControl admissionControl, Dispatcher dispatcher, Function<Runnable, ClientLoop> shard) {
         this.loop = loop;
-        this.admission = admission;
+        this.admissionControl = admissionControl;
         this.dispatcher = dispatcher;
         this.shard = shard.apply(this::flush);
     }
@@ -52,26 +52,26 @@ public final class LoopContext {
         Future<?> unused = loop.scheduleWithFixedDelay(this::sweep, SWEEP_MS, SWEEP_MS, TimeUnit.MILLISECONDS);
     }
 
-    /** Like {@link #hangUp}, but blocks until the connections are closed. Must not be called on the event loop. */
+    /** Like {@link #disconnectClients}, but blocks until the connections are closed. Must not be called on the event loop. */
     public void closeConnections() {
-        loop.submit(this::endConnections).awaitUninterruptibly();
+        loop.submit(this::closeAll).awaitUninterruptibly();
     }
 
     /**
      * Closes all current and future connections of this loop, ahead of any task submitted later. Callable from any
      * thread.
      */
-    public void hangUp() {
+    public void disconnectClients() {
         try {
-            loop.execute(this::endConnections);
+            loop.execute(this::closeAll);
         } catch (RejectedExecutionException e) {
             LOG.debug("The event loop has already stopped and closed its connections");
         }
     }
 
-    private void endConnections() {
-        isOver = true;
-        List.copyOf(connections).forEach(ClientConnection::close);
+    private void closeAll() {
+        isClosing = true;
+        List.copyOf(connections).forEach(RemotingConnection::close);
     }
 
     /** Returns the queue through which other threads reach this loop. */
@@ -79,7 +79,7 @@ public final class LoopContext {
         return shard.replies();
     }
 
-    /** Returns whether the shard accepted the command. It is processed in {@link #settle}. */
+    /** Returns whether the shard accepted the command. It is processed in {@link #drain}. */
     boolean submit(Command command) {
         return shard.submit(command);
     }
@@ -88,8 +88,8 @@ public final class LoopContext {
         return loop;
     }
 
-    Admission admission() {
-        return admission;
+    AdmissionControl admission() {
+        return admissionControl;
     }
 
     Dispatcher dispatcher() {
@@ -100,44 +100,44 @@ public final class LoopContext {
         return encoder;
     }
 
-    void opened(ClientConnection connection) {
+    void opened(RemotingConnection connection) {
         connections.add(connection);
-        if (isOver) {
+        if (isClosing) {
             connection.close();
         }
     }
 
-    void closed(ClientConnection connection) {
+    void closed(RemotingConnection connection) {
         connections.remove(connection);
     }
 
     /** Registers a connection for the next {@link #flush}. */
-    void hasUnflushed(ClientConnection connection) {
+    void markUnflushed(RemotingConnection connection) {
         unflushed.add(connection);
     }
 
     /**
-     * Schedules {@link #settle} for after the loop has read all ready connections, so that their commands form one
+     * Schedules {@link #drain} for after the loop has read all ready connections, so that their commands form one
      * batch.
      */
-    void settleSoon() {
-        shard.workSoon();
+    void scheduleDrain() {
+        shard.scheduleWork();
     }
 
     /** Flushes pending responses and lets the shard process the submitted commands. */
-    void settle() {
+    void drain() {
         shard.work();
     }
 
     /** Reentrant: a write can make a channel writable and trigger more responses. */
     private void flush() {
-        for (ClientConnection next = unflushed.poll(); next != null; next = unflushed.poll()) {
+        for (RemotingConnection next = unflushed.poll(); next != null; next = unflushed.poll()) {
             next.flush();
         }
     }
 
     private void sweep() {
-        for (ClientConnection connection : List.copyOf(connections)) {
+        for (RemotingConnection connection : List.copyOf(connections)) {
             connection.sweep(SWEEP_MS);
         }
     }

@@ -8,7 +8,7 @@ import org.agrona.collections.Int2ObjectHashMap;
 final class PendingCalls {
     private static final int COUNT_MAX = 256;
 
-    private final Int2ObjectHashMap<ClientCall.Outcome> outcomes = new Int2ObjectHashMap<>();
+    private final Int2ObjectHashMap<ClientCall.ResponseListener> listeners = new Int2ObjectHashMap<>();
     private int lastOpaque;
 
     int nextOpaque() {
@@ -16,32 +16,32 @@ final class PendingCalls {
     }
 
     /** Registers a call. Returns false if too many are pending. */
-    boolean expect(int opaque, ClientCall.Outcome outcome) {
-        if (outcomes.size() >= COUNT_MAX) {
+    boolean register(int opaque, ClientCall.ResponseListener listener) {
+        if (listeners.size() >= COUNT_MAX) {
             return false;
         }
-        outcomes.put(opaque, outcome);
+        listeners.put(opaque, listener);
         return true;
     }
 
     /** Completes a call. A response to an unknown or timed-out call is ignored. */
-    void answered(RemotingFrame answer) {
-        ClientCall.Outcome outcome = outcomes.remove(answer.opaque());
-        if (outcome != null) {
-            outcome.ended(answer);
+    void onResponse(RemotingFrame response) {
+        ClientCall.ResponseListener listener = listeners.remove(response.opaque());
+        if (listener != null) {
+            listener.onComplete(response);
         }
     }
 
-    void giveUp(int opaque) {
-        ClientCall.Outcome outcome = outcomes.remove(opaque);
-        if (outcome != null) {
-            outcome.ended(null);
+    void fail(int opaque) {
+        ClientCall.ResponseListener listener = listeners.remove(opaque);
+        if (listener != null) {
+            listener.onComplete(null);
         }
     }
 
-    void giveUpAll() {
-        for (Integer opaque : List.copyOf(outcomes.keySet())) {
-            giveUp(opaque);
+    void failAll() {
+        for (Integer opaque : List.copyOf(listeners.keySet())) {
+            fail(opaque);
         }
     }
 }

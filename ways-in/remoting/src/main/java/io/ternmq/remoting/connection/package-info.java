@@ -8,7 +8,7 @@
  * <p>A connection and all its state are confined to one event loop
  * ({@link io.ternmq.remoting.connection.LoopContext}). Other threads reach it through
  * {@link io.ternmq.broker.request.LoopReplies} or by submitting a task to that loop. Start at
- * {@link io.ternmq.remoting.connection.ClientConnection}.
+ * {@link io.ternmq.remoting.connection.RemotingConnection}.
  */
 @NullMarked
 package io.ternmq.remoting.connection;

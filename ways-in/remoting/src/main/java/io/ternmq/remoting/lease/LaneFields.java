@@ -2,7 +2,7 @@ package io.ternmq.remoting.lease;
 
 import io.ternmq.broker.lease.LaneMember;
 import io.ternmq.protocol.remoting.RemotingFrame;
-import io.ternmq.remoting.connection.ClientConnection;
+import io.ternmq.remoting.connection.RemotingConnection;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,7 +15,7 @@ public final class LaneFields {
     private LaneFields() {}
 
     /** Returns an error message if the request's lane is invalid, or else null. */
-    public static @Nullable String problem(RemotingFrame request) {
+    public static @Nullable String validate(RemotingFrame request) {
         String lane = request.get(LANE);
         return lane == null || lane.length() <= LaneMember.LANE_CHARS_MAX
                 ? null
@@ -24,9 +24,9 @@ public final class LaneFields {
 
     /**
      * Returns the sender as a member of the request's lane, or of the base lane if none is given. Validate with
-     * {@link #problem} first.
+     * {@link #validate} first.
      */
-    public static LaneMember member(RemotingFrame request, ClientConnection connection) {
+    public static LaneMember member(RemotingFrame request, RemotingConnection connection) {
         String lane = request.get(LANE);
         return lane == null || lane.isEmpty() ? LaneMember.BASE : new LaneMember(lane, connection.remoteAddress());
     }

@@ -15,25 +15,25 @@ final class LeaseLimits {
     /** Maximum invisible time, unless the lease is renewed. */
     static final long INVISIBLE_MS_MAX = 12 * 3_600_000L;
     /** Maximum delay of a redelivery. */
-    static final long PUT_OFF_MS_MAX = 365L * 24 * 3_600_000;
+    static final long RETRY_DELAY_MS_MAX = 365L * 24 * 3_600_000;
     /** Maximum messages per batch acknowledgement. */
     static final int ACKNOWLEDGED_COUNT_MAX = 8_192;
 
     private LeaseLimits() {}
 
-    static int count(int wanted) {
-        return Math.max(1, Math.min(wanted, COUNT_MAX));
+    static int count(int requested) {
+        return Math.max(1, Math.min(requested, COUNT_MAX));
     }
 
     /**
      * Returns the capped long-poll time. The request's born time is ignored, because it comes from the client's clock.
      */
-    static long waitMs(long wantedMs) {
-        return Math.max(0, Math.min(wantedMs, WAIT_MS_MAX));
+    static long waitMs(long requestedMs) {
+        return Math.max(0, Math.min(requestedMs, WAIT_MS_MAX));
     }
 
     /** Returns an error message if the invisible time is out of range, or else null. */
-    static @Nullable String problem(long invisibleMs, long minMs, long maxMs) {
+    static @Nullable String validate(long invisibleMs, long minMs, long maxMs) {
         return invisibleMs >= minMs && invisibleMs <= maxMs
                 ? null
                 : "invisibleTime: " + invisibleMs + " (expected: " + minMs + ".." + maxMs + " milliseconds)";

@@ -1,40 +1,40 @@
 package io.ternmq.remoting.lease;
 
-import io.ternmq.broker.member.Subscription;
-import io.ternmq.broker.receive.Take;
-import io.ternmq.broker.receive.TakeEnd;
+import io.ternmq.broker.member.TopicSubscription;
+import io.ternmq.broker.receive.LeaseRequest;
+import io.ternmq.broker.receive.ReceiveOutcome;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.ResponseCode;
-import io.ternmq.remoting.access.BrokerAccess;
+import io.ternmq.remoting.access.RemotingContext;
 import io.ternmq.remoting.connection.Exchange;
-import io.ternmq.remoting.connection.ExchangeAnswer;
-import io.ternmq.remoting.connection.RequestHandler;
+import io.ternmq.remoting.connection.ExchangeCallback;
+import io.ternmq.remoting.connection.RemotingHandler;
 
 /** Notifies a client when messages are available, without delivering them. */
-public final class NotificationHandler implements RequestHandler {
-    private final BrokerAccess access;
+public final class NotificationHandler implements RemotingHandler {
+    private final RemotingContext context;
 
-    public NotificationHandler(BrokerAccess access) {
-        this.access = access;
+    public NotificationHandler(RemotingContext context) {
+        this.context = context;
     }
 
     @Override
     public void handle(Exchange exchange, RemotingFrame request) {
-        String problem = LaneFields.problem(request);
+        String problem = LaneFields.validate(request);
         if (problem != null) {
-            exchange.answer(ResponseCode.MESSAGE_ILLEGAL, problem);
+            exchange.respond(ResponseCode.MESSAGE_ILLEGAL, problem);
             return;
         }
         String group = request.getRequired("consumerGroup");
         String topic = request.getRequired("topic");
-        Take wanted = new Take(
+        LeaseRequest poll = new LeaseRequest(
                 group,
                 topic,
                 request.getInt("queueId"),
-                Subscription.parse(topic, Subscription.TYPE_TAG, Subscription.EVERYTHING, 0),
+                TopicSubscription.parse(topic, TopicSubscription.TYPE_TAG, TopicSubscription.EVERYTHING, 0),
                 false,
                 request.getBoolean("order", false),
-                !access.assignments().readsRetries(group),
+                !context.assignments().readsRetries(group),
                 false,
                 1,
                 1,
@@ -43,24 +43,24 @@ public final class NotificationHandler implements RequestHandler {
                 LaneFields.member(request, exchange.connection()),
                 null,
                 null);
-        access.receiving()
-                .awaitSome(exchange.connection(), wanted, new ExchangeAnswer<>(exchange, end -> answer(exchange, end)));
+        context.receiving()
+                .awaitAvailable(exchange.connection(), poll, new ExchangeCallback<>(exchange, end -> respond(exchange, end)));
     }
 
     /** Returns the number of a group's pending long polls on all queues of a topic. */
     public void countWaiting(Exchange exchange, RemotingFrame request) {
         String group = request.getRequired("consumerGroup");
         String topic = request.getRequired("topic");
-        access.receiving().countWaiting(exchange.connection(), group, topic, new ExchangeAnswer<>(exchange, count -> {
+        context.receiving().countWaiting(exchange.connection(), group, topic, new ExchangeCallback<>(exchange, count -> {
             exchange.begin(ResponseCode.SUCCESS, null).field("pollingNum", count);
             exchange.end();
         }));
     }
 
-    private static void answer(Exchange exchange, TakeEnd.Kind end) {
+    private static void respond(Exchange exchange, ReceiveOutcome.Kind end) {
         exchange.begin(ResponseCode.SUCCESS, null)
-                .field("hasMsg", end == TakeEnd.Kind.FOUND)
-                .field("pollingFull", end == TakeEnd.Kind.TOO_MANY_WAIT);
+                .field("hasMsg", end == ReceiveOutcome.Kind.FOUND)
+                .field("pollingFull", end == ReceiveOutcome.Kind.TOO_MANY_WAIT);
         exchange.end();
     }
 }

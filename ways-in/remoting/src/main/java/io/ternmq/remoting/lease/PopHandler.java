@@ -1,48 +1,48 @@
 package io.ternmq.remoting.lease;
 
 import io.ternmq.broker.catalog.Topic;
-import io.ternmq.broker.member.Subscription;
+import io.ternmq.broker.member.TopicSubscription;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.ResponseCode;
-import io.ternmq.remoting.access.BrokerAccess;
+import io.ternmq.remoting.access.RemotingContext;
 import io.ternmq.remoting.connection.Exchange;
-import io.ternmq.remoting.connection.RequestHandler;
-import io.ternmq.remoting.pull.RecentSubscriptions;
+import io.ternmq.remoting.connection.RemotingHandler;
+import io.ternmq.remoting.pull.SubscriptionCache;
 
 /** Handles POP requests, which deliver messages under a lease. */
-public final class PopHandler implements RequestHandler {
-    private final BrokerAccess access;
-    private final RecentSubscriptions subscriptions = new RecentSubscriptions();
+public final class PopHandler implements RemotingHandler {
+    private final RemotingContext context;
+    private final SubscriptionCache subscriptions = new SubscriptionCache();
 
-    public PopHandler(BrokerAccess access) {
-        this.access = access;
+    public PopHandler(RemotingContext context) {
+        this.context = context;
     }
 
     @Override
     public void handle(Exchange exchange, RemotingFrame request) {
-        String laneProblem = LaneFields.problem(request);
+        String laneProblem = LaneFields.validate(request);
         if (laneProblem != null) {
-            exchange.answer(ResponseCode.MESSAGE_ILLEGAL, laneProblem);
+            exchange.respond(ResponseCode.MESSAGE_ILLEGAL, laneProblem);
             return;
         }
         PopRequest pop = PopRequest.read(request, exchange.connection());
         String problem =
-                LeaseLimits.problem(pop.invisibleMs(), LeaseLimits.INVISIBLE_MS_MIN, LeaseLimits.INVISIBLE_MS_MAX);
+                LeaseLimits.validate(pop.invisibleMs(), LeaseLimits.INVISIBLE_MS_MIN, LeaseLimits.INVISIBLE_MS_MAX);
         if (problem != null) {
-            exchange.answer(ResponseCode.MESSAGE_ILLEGAL, problem);
+            exchange.respond(ResponseCode.MESSAGE_ILLEGAL, problem);
             return;
         }
-        Subscription subscription = subscriptions.get(pop.topic(), pop.expressionType(), pop.expression());
-        String filterProblem = subscription.problem();
+        TopicSubscription topicSubscription = subscriptions.get(pop.topic(), pop.expressionType(), pop.expression());
+        String filterProblem = topicSubscription.problem();
         if (filterProblem == null) {
-            access.receiving()
-                    .take(
+            context.receiving()
+                    .receive(
                             exchange.connection(),
-                            pop.wanted(subscription, !access.assignments().readsRetries(pop.group())),
-                            new PopAnswer(exchange, pop, access.identity().brokerName()));
+                            pop.toBrokerRequest(topicSubscription, !context.assignments().readsRetries(pop.group())),
+                            new PopResponseBuilder(exchange, pop, context.identity().brokerName()));
         } else {
-            Topic unused = access.receiving().check(exchange.connection(), pop.group(), pop.topic(), pop.queueId());
-            exchange.answer(ResponseCode.SUBSCRIPTION_PARSE_FAILED, filterProblem);
+            Topic unused = context.receiving().check(exchange.connection(), pop.group(), pop.topic(), pop.queueId());
+            exchange.respond(ResponseCode.SUBSCRIPTION_PARSE_FAILED, filterProblem);
         }
     }
 }

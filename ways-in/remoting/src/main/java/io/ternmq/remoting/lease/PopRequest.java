@@ -1,10 +1,10 @@
 package io.ternmq.remoting.lease;
 
 import io.ternmq.broker.lease.LaneMember;
-import io.ternmq.broker.member.Subscription;
-import io.ternmq.broker.receive.Take;
+import io.ternmq.broker.member.TopicSubscription;
+import io.ternmq.broker.receive.LeaseRequest;
 import io.ternmq.protocol.remoting.RemotingFrame;
-import io.ternmq.remoting.connection.ClientConnection;
+import io.ternmq.remoting.connection.RemotingConnection;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param group the consumer group
  * @param topic the topic
- * @param queueId the queue, or {@link Take#ANY_QUEUE}
+ * @param queueId the queue, or {@link LeaseRequest#ANY_QUEUE}
  * @param countMax the maximum number of messages
  * @param invisibleMs the invisible time
  * @param waitMs the long-poll time; 0 to return immediately
@@ -41,7 +41,7 @@ record PopRequest(
 
     private static final int FROM_LATEST = 1;
 
-    static PopRequest read(RemotingFrame request, ClientConnection connection) {
+    static PopRequest read(RemotingFrame request, RemotingConnection connection) {
         return new PopRequest(
                 request.getRequired("consumerGroup"),
                 request.getRequired("topic"),
@@ -61,12 +61,12 @@ record PopRequest(
      *
      * @param withRetries whether to receive from the group's retry topic too
      */
-    Take wanted(Subscription subscription, boolean withRetries) {
-        return new Take(
+    LeaseRequest toBrokerRequest(TopicSubscription topicSubscription, boolean withRetries) {
+        return new LeaseRequest(
                 group,
                 topic,
                 queueId,
-                subscription,
+                topicSubscription,
                 false,
                 ordered,
                 withRetries,

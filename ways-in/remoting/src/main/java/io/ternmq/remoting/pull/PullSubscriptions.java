@@ -1,10 +1,10 @@
 package io.ternmq.remoting.pull;
 
 import io.ternmq.broker.catalog.Topic;
-import io.ternmq.broker.command.RefusedException;
+import io.ternmq.broker.command.RejectedException;
 import io.ternmq.broker.member.Membership;
-import io.ternmq.broker.member.Subscription;
-import io.ternmq.broker.receive.Receiving;
+import io.ternmq.broker.member.TopicSubscription;
+import io.ternmq.broker.receive.ConsumeService;
 import io.ternmq.protocol.remoting.PullRequest;
 import io.ternmq.protocol.remoting.ResponseCode;
 import io.ternmq.remoting.connection.Exchange;
@@ -17,31 +17,31 @@ import org.jspecify.annotations.Nullable;
  */
 final class PullSubscriptions {
     private final Membership membership;
-    private final Receiving receiving;
-    private final RecentSubscriptions recent = new RecentSubscriptions();
-    private final SubscriptionQuestions questions;
+    private final ConsumeService consumeService;
+    private final SubscriptionCache recent = new SubscriptionCache();
+    private final SubscriptionQueries queries;
 
-    PullSubscriptions(Membership membership, Receiving receiving) {
+    PullSubscriptions(Membership membership, ConsumeService consumeService) {
         this.membership = membership;
-        this.receiving = receiving;
-        this.questions = new SubscriptionQuestions(membership);
+        this.consumeService = consumeService;
+        this.queries = new SubscriptionQueries(membership);
     }
 
     /**
      * Passes the request's or the group's subscription to {@code next}, possibly asynchronously. Sends an error
      * response if there is no valid one.
      */
-    void find(Exchange exchange, PullRequest pull, Consumer<Subscription> next) {
+    void find(Exchange exchange, PullRequest pull, Consumer<TopicSubscription> next) {
         if (pull.carriesSubscription()) {
-            Subscription own = recent.get(pull.topic(), orEmpty(pull.expressionType()), orEmpty(pull.subscription()));
-            handOn(exchange, pull, own, ResponseCode.SUBSCRIPTION_PARSE_FAILED, next);
+            TopicSubscription inline = recent.get(pull.topic(), orEmpty(pull.expressionType()), orEmpty(pull.subscription()));
+            validateAndContinue(exchange, pull, inline, ResponseCode.SUBSCRIPTION_PARSE_FAILED, next);
             return;
         }
-        Subscription subscription = ofGroup(pull);
-        if (subscription != null && subscription.version() < pull.subVersion()) {
+        TopicSubscription topicSubscription = ofGroup(pull);
+        if (topicSubscription != null && topicSubscription.version() < pull.subVersion()) {
             aheadOfHeartbeat(exchange, pull, next);
         } else {
-            handOnOfGroup(exchange, pull, subscription, next);
+            continueWithGroupSubscription(exchange, pull, topicSubscription, next);
         }
     }
 
@@ -51,66 +51,66 @@ final class PullSubscriptions {
      * Clients filter by tag again locally, so tag consumers get all messages; other consumers are queried for their
      * subscription.
      */
-    private void aheadOfHeartbeat(Exchange exchange, PullRequest pull, Consumer<Subscription> next) {
+    private void aheadOfHeartbeat(Exchange exchange, PullRequest pull, Consumer<TopicSubscription> next) {
         String type = orEmpty(pull.expressionType());
-        if (type.isEmpty() || type.equals(Subscription.TYPE_TAG)) {
-            next.accept(recent.get(pull.topic(), Subscription.TYPE_TAG, Subscription.EVERYTHING));
+        if (type.isEmpty() || type.equals(TopicSubscription.TYPE_TAG)) {
+            next.accept(recent.get(pull.topic(), TopicSubscription.TYPE_TAG, TopicSubscription.EVERYTHING));
         } else {
-            questions.ask(exchange.connection(), pull.consumerGroup(), () -> afterQuestion(exchange, pull, next));
+            queries.query(exchange.connection(), pull.consumerGroup(), () -> afterQuery(exchange, pull, next));
         }
     }
 
-    private void afterQuestion(Exchange exchange, PullRequest pull, Consumer<Subscription> next) {
-        Subscription subscription = ofGroup(pull);
-        if (subscription != null && subscription.version() < pull.subVersion()) {
-            refuse(
+    private void afterQuery(Exchange exchange, PullRequest pull, Consumer<TopicSubscription> next) {
+        TopicSubscription topicSubscription = ofGroup(pull);
+        if (topicSubscription != null && topicSubscription.version() < pull.subVersion()) {
+            reject(
                     exchange,
                     pull,
                     ResponseCode.SUBSCRIPTION_NOT_LATEST,
                     "the subscription is older than the consumer's");
         } else {
-            handOnOfGroup(exchange, pull, subscription, next);
+            continueWithGroupSubscription(exchange, pull, topicSubscription, next);
         }
     }
 
-    private void handOnOfGroup(
-            Exchange exchange, PullRequest pull, @Nullable Subscription subscription, Consumer<Subscription> next) {
-        if (subscription == null) {
-            refuse(
+    private void continueWithGroupSubscription(
+            Exchange exchange, PullRequest pull, @Nullable TopicSubscription topicSubscription, Consumer<TopicSubscription> next) {
+        if (topicSubscription == null) {
+            reject(
                     exchange,
                     pull,
                     ResponseCode.SUBSCRIPTION_NOT_EXIST,
                     "the group '" + pull.consumerGroup() + "' does not subscribe to '" + pull.topic() + "'");
         } else {
-            handOn(exchange, pull, subscription, ResponseCode.FILTER_DATA_NOT_EXIST, next);
+            validateAndContinue(exchange, pull, topicSubscription, ResponseCode.FILTER_DATA_NOT_EXIST, next);
         }
     }
 
-    private void handOn(
+    private void validateAndContinue(
             Exchange exchange,
             PullRequest pull,
-            Subscription subscription,
-            int codeIfNot,
-            Consumer<Subscription> next) {
-        String problem = subscription.problem();
+            TopicSubscription topicSubscription,
+            int errorCode,
+            Consumer<TopicSubscription> next) {
+        String problem = topicSubscription.problem();
         if (problem == null) {
-            next.accept(subscription);
+            next.accept(topicSubscription);
         } else {
-            refuse(exchange, pull, codeIfNot, problem);
+            reject(exchange, pull, errorCode, problem);
         }
     }
 
     /** Rejects the pull. A missing or disabled group or topic takes precedence over the given reason. */
-    private void refuse(Exchange exchange, PullRequest pull, int code, String reason) {
+    private void reject(Exchange exchange, PullRequest pull, int code, String reason) {
         try {
-            Topic unused = receiving.check(exchange.connection(), pull.consumerGroup(), pull.topic(), pull.queueId());
-            exchange.answer(code, reason);
-        } catch (RefusedException why) {
-            exchange.refuse(why);
+            Topic unused = consumeService.check(exchange.connection(), pull.consumerGroup(), pull.topic(), pull.queueId());
+            exchange.respond(code, reason);
+        } catch (RejectedException rejection) {
+            exchange.reject(rejection);
         }
     }
 
-    private @Nullable Subscription ofGroup(PullRequest pull) {
+    private @Nullable TopicSubscription ofGroup(PullRequest pull) {
         return membership.subscription(pull.consumerGroup(), pull.topic());
     }
 

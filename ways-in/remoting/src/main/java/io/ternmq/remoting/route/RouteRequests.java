@@ -1,6 +1,6 @@
 package io.ternmq.remoting.route;
 
-import io.ternmq.broker.access.OtherShard;
+import io.ternmq.broker.access.PeerShard;
 import io.ternmq.broker.catalog.Names;
 import io.ternmq.broker.catalog.Permission;
 import io.ternmq.broker.catalog.SettingKey;
@@ -9,10 +9,10 @@ import io.ternmq.broker.catalog.TopicConfig;
 import io.ternmq.broker.manage.ShardedTopics;
 import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.ResponseCode;
-import io.ternmq.remoting.access.BrokerAccess;
+import io.ternmq.remoting.access.RemotingContext;
 import io.ternmq.remoting.access.BrokerIdentity;
 import io.ternmq.remoting.body.JsonBody;
-import io.ternmq.remoting.body.JsonObject;
+import io.ternmq.remoting.body.JsonObjectBody;
 import io.ternmq.remoting.connection.Exchange;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,26 +28,26 @@ public final class RouteRequests {
     /** The key-value namespace in which clients store a topic's queue order. */
     private static final String ORDER_NAMESPACE = "ORDER_TOPIC_CONFIG";
 
-    private static final String DETOUR_SUFFIX = "-2";
+    private static final String PROXY_SUFFIX = "-2";
 
     private static final String REPLY_TOPIC_SUFFIX = "_REPLY_TOPIC";
 
-    private final BrokerAccess access;
+    private final RemotingContext context;
     private final ShardedTopics topics;
 
-    public RouteRequests(BrokerAccess access) {
-        this.access = access;
-        this.topics = new ShardedTopics(access.broker());
+    public RouteRequests(RemotingContext context) {
+        this.context = context;
+        this.topics = new ShardedTopics(context.broker());
     }
 
     public void route(Exchange exchange, RemotingFrame request) {
         String topic = request.getRequired("topic");
-        if (!exchange.connection().principal().isKnown()) {
-            exchange.succeed(JsonObject.of("brokerDatas", List.of(broker()))
+        if (!exchange.connection().principal().isAuthenticated()) {
+            exchange.succeed(JsonObjectBody.of("brokerDatas", List.of(broker()))
                     .with("queueDatas", List.of(queues(1, 1, Permission.ALL)))); // The same route whether or not the topic exists.
             return;
         }
-        topics.whenCopied(topic, exchange.connection()::later, () -> route(exchange, topic));
+        topics.whenReplicated(topic, exchange.connection()::later, () -> route(exchange, topic));
     }
 
     private void route(Exchange exchange, String topic) {
@@ -58,24 +58,24 @@ public final class RouteRequests {
             allQueues.add(queues);
             brokers.add(broker());
         }
-        TopicConfig config = topics.configIn(access.catalog(), topic);
-        String proxy = access.broker().replicas().proxy();
+        TopicConfig config = topics.configIn(context.catalog(), topic);
+        String proxy = context.broker().replicas().proxy();
         if (queues != null
                 && config != null
                 && !proxy.isEmpty()
-                && access.broker().writes().isOpen()) {
-            addDetour(access.identity().brokerName(), proxy, config, allQueues, brokers);
+                && context.broker().writes().isOpen()) {
+            addProxyRoute(context.identity().brokerName(), proxy, config, allQueues, brokers);
         }
-        if (!isForMaking(topic)) {
-            access.broker().otherShards().forEach(shard -> addShard(shard, topic, allQueues, brokers));
+        if (!isForTopicCreation(topic)) {
+            context.broker().peerShards().forEach(shard -> addShard(shard, topic, allQueues, brokers));
         }
         if (allQueues.isEmpty()) {
-            exchange.answer(ResponseCode.TOPIC_NOT_EXIST, "no route for the topic '" + topic + "'");
+            exchange.respond(ResponseCode.TOPIC_NOT_EXIST, "no route for the topic '" + topic + "'");
             return;
         }
-        exchange.succeed(JsonObject.of("brokerDatas", brokers)
+        exchange.succeed(JsonObjectBody.of("brokerDatas", brokers)
                 .with("filterServerTable", Map.of())
-                .with("orderTopicConf", access.catalog().setting(new SettingKey(ORDER_NAMESPACE, topic)))
+                .with("orderTopicConf", context.catalog().setting(new SettingKey(ORDER_NAMESPACE, topic)))
                 .with("queueDatas", allQueues));
     }
 
@@ -84,11 +84,11 @@ public final class RouteRequests {
      * second, write-only name at a node that forwards to the leader. It is always listed, with all write queues: clients hash keys over
      * the whole list, and each queue must get an equal share whichever nodes are up.
      */
-    private void addDetour(
+    private void addProxyRoute(
             String shard, String address, TopicConfig config, List<JsonBody> queues, List<JsonBody> brokers) {
         if (Permission.isWritable(config.permission())) {
-            queues.add(queues(shard + DETOUR_SUFFIX, 0, config.writeQueues(), Permission.WRITE));
-            brokers.add(broker(shard + DETOUR_SUFFIX, address));
+            queues.add(queues(shard + PROXY_SUFFIX, 0, config.writeQueues(), Permission.WRITE));
+            brokers.add(broker(shard + PROXY_SUFFIX, address));
         }
     }
 
@@ -96,12 +96,12 @@ public final class RouteRequests {
      * Returns whether the route leads to topic creation, which happens on the metadata shard and is replicated to the
      * others.
      */
-    private boolean isForMaking(String topic) {
-        return topic.equals(Names.TEMPLATE_TOPIC) || isNamesake(topic) || isForReplies(topic);
+    private boolean isForTopicCreation(String topic) {
+        return topic.equals(Names.TEMPLATE_TOPIC) || isClusterOrBrokerName(topic) || isReplyTopic(topic);
     }
 
     /** Lists all queues of a peer shard as readable, because this shard cannot see which retired queues are empty. */
-    private void addShard(OtherShard shard, String name, List<JsonBody> queues, List<JsonBody> brokers) {
+    private void addShard(PeerShard shard, String name, List<JsonBody> queues, List<JsonBody> brokers) {
         TopicConfig config = topics.configIn(shard.catalog(), name);
         if (config == null) {
             return;
@@ -110,30 +110,30 @@ public final class RouteRequests {
         int readQueues = topic == null ? config.readQueues() : topic.queueCount();
         queues.add(queues(shard.brokerName(), readQueues, config.writeQueues(), config.permission()));
         brokers.add(broker(shard.brokerName(), shard.address()));
-        addDetour(shard.brokerName(), shard.detour(), config, queues, brokers);
+        addProxyRoute(shard.brokerName(), shard.proxyAddress(), config, queues, brokers);
     }
 
     private @Nullable JsonBody queues(String name) {
-        TopicConfig config = topics.configIn(access.catalog(), name);
+        TopicConfig config = topics.configIn(context.catalog(), name);
         if (config == null) {
-            return isNamesake(name) || isForReplies(name) ? queues(1, 1, Permission.ALL) : null;
+            return isClusterOrBrokerName(name) || isReplyTopic(name) ? queues(1, 1, Permission.ALL) : null;
         }
-        if (name.equals(Names.TEMPLATE_TOPIC) && !access.creation().topics()) {
+        if (name.equals(Names.TEMPLATE_TOPIC) && !context.creation().topics()) {
             return null;
         }
-        Topic topic = access.catalog().topic(name);
+        Topic topic = context.catalog().topic(name);
         return queues(
-                topic == null ? config.readQueues() : access.broker().readableQueues(topic),
+                topic == null ? config.readQueues() : context.broker().readableQueues(topic),
                 config.writeQueues(),
-                access.broker().writes().isOpen() ? config.permission() : config.permission() & ~Permission.WRITE);
+                context.broker().writes().isOpen() ? config.permission() : config.permission() & ~Permission.WRITE);
     }
 
     private JsonBody queues(int readQueues, int writeQueues, int permission) {
-        return queues(access.identity().brokerName(), readQueues, writeQueues, permission);
+        return queues(context.identity().brokerName(), readQueues, writeQueues, permission);
     }
 
     private static JsonBody queues(String brokerName, int readQueues, int writeQueues, int permission) {
-        return JsonObject.of("brokerName", brokerName)
+        return JsonObjectBody.of("brokerName", brokerName)
                 .with("perm", permission)
                 .with("readQueueNums", readQueues)
                 .with("topicSysFlag", 0)
@@ -141,38 +141,38 @@ public final class RouteRequests {
     }
 
     /** Replies go directly to the requester and are not stored, so their topic need not exist. */
-    private boolean isForReplies(String name) {
-        return name.equals(access.identity().clusterName() + REPLY_TOPIC_SUFFIX);
+    private boolean isReplyTopic(String name) {
+        return name.equals(context.identity().clusterName() + REPLY_TOPIC_SUFFIX);
     }
 
     /**
      * Returns whether the name is the cluster or broker name, whose route clients use to find brokers for topic
      * creation. That route has no more queues than an auto-created topic.
      */
-    private boolean isNamesake(String name) {
-        return name.equals(access.identity().clusterName())
-                || name.equals(access.identity().brokerName());
+    private boolean isClusterOrBrokerName(String name) {
+        return name.equals(context.identity().clusterName())
+                || name.equals(context.identity().brokerName());
     }
 
     private JsonBody broker() {
-        return broker(access.identity().brokerName(), access.identity().address());
+        return broker(context.identity().brokerName(), context.identity().address());
     }
 
     private JsonBody broker(String name, String address) {
-        return JsonObject.of("brokerAddrs", Map.of("0", address))
+        return JsonObjectBody.of("brokerAddrs", Map.of("0", address))
                 .with("brokerName", name)
-                .with("cluster", access.identity().clusterName())
+                .with("cluster", context.identity().clusterName())
                 .with("enableActingMaster", false);
     }
 
     /** Lists the brokers of the cluster: one for each shard. */
     public void cluster(Exchange exchange, RemotingFrame request) {
-        BrokerIdentity identity = access.identity();
+        BrokerIdentity identity = context.identity();
         Map<String, JsonBody> brokers = new TreeMap<>(Map.of(identity.brokerName(), broker()));
-        access.broker()
-                .otherShards()
+        context.broker()
+                .peerShards()
                 .forEach(shard -> brokers.put(shard.brokerName(), broker(shard.brokerName(), shard.address())));
-        exchange.succeed(JsonObject.of("brokerAddrTable", brokers)
+        exchange.succeed(JsonObjectBody.of("brokerAddrTable", brokers)
                 .with("clusterAddrTable", Map.of(identity.clusterName(), List.copyOf(brokers.keySet()))));
     }
 
@@ -181,8 +181,8 @@ public final class RouteRequests {
     }
 
     public void topicsOfCluster(Exchange exchange, RemotingFrame request) {
-        boolean isThis = request.getRequired("cluster").equals(access.identity().clusterName());
-        list(exchange, name -> isThis);
+        boolean isThisCluster = request.getRequired("cluster").equals(context.identity().clusterName());
+        list(exchange, name -> isThisCluster);
     }
 
     public void systemTopics(Exchange exchange, RemotingFrame request) {
@@ -195,11 +195,11 @@ public final class RouteRequests {
     }
 
     private void list(Exchange exchange, Predicate<String> isListed) {
-        exchange.succeed(JsonObject.of(
+        exchange.succeed(JsonObjectBody.of(
                 "topicList",
                 Stream.concat(
-                                Stream.of(access.catalog()),
-                                access.broker().otherShards().stream().map(OtherShard::catalog))
+                                Stream.of(context.catalog()),
+                                context.broker().peerShards().stream().map(PeerShard::catalog))
                         .flatMap(catalog -> catalog.topics().stream())
                         .map(Topic::name)
                         .filter(isListed)
@@ -209,9 +209,9 @@ public final class RouteRequests {
     }
 
     /** Lists the cluster name and broker name, which clients treat as system topics. */
-    public void namesakes(Exchange exchange, RemotingFrame request) {
-        BrokerIdentity identity = access.identity();
-        exchange.succeed(JsonObject.of("brokerAddr", identity.address())
+    public void clusterAndBrokerTopics(Exchange exchange, RemotingFrame request) {
+        BrokerIdentity identity = context.identity();
+        exchange.succeed(JsonObjectBody.of("brokerAddr", identity.address())
                 .with("topicList", new TreeSet<>(List.of(identity.clusterName(), identity.brokerName()))));
     }
 }

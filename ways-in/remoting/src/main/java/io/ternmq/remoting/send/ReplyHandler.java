@@ -12,11 +12,11 @@ import io.ternmq.protocol.remoting.RemotingFrame;
 import io.ternmq.protocol.remoting.RequestCode;
 import io.ternmq.protocol.remoting.ResponseCode;
 import io.ternmq.protocol.remoting.SendRequest;
-import io.ternmq.remoting.access.BrokerAccess;
+import io.ternmq.remoting.access.RemotingContext;
 import io.ternmq.remoting.connection.ClientCall;
-import io.ternmq.remoting.connection.ClientConnection;
+import io.ternmq.remoting.connection.RemotingConnection;
 import io.ternmq.remoting.connection.Exchange;
-import io.ternmq.remoting.connection.RequestHandler;
+import io.ternmq.remoting.connection.RemotingHandler;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -25,12 +25,12 @@ import org.jspecify.annotations.Nullable;
  * Forwards a reply to the producer that awaits it (request-reply). The reply is pushed directly and not stored, and
  * its sender learns whether it arrived.
  */
-public final class ReplyHandler implements RequestHandler {
-    private final BrokerAccess access;
+public final class ReplyHandler implements RemotingHandler {
+    private final RemotingContext context;
     private final SendRequest send;
 
-    public ReplyHandler(BrokerAccess access, NameCache names) {
-        this.access = access;
+    public ReplyHandler(RemotingContext context, NameCache names) {
+        this.context = context;
         this.send = new SendRequest(names);
     }
 
@@ -41,28 +41,28 @@ public final class ReplyHandler implements RequestHandler {
                 MessageProperties.parse(send.properties(), 0, send.properties().capacity());
         String clientId = properties.get(PropertyNames.REPLY_TO_CLIENT);
         if (clientId == null) {
-            exchange.answer(ResponseCode.SYSTEM_ERROR, "the reply has no property " + PropertyNames.REPLY_TO_CLIENT);
+            exchange.respond(ResponseCode.SYSTEM_ERROR, "the reply has no property " + PropertyNames.REPLY_TO_CLIENT);
             return;
         }
-        Member member = access.membership().producer(clientId);
-        if (member == null || !(member.connection() instanceof ClientConnection asking)) {
-            exchange.answer(ResponseCode.SYSTEM_ERROR, "the requesting producer '" + clientId + "' is not online");
+        Member member = context.membership().producer(clientId);
+        if (member == null || !(member.connection() instanceof RemotingConnection requester)) {
+            exchange.respond(ResponseCode.SYSTEM_ERROR, "the requesting producer '" + clientId + "' is not online");
             return;
         }
-        if (!access.broker().authorizer().mayDeliverReply(member.principal())) {
-            exchange.answer(
+        if (!context.broker().authorizer().mayDeliverReply(member.principal())) {
+            exchange.respond(
                     ResponseCode.SYSTEM_ERROR,
                     "the requesting producer '" + clientId + "' is not authorized to receive replies");
             return;
         }
-        long nowMs = access.clock().time();
+        long nowMs = context.clock().time();
         properties.put(PropertyNames.PUSH_REPLY_TIME, Long.toString(nowMs));
         ClientCall call = new ClientCall(
                 RequestCode.PUSH_REPLY_MESSAGE_TO_CLIENT,
                 fields(exchange, properties, nowMs),
                 ByteBufUtil.getBytes(request.body()));
         int queueId = Math.max(0, send.queueId());
-        asking.call(call, answer -> exchange.replies().run(told(exchange, answer, clientId, queueId)));
+        requester.call(call, response -> exchange.replies().run(replyResult(exchange, response, clientId, queueId)));
     }
 
     private Map<String, String> fields(Exchange exchange, Map<String, String> properties, long nowMs) {
@@ -79,15 +79,15 @@ public final class ReplyHandler implements RequestHandler {
         fields.put("reconsumeTimes", Integer.toString(send.reconsumeTimes()));
         fields.put("unitMode", Boolean.toString(send.unitMode()));
         fields.put("bornHost", exchange.connection().remoteAddress());
-        fields.put("storeHost", access.identity().storeHost().toString());
+        fields.put("storeHost", context.identity().storeHost().toString());
         fields.put("storeTimestamp", Long.toString(nowMs));
         return fields;
     }
 
-    private static Completion told(Exchange exchange, @Nullable RemotingFrame answer, String clientId, int queueId) {
-        if (answer == null || answer.code() != ResponseCode.SUCCESS) {
-            String why = answer == null ? "did not accept the reply in time" : "could not accept the reply";
-            return () -> exchange.answer(ResponseCode.SYSTEM_ERROR, "the producer '" + clientId + "' " + why);
+    private static Completion replyResult(Exchange exchange, @Nullable RemotingFrame response, String clientId, int queueId) {
+        if (response == null || response.code() != ResponseCode.SUCCESS) {
+            String reason = response == null ? "did not accept the reply in time" : "could not accept the reply";
+            return () -> exchange.respond(ResponseCode.SYSTEM_ERROR, "the producer '" + clientId + "' " + reason);
         }
         return () -> {
             exchange.begin(ResponseCode.SUCCESS, null)

@@ -1,46 +1,46 @@
 package io.ternmq.remoting.send;
 
 import io.ternmq.broker.catalog.Names;
-import io.ternmq.broker.retry.HandBack;
-import io.ternmq.broker.send.HandBacks;
+import io.ternmq.broker.retry.SendBackCopier;
+import io.ternmq.broker.send.SendBackService;
 import io.ternmq.protocol.remoting.RemotingFrame;
-import io.ternmq.remoting.access.BrokerAccess;
+import io.ternmq.remoting.access.RemotingContext;
 import io.ternmq.remoting.connection.Exchange;
-import io.ternmq.remoting.connection.ExchangeAnswer;
-import io.ternmq.remoting.connection.RequestHandler;
+import io.ternmq.remoting.connection.ExchangeCallback;
+import io.ternmq.remoting.connection.RemotingHandler;
 
 /** Handles messages that a consumer sends back for retry. */
-public final class SendBackHandler implements RequestHandler {
+public final class SendBackHandler implements RemotingHandler {
     /** Older clients send a meaningless retry limit. */
     private static final int VERSION_WITH_RETRY_MAX = 121;
 
-    private final BrokerAccess access;
-    private final HandBacks handBacks;
+    private final RemotingContext context;
+    private final SendBackService sendBackService;
 
-    public SendBackHandler(BrokerAccess access) {
-        this.access = access;
-        this.handBacks = new HandBacks(access.broker());
+    public SendBackHandler(RemotingContext context) {
+        this.context = context;
+        this.sendBackService = new SendBackService(context.broker());
     }
 
     @Override
     public void handle(Exchange exchange, RemotingFrame request) {
         String group = request.getRequired("group");
         int retryMax = request.version() >= VERSION_WITH_RETRY_MAX ? request.getInt("maxReconsumeTimes", -1) : -1;
-        String named = request.get("originTopic");
+        String originTopic = request.get("originTopic");
         String failure = request.get("failure");
-        String origin = named == null ? Names.retryTopic(group) : named;
-        handBacks.handBack(
+        String origin = originTopic == null ? Names.retryTopic(group) : originTopic;
+        sendBackService.sendBack(
                 exchange.connection(),
-                new HandBacks.Returned(
+                new SendBackService.Request(
                         group,
                         request.getLong("offset"),
-                        new HandBack.Wish(
+                        new SendBackCopier.Options(
                                 request.getInt("delayLevel"),
                                 retryMax,
                                 failure == null ? "" : failure,
                                 request.getInt("retries", 0))),
-                new ExchangeAnswer<>(exchange, bytes -> {
-                    access.traffic().handedBack(origin, group, bytes);
+                new ExchangeCallback<>(exchange, bytes -> {
+                    context.traffic().recordSentBack(origin, group, bytes);
                     exchange.succeed();
                 }));
     }

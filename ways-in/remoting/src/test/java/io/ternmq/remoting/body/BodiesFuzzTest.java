@@ -27,14 +27,14 @@ class BodiesFuzzTest {
             "{\"topic\":\"t\",\"consumerGroup\":\"g\",\"mode\":\"POP\",\"popShareQueueNum\":2}");
 
     private static final List<Consumer<ByteBuf>> PARSERS = List.of(
-            HeartbeatBody::parse,
-            HeartbeatBody::subscriptionOf,
+            HeartbeatRequestBody::parse,
+            HeartbeatRequestBody::subscriptionOf,
             GroupRow::parse,
             GroupRow::parseList,
             TopicRow::parseList,
             LockBody::parse,
             BatchAcknowledgeBody::parse,
-            AssignmentBodies::question,
+            AssignmentBodies::query,
             AssignmentBodies::mode);
 
     @FuzzTest(maxDuration = "1m")
@@ -80,7 +80,7 @@ class BodiesFuzzTest {
 
     private static void cut(String answer) {
         try {
-            ClientText.tableOf(answer);
+            NonStandardJson.tableOf(answer);
         } catch (BodyFormatException expected) {
             // the typed refusal
         }

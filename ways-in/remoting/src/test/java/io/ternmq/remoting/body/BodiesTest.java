@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ternmq.broker.catalog.GroupConfig;
 import io.ternmq.broker.catalog.RetryPolicy;
 import io.ternmq.broker.catalog.TopicConfig;
-import io.ternmq.broker.member.Subscription;
+import io.ternmq.broker.member.TopicSubscription;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
@@ -19,10 +19,10 @@ import org.junit.jupiter.params.provider.MethodSource;
 class BodiesTest {
     @Test
     void anObjectHasItsFieldsInTheirOrderWithoutThoseThatAreMissing() {
-        JsonObject object = JsonObject.of("b", "x")
+        JsonObjectBody object = JsonObjectBody.of("b", "x")
                 .with("a", List.of(1, 2.5, true))
                 .with("none", null)
-                .with("map", Map.of("k", JsonObject.of("long", 1L << 40)))
+                .with("map", Map.of("k", JsonObjectBody.of("long", 1L << 40)))
                 .with("empty", Map.of());
 
         assertThat(text(object))
@@ -31,13 +31,13 @@ class BodiesTest {
 
     @Test
     void queuesAreKeysAsObjects() {
-        assertThat(text(JsonObject.of("offsetTable", Map.of(new QueueName("t", "b", 1), 5L))))
+        assertThat(text(JsonObjectBody.of("offsetTable", Map.of(new QueueName("t", "b", 1), 5L))))
                 .isEqualTo("{\"offsetTable\":{{\"brokerName\":\"b\",\"queueId\":1,\"topic\":\"t\"}:5}}");
     }
 
     @Test
     void textsWithQuotesStayTexts() {
-        assertThat(text(JsonObject.of("ids", List.of("a\"b\\")))).isEqualTo("{\"ids\":[\"a\\\"b\\\\\"]}");
+        assertThat(text(JsonObjectBody.of("ids", List.of("a\"b\\")))).isEqualTo("{\"ids\":[\"a\\\"b\\\\\"]}");
     }
 
     @Test
@@ -111,19 +111,19 @@ class BodiesTest {
 
     @Test
     void aSubscriptionIsReadAsItWasWritten() {
-        Subscription subscription = Subscription.parse("t", "TAG", "a || b", 9);
-        String body = text(JsonObject.of("subscriptionData", SubscriptionJson.of(subscription)));
+        TopicSubscription topicSubscription = TopicSubscription.parse("t", "TAG", "a || b", 9);
+        String body = text(JsonObjectBody.of("subscriptionData", SubscriptionJson.of(topicSubscription)));
 
-        assertThat(HeartbeatBody.subscriptionOf(HeartbeatBodyTest.bytes(body))).hasToString(subscription.toString());
-        assertThat(HeartbeatBody.subscriptionOf(HeartbeatBodyTest.bytes("{}"))).isNull();
+        assertThat(HeartbeatRequestBody.subscriptionOf(HeartbeatBodyTest.bytes(body))).hasToString(topicSubscription.toString());
+        assertThat(HeartbeatRequestBody.subscriptionOf(HeartbeatBodyTest.bytes("{}"))).isNull();
     }
 
     @Test
     void aTableIsCutOutOfWhatAMemberSaid() {
-        assertThat(ClientText.tableOf("{\"messageQueueTable\":{{\"t\":\"a\\\"}{\"}:7},\"x\":{}}"))
+        assertThat(NonStandardJson.tableOf("{\"messageQueueTable\":{{\"t\":\"a\\\"}{\"}:7},\"x\":{}}"))
                 .isEqualTo("{{\"t\":\"a\\\"}{\"}:7}");
-        assertThat(ClientText.tableOf("{}")).isEqualTo("{}");
-        assertThatThrownBy(() -> ClientText.tableOf("{\"messageQueueTable\":{{"))
+        assertThat(NonStandardJson.tableOf("{}")).isEqualTo("{}");
+        assertThatThrownBy(() -> NonStandardJson.tableOf("{\"messageQueueTable\":{{"))
                 .isInstanceOf(BodyFormatException.class);
     }
 

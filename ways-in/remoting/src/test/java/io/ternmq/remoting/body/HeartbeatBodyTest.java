@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.ternmq.broker.member.ConsumerKind;
-import io.ternmq.broker.member.Subscription;
+import io.ternmq.broker.member.TopicSubscription;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,27 +24,27 @@ class HeartbeatBodyTest {
 
     @Test
     void aJavaClientsHeartbeatIsUnderstood() {
-        HeartbeatBody heartbeat = HeartbeatBody.parse(bytes(SAMPLE));
+        HeartbeatRequestBody heartbeat = HeartbeatRequestBody.parse(bytes(SAMPLE));
 
         assertThat(heartbeat.clientId()).isEqualTo("10.0.0.1@7#1");
         assertThat(heartbeat.fingerprint()).isEqualTo(-17);
         assertThat(heartbeat.abridged()).isTrue();
         assertThat(heartbeat.producerGroups()).containsExactly("shop", "CLIENT_INNER_PRODUCER");
-        HeartbeatBody.Consumer consumer = heartbeat.consumers().get(0);
+        HeartbeatRequestBody.Consumer consumer = heartbeat.consumers().get(0);
         assertThat(consumer.group()).isEqualTo("billing");
         assertThat(consumer.kind())
                 .isEqualTo(new ConsumerKind(
                         ConsumerKind.Fetch.PULL, ConsumerKind.Sharing.BROADCASTING, ConsumerKind.Start.TIME));
-        Subscription subscription = consumer.subscriptions().get(0);
-        assertThat(subscription.topic()).isEqualTo("orders");
-        assertThat(subscription.tags()).containsExactly("blue", "red");
-        assertThat(subscription.version()).isEqualTo(1_700_000_000_123L);
+        TopicSubscription topicSubscription = consumer.subscriptions().get(0);
+        assertThat(topicSubscription.topic()).isEqualTo("orders");
+        assertThat(topicSubscription.tags()).containsExactly("blue", "red");
+        assertThat(topicSubscription.version()).isEqualTo(1_700_000_000_123L);
         assertThat(consumer.subscriptions()).hasSize(2);
     }
 
     @Test
     void whatIsNotSaidHasTheUsualMeaning() {
-        HeartbeatBody heartbeat = HeartbeatBody.parse(
+        HeartbeatRequestBody heartbeat = HeartbeatRequestBody.parse(
                 bytes("{\"clientID\":\"me\",\"consumerDataSet\":[{\"groupName\":\"g\"}],\"producerDataSet\":null}"));
 
         assertThat(heartbeat.consumers().get(0).kind()).isEqualTo(ConsumerKind.DEFAULT);
@@ -65,7 +65,7 @@ class HeartbeatBodyTest {
                 "{\"clientID\":\"me\",\"x\":[[[[[[[[[[[[[[[[[[[[]]]]]]]]]]]]]]]]]]]]}"
             })
     void whatIsNoHeartbeatIsRefused(String text) {
-        assertThatThrownBy(() -> HeartbeatBody.parse(bytes(text))).isInstanceOf(BodyFormatException.class);
+        assertThatThrownBy(() -> HeartbeatRequestBody.parse(bytes(text))).isInstanceOf(BodyFormatException.class);
     }
 
     static ByteBuf bytes(String text) {

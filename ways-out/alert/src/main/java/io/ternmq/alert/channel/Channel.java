@@ -1,8 +1,8 @@
 package io.ternmq.alert.channel;
 
 import io.ternmq.alert.rule.AlertRule;
-import io.ternmq.broker.command.Refusal;
-import io.ternmq.broker.command.RefusedException;
+import io.ternmq.broker.command.ErrorCode;
+import io.ternmq.broker.command.RejectedException;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.Locale;
@@ -50,26 +50,26 @@ public record Channel(
             String scheme = String.valueOf(uri.getScheme()).toLowerCase(Locale.ROOT);
             check(
                     (scheme.equals("https") || scheme.equals("http")) && uri.getHost() != null,
-                    "url: " + shown(uri),
+                    "url: " + redact(uri),
                     "https://… or http://… with a host");
             return uri;
-        } catch (URISyntaxException wrong) {
-            throw new RefusedException(Refusal.ILLEGAL, "url: malformed (expected: https://… with a host)");
+        } catch (URISyntaxException malformed) {
+            throw new RejectedException(ErrorCode.ILLEGAL, "url: malformed (expected: https://… with a host)");
         }
     }
 
     /** Returns the URL without its path and query, which may contain a key. */
     public @Nullable String shownUrl() {
-        return url == null ? null : shown(uri(url));
+        return url == null ? null : redact(uri(url));
     }
 
-    private static String shown(URI uri) {
+    private static String redact(URI uri) {
         return uri.getScheme() + "://" + uri.getHost() + (uri.getPort() < 0 ? "" : ":" + uri.getPort()) + "/…";
     }
 
-    private static void check(boolean isRight, String what, String expected) {
-        if (!isRight) {
-            throw new RefusedException(Refusal.ILLEGAL, what + " (expected: " + expected + ")");
+    private static void check(boolean isValid, String what, String expected) {
+        if (!isValid) {
+            throw new RejectedException(ErrorCode.ILLEGAL, what + " (expected: " + expected + ")");
         }
     }
 }

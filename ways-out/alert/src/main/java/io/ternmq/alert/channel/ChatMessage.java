@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ternmq.alert.rule.Alert;
-import io.ternmq.alert.rule.Finding;
+import io.ternmq.alert.rule.RuleViolation;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.Objects;
@@ -18,30 +18,30 @@ final class ChatMessage {
     private static final ObjectMapper JSON = JsonMapper.builder().build();
     private static final int WECOM_BYTES_MAX = 2_048;
     private static final int TEXT_BYTES_MAX = 12_000;
-    private static final int ANSWER_CHARS_MAX = 300;
-    private static final int GOOD_MIN = 200;
-    private static final int GOOD_MAX = 299;
+    private static final int RESPONSE_CHARS_MAX = 300;
+    private static final int SUCCESS_MIN = 200;
+    private static final int SUCCESS_MAX = 299;
 
     private ChatMessage() {}
 
-    static void send(Channel channel, Notice notice, long nowMs) throws IOException, DeliveryException {
+    static void send(Channel channel, AlertNotification alertNotification, long nowMs) throws IOException, DeliveryException {
         String url = Objects.requireNonNull(channel.url());
         String secret = channel.secret();
-        WebPost.Answer answer = WebPost.send(
+        WebPost.Response response = WebPost.send(
                 channel.kind() == ChannelKind.DINGTALK && secret != null ? Signature.dingTalk(url, secret, nowMs) : url,
-                JSON.writeValueAsBytes(body(channel, notice, nowMs)),
+                JSON.writeValueAsBytes(body(channel, alertNotification, nowMs)),
                 channel.kind() == ChannelKind.WEBHOOK ? secret : null);
-        String problem = problem(channel.kind(), answer);
+        String problem = problem(channel.kind(), response);
         if (problem != null) {
             throw new DeliveryException(problem);
         }
     }
 
-    private static ObjectNode body(Channel channel, Notice notice, long nowMs) {
+    private static ObjectNode body(Channel channel, AlertNotification alertNotification, long nowMs) {
         ObjectNode body = JSON.createObjectNode();
         switch (channel.kind()) {
-            case DINGTALK -> body.put("msgtype", "text").putObject("text").put("content", text(channel, notice));
-            case WECOM -> body.put("msgtype", "text").putObject("text").put("content", text(channel, notice));
+            case DINGTALK -> body.put("msgtype", "text").putObject("text").put("content", text(channel, alertNotification));
+            case WECOM -> body.put("msgtype", "text").putObject("text").put("content", text(channel, alertNotification));
             case FEISHU -> {
                 if (channel.secret() != null) {
                     String timestamp = Signature.feishuTimestamp(nowMs);
@@ -50,74 +50,74 @@ final class ChatMessage {
                 // escape '<', or the text could mention everyone with a tag
                 body.put("msg_type", "text")
                         .putObject("content")
-                        .put("text", text(channel, notice).replace('<', '‹'));
+                        .put("text", text(channel, alertNotification).replace('<', '‹'));
             }
             case SLACK ->
                 body.put(
                         "text",
-                        text(channel, notice)
+                        text(channel, alertNotification)
                                 .replace("&", "&amp;")
                                 .replace("<", "&lt;")
                                 .replace(">", "&gt;"));
-            default -> alertmanager(body, channel, notice, nowMs);
+            default -> alertmanager(body, channel, alertNotification, nowMs);
         }
         return body;
     }
 
-    private static String text(Channel channel, Notice notice) {
+    private static String text(Channel channel, AlertNotification alertNotification) {
         String keyword = channel.keyword() == null ? "" : channel.keyword() + " ";
         int bytesMax = channel.kind() == ChannelKind.WECOM ? WECOM_BYTES_MAX : TEXT_BYTES_MAX;
-        return keyword + notice.text(bytesMax - keyword.length() * 3);
+        return keyword + alertNotification.text(bytesMax - keyword.length() * 3);
     }
 
     /** Uses version 4 of the Alertmanager webhook payload, so that any Alertmanager receiver works. */
-    private static void alertmanager(ObjectNode body, Channel channel, Notice notice, long nowMs) {
+    private static void alertmanager(ObjectNode body, Channel channel, AlertNotification alertNotification, long nowMs) {
         body.put("version", "4")
-                .put("groupKey", "ternmq/" + notice.server())
+                .put("groupKey", "ternmq/" + alertNotification.server())
                 .put("truncatedAlerts", 0)
-                .put("status", notice.begun().isEmpty() && !notice.over().isEmpty() ? "resolved" : "firing")
+                .put("status", alertNotification.firing().isEmpty() && !alertNotification.resolved().isEmpty() ? "resolved" : "firing")
                 .put("receiver", channel.name())
                 .put("externalURL", "");
         body.putObject("groupLabels");
-        body.putObject("commonLabels").put("server", notice.server());
-        body.putObject("commonAnnotations").put("title", notice.title());
+        body.putObject("commonLabels").put("server", alertNotification.server());
+        body.putObject("commonAnnotations").put("title", alertNotification.title());
         ArrayNode alerts = body.putArray("alerts");
-        notice.begun().forEach(alert -> add(alerts, notice, alert, "firing", "0001-01-01T00:00:00Z"));
+        alertNotification.firing().forEach(alert -> add(alerts, alertNotification, alert, "firing", "0001-01-01T00:00:00Z"));
         String now = Instant.ofEpochMilli(nowMs).toString();
-        notice.over().forEach(alert -> add(alerts, notice, alert, "resolved", now));
+        alertNotification.resolved().forEach(alert -> add(alerts, alertNotification, alert, "resolved", now));
         if (alerts.isEmpty()) { // otherwise receivers would show nothing for a test notification
-            Alert test = new Alert("test", Finding.SERVER, Instant.ofEpochMilli(nowMs), notice.title());
-            add(alerts, notice, test, "firing", "0001-01-01T00:00:00Z");
+            Alert test = new Alert("test", RuleViolation.SERVER, Instant.ofEpochMilli(nowMs), alertNotification.title());
+            add(alerts, alertNotification, test, "firing", "0001-01-01T00:00:00Z");
         }
     }
 
-    private static void add(ArrayNode alerts, Notice notice, Alert alert, String status, String end) {
+    private static void add(ArrayNode alerts, AlertNotification alertNotification, Alert alert, String status, String end) {
         ObjectNode one = alerts.addObject();
         one.put("status", status);
         one.putObject("labels")
                 .put("alertname", alert.rule())
                 .put("subject", alert.subject())
-                .put("server", notice.server());
+                .put("server", alertNotification.server());
         one.putObject("annotations").put("summary", alert.text());
         one.put("startsAt", alert.since().toString()).put("endsAt", end).put("generatorURL", "");
         one.put("fingerprint", Integer.toHexString(alert.key().hashCode()));
     }
 
     /** Returns the error, or null. HTTP 200 is not enough: most services report acceptance in the body. */
-    private static @Nullable String problem(ChannelKind kind, WebPost.Answer answer) {
-        boolean isGood = answer.status() >= GOOD_MIN && answer.status() <= GOOD_MAX;
-        boolean isTaken = isGood
+    private static @Nullable String problem(ChannelKind kind, WebPost.Response response) {
+        boolean isSuccess = response.status() >= SUCCESS_MIN && response.status() <= SUCCESS_MAX;
+        boolean isAccepted = isSuccess
                 && switch (kind) {
-                    case DINGTALK, WECOM -> isZero(answer.body(), "errcode");
-                    case FEISHU -> isZero(answer.body(), "code") || isZero(answer.body(), "StatusCode");
-                    case SLACK -> answer.body().strip().equals("ok");
+                    case DINGTALK, WECOM -> isZero(response.body(), "errcode");
+                    case FEISHU -> isZero(response.body(), "code") || isZero(response.body(), "StatusCode");
+                    case SLACK -> response.body().strip().equals("ok");
                     default -> true;
                 };
-        String said = answer.body().strip();
-        return isTaken
+        String responseText = response.body().strip();
+        return isAccepted
                 ? null
-                : "HTTP " + answer.status()
-                        + (said.isEmpty() ? "" : ": " + said.substring(0, Math.min(said.length(), ANSWER_CHARS_MAX)));
+                : "HTTP " + response.status()
+                        + (responseText.isEmpty() ? "" : ": " + responseText.substring(0, Math.min(responseText.length(), RESPONSE_CHARS_MAX)));
     }
 
     private static boolean isZero(String json, String field) {

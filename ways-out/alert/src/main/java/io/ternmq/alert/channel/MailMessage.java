@@ -26,7 +26,7 @@ final class MailMessage {
     private MailMessage() {}
 
     /** Sends to every recipient that the server accepts. The exception names the rejected ones. */
-    static void send(Channel channel, Notice notice, long nowMs) throws DeliveryException {
+    static void send(Channel channel, AlertNotification alertNotification, long nowMs) throws DeliveryException {
         MailServer server = Objects.requireNonNull(channel.mail());
         Session session = Session.getInstance(properties(server));
         List<String> rejected = new ArrayList<>();
@@ -42,8 +42,8 @@ final class MailMessage {
                 }
             }
             String keyword = channel.keyword() == null ? "" : channel.keyword() + " ";
-            message.setSubject(keyword + notice.title(), StandardCharsets.UTF_8.name());
-            message.setText(notice.text(TEXT_BYTES_MAX), StandardCharsets.UTF_8.name());
+            message.setSubject(keyword + alertNotification.title(), StandardCharsets.UTF_8.name());
+            message.setText(alertNotification.text(TEXT_BYTES_MAX), StandardCharsets.UTF_8.name());
             message.setHeader(
                     "Date",
                     DateTimeFormatter.RFC_1123_DATE_TIME.format(
@@ -58,10 +58,10 @@ final class MailMessage {
             isSent = failed.getValidSentAddresses() != null && failed.getValidSentAddresses().length > 0;
             boolean hasRejections = addRejections(failed, rejected);
             if (!hasRejections && rejected.size() < server.to().size()) {
-                throw new DeliveryException(words(failed), isSent);
+                throw new DeliveryException(describe(failed), isSent);
             }
-        } catch (MessagingException refused) {
-            throw new DeliveryException(words(refused));
+        } catch (MessagingException failure) {
+            throw new DeliveryException(describe(failure));
         }
         if (!rejected.isEmpty()) {
             throw new DeliveryException(
@@ -103,8 +103,8 @@ final class MailMessage {
         return properties;
     }
 
-    private static String words(MessagingException refused) {
-        Exception next = refused.getNextException();
-        return refused.getMessage() + (next == null ? "" : ": " + next.getMessage());
+    private static String describe(MessagingException failure) {
+        Exception next = failure.getNextException();
+        return failure.getMessage() + (next == null ? "" : ": " + next.getMessage());
     }
 }

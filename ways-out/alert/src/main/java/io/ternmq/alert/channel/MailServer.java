@@ -1,7 +1,7 @@
 package io.ternmq.alert.channel;
 
-import io.ternmq.broker.command.Refusal;
-import io.ternmq.broker.command.RefusedException;
+import io.ternmq.broker.command.ErrorCode;
+import io.ternmq.broker.command.RejectedException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -18,13 +18,13 @@ public record MailServer(
         String from,
         List<String> to) {
     private static final int PORT_MAX = 65_535;
-    private static final int RECEIVERS_MAX = 50;
+    private static final int RECIPIENTS_MAX = 50;
 
     public MailServer {
         to = List.copyOf(to);
         check(!host.isBlank(), "host: missing", "the name of a mail server");
         check(port > 0 && port <= PORT_MAX, "port: " + port, "1.." + PORT_MAX);
-        check(!to.isEmpty() && to.size() <= RECEIVERS_MAX, "to: " + to.size() + " addresses", "1.." + RECEIVERS_MAX);
+        check(!to.isEmpty() && to.size() <= RECIPIENTS_MAX, "to: " + to.size() + " addresses", "1.." + RECIPIENTS_MAX);
         checkAddress("from", from);
         to.forEach(address -> checkAddress("to", address));
     }
@@ -34,9 +34,9 @@ public record MailServer(
         check(isPlain && address.indexOf('@') > 0, field + ": " + address, "an address such as ops@example.org");
     }
 
-    private static void check(boolean isRight, String what, String expected) {
-        if (!isRight) {
-            throw new RefusedException(Refusal.ILLEGAL, what + " (expected: " + expected + ")");
+    private static void check(boolean isValid, String what, String expected) {
+        if (!isValid) {
+            throw new RejectedException(ErrorCode.ILLEGAL, what + " (expected: " + expected + ")");
         }
     }
 }

@@ -11,15 +11,15 @@ import org.jspecify.annotations.Nullable;
 /** Posts JSON to a URL configured by an administrator. Redirects are not followed, so requests go nowhere else. */
 final class WebPost {
     private static final int TIMEOUT_MS = 10_000;
-    private static final int ANSWER_BYTES_MAX = 8 * 1024;
+    private static final int RESPONSE_BYTES_MAX = 8 * 1024;
 
     private WebPost() {}
 
     /** The HTTP status and the start of the response body. */
-    record Answer(int status, String body) {}
+    record Response(int status, String body) {}
 
     /** @param token the bearer token; null for none */
-    static Answer send(String url, byte[] json, @Nullable String token) throws IOException {
+    static Response send(String url, byte[] json, @Nullable String token) throws IOException {
         HttpURLConnection connection =
                 (HttpURLConnection) URI.create(url).toURL().openConnection();
         try {
@@ -39,15 +39,15 @@ final class WebPost {
                 out.write(json);
             }
             int status = connection.getResponseCode();
-            return new Answer(status, body(status < HttpURLConnection.HTTP_BAD_REQUEST, connection));
+            return new Response(status, body(status < HttpURLConnection.HTTP_BAD_REQUEST, connection));
         } finally {
             connection.disconnect();
         }
     }
 
-    private static String body(boolean isGood, HttpURLConnection connection) throws IOException {
-        try (InputStream in = isGood ? connection.getInputStream() : connection.getErrorStream()) {
-            return in == null ? "" : new String(in.readNBytes(ANSWER_BYTES_MAX), StandardCharsets.UTF_8);
+    private static String body(boolean isSuccess, HttpURLConnection connection) throws IOException {
+        try (InputStream in = isSuccess ? connection.getInputStream() : connection.getErrorStream()) {
+            return in == null ? "" : new String(in.readNBytes(RESPONSE_BYTES_MAX), StandardCharsets.UTF_8);
         }
     }
 }

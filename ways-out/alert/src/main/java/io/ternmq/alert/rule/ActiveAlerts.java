@@ -31,27 +31,27 @@ public final class ActiveAlerts {
     }
 
     /** Restores an alert that was notified before a restart. It keeps firing until an evaluation resolves it. */
-    public void restore(Alert told, long nowMs) {
-        states.putIfAbsent(told.key(), new State(told, true, nowMs));
+    public void restore(Alert notified, long nowMs) {
+        states.putIfAbsent(notified.key(), new State(notified, true, nowMs));
     }
 
     /** Applies a rule's current violations. */
-    public void update(AlertRule rule, List<Finding> findings, long nowMs) {
+    public void update(AlertRule rule, List<RuleViolation> findings, long nowMs) {
         Set<String> found = new HashSet<>();
-        for (Finding finding : findings) {
-            found.add(finding.subject());
-            Alert.Key key = new Alert.Key(rule.name(), finding.subject());
+        for (RuleViolation ruleViolation : findings) {
+            found.add(ruleViolation.subject());
+            Alert.Key key = new Alert.Key(rule.name(), ruleViolation.subject());
             State state = states.get(key);
             if (state == null) {
-                if (!finding.begins() || states.size() >= COUNT_MAX) {
+                if (!ruleViolation.canStartAlert() || states.size() >= COUNT_MAX) {
                     continue;
                 }
                 Instant since = Instant.ofEpochMilli(nowMs);
-                state = new State(new Alert(rule.name(), finding.subject(), since, finding.text()), false, nowMs);
+                state = new State(new Alert(rule.name(), ruleViolation.subject(), since, ruleViolation.text()), false, nowMs);
                 states.put(key, state);
             }
             state.seenMs = nowMs;
-            state.alert = new Alert(rule.name(), finding.subject(), state.alert.since(), finding.text());
+            state.alert = new Alert(rule.name(), ruleViolation.subject(), state.alert.since(), ruleViolation.text());
             state.active |= nowMs - state.alert.since().toEpochMilli() >= rule.forMs();
         }
         states.entrySet()
@@ -61,7 +61,7 @@ public final class ActiveAlerts {
     }
 
     /** Removes the alerts of all other rules. */
-    public void keepOnly(Set<String> rules) {
+    public void retainRules(Set<String> rules) {
         states.keySet().removeIf(key -> !rules.contains(key.rule()));
     }
 

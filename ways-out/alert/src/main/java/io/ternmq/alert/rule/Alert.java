@@ -6,7 +6,7 @@ import java.time.Instant;
  * An alert.
  *
  * @param rule the rule's name
- * @param subject the group, topic or schedule; {@link Finding#SERVER} for the server itself
+ * @param subject the group, topic or schedule; {@link RuleViolation#SERVER} for the server itself
  * @param since when the violation was first seen
  * @param text a human-readable description
  */

@@ -1,7 +1,7 @@
 package io.ternmq.alert.rule;
 
-import io.ternmq.broker.command.Refusal;
-import io.ternmq.broker.command.RefusedException;
+import io.ternmq.broker.command.ErrorCode;
+import io.ternmq.broker.command.RejectedException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
@@ -19,7 +19,7 @@ import java.util.regex.Pattern;
  */
 public record AlertRule(
         String name,
-        Watch watch,
+        AlertMetric watch,
         long above,
         List<String> of,
         List<String> except,
@@ -53,19 +53,19 @@ public record AlertRule(
     /** Returns the built-in rules, none of which fires on a healthy server. */
     public static List<AlertRule> defaults() {
         return List.of(
-                usual("far-behind", Watch.LAG_SECONDS, 5),
-                usual("no-consumer", Watch.NO_CONSUMER, 10),
-                usual("dead-letters", Watch.DEAD_LETTERS, 0),
-                usual("disk", Watch.DISK, 1),
-                usual("damage", Watch.DAMAGE, 0),
-                usual("failed-schedule", Watch.FAILED_SCHEDULE, 0));
+                builtIn("far-behind", AlertMetric.LAG_SECONDS, 5),
+                builtIn("no-consumer", AlertMetric.NO_CONSUMER, 10),
+                builtIn("dead-letters", AlertMetric.DEAD_LETTERS, 0),
+                builtIn("disk", AlertMetric.DISK, 1),
+                builtIn("damage", AlertMetric.DAMAGE, 0),
+                builtIn("failed-schedule", AlertMetric.FAILED_SCHEDULE, 0));
     }
 
-    private static AlertRule usual(String name, Watch watch, int minutes) {
+    private static AlertRule builtIn(String name, AlertMetric alertMetric, int minutes) {
         return new AlertRule(
                 name,
-                watch,
-                watch.aboveDefault(),
+                alertMetric,
+                alertMetric.defaultThreshold(),
                 List.of(),
                 List.of(),
                 TimeUnit.MINUTES.toMillis(minutes),
@@ -74,7 +74,7 @@ public record AlertRule(
                 true);
     }
 
-    boolean isAbout(String subject) {
+    boolean appliesTo(String subject) {
         return (of.isEmpty() || of.stream().anyMatch(glob -> matches(glob, subject)))
                 && except.stream().noneMatch(glob -> matches(glob, subject));
     }
@@ -118,9 +118,9 @@ public record AlertRule(
         return List.copyOf(patterns);
     }
 
-    private static void check(boolean isRight, String what, String expected) {
-        if (!isRight) {
-            throw new RefusedException(Refusal.ILLEGAL, what + " (expected: " + expected + ")");
+    private static void check(boolean isValid, String what, String expected) {
+        if (!isValid) {
+            throw new RejectedException(ErrorCode.ILLEGAL, what + " (expected: " + expected + ")");
         }
     }
 }

@@ -28,7 +28,7 @@ public record Reading(
      * @param members the number of connected consumers
      */
     public record GroupLag(long messages, long waitingMs, String topic, int members) {
-        GroupLag and(GroupLag other) {
+        GroupLag merge(GroupLag other) {
             return new GroupLag(
                     messages + other.messages,
                     Math.max(waitingMs, other.waitingMs),
@@ -39,7 +39,7 @@ public record Reading(
 
     /** The number of messages sent to a topic in the last minute, hour and day. */
     public record Sent(long minute, long hour, long day) {
-        Sent and(Sent other) {
+        Sent merge(Sent other) {
             return new Sent(minute + other.minute, hour + other.hour, day + other.day);
         }
     }
@@ -53,14 +53,14 @@ public record Reading(
     public record State(long value, String text) {}
 
     /** Returns this sample marked as coming from an unreachable shard. */
-    public Reading silent() {
+    public Reading asUnreachable() {
         return new Reading(
                 shard, lags, deadLetters, sent, disk, new State(Long.MAX_VALUE, "the shard is unreachable"));
     }
 
     /** Returns an empty sample for a shard that has never responded. */
     public static Reading unknown(String shard) {
-        State well = new State(0, "");
-        return new Reading(shard, Map.of(), Map.of(), Map.of(), well, well);
+        State healthy = new State(0, "");
+        return new Reading(shard, Map.of(), Map.of(), Map.of(), healthy, healthy);
     }
 }

@@ -10,7 +10,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Since when something is wrong, and when it is over. */
 class ActiveAlertsTest {
     private static final AlertRule RULE =
-            new AlertRule("r", Watch.NO_CONSUMER, 0, List.of(), List.of(), 60_000, 3_600_000, List.of(), true);
+            new AlertRule("r", AlertMetric.NO_CONSUMER, 0, List.of(), List.of(), 60_000, 3_600_000, List.of(), true);
     private final ActiveAlerts alerts = new ActiveAlerts();
 
     @Test
@@ -38,12 +38,12 @@ class ActiveAlertsTest {
 
     @Test
     void whatWasGivenUpLongAgoKeepsOnOnlyWhatWasTold() {
-        alerts.update(RULE, List.of(new Finding("old", 1, "old", false)), 0);
-        alerts.update(RULE, List.of(new Finding("old", 1, "old", false)), 90_000);
+        alerts.update(RULE, List.of(new RuleViolation("old", 1, "old", false)), 0);
+        alerts.update(RULE, List.of(new RuleViolation("old", 1, "old", false)), 90_000);
         assertThat(alerts.list()).isEmpty();
         look(100_000, true);
         look(200_000, true);
-        alerts.update(RULE, List.of(new Finding("billing", 1, "text", false)), 300_000);
+        alerts.update(RULE, List.of(new RuleViolation("billing", 1, "text", false)), 300_000);
         assertThat(alerts.list()).hasSize(1);
     }
 
@@ -54,6 +54,6 @@ class ActiveAlertsTest {
     }
 
     private void look(long nowMs, boolean isWrong) {
-        alerts.update(RULE, isWrong ? List.of(new Finding("billing", 1, "text", true)) : List.of(), nowMs);
+        alerts.update(RULE, isWrong ? List.of(new RuleViolation("billing", 1, "text", true)) : List.of(), nowMs);
     }
 }

@@ -61,7 +61,7 @@ public final class ListenersEndpoint {
     @ReadOperation
     public Listeners listeners() {
         return new Listeners(
-                registry.listeners().stream().map(ListenersEndpoint::shown).toList());
+                registry.listeners().stream().map(ListenersEndpoint::describe).toList());
     }
 
     /**
@@ -75,7 +75,7 @@ public final class ListenersEndpoint {
         return registry.listeners().stream()
                 .filter(listener -> listener.id().equals(id))
                 .findFirst()
-                .map(ListenersEndpoint::shown)
+                .map(ListenersEndpoint::describe)
                 .orElse(null);
     }
 
@@ -98,10 +98,10 @@ public final class ListenersEndpoint {
             case PAUSE -> listener.pause();
             case RESUME -> listener.resume();
         }
-        return new WebEndpointResponse<>(shown(listener));
+        return new WebEndpointResponse<>(describe(listener));
     }
 
-    private static Listener shown(TernListenerContainer listener) {
+    private static Listener describe(TernListenerContainer listener) {
         String state = listener.isPaused() ? "paused" : "running";
         Lag lag = lag(listener);
         return new Listener(

@@ -14,9 +14,9 @@ final class Boot4Health implements HealthIndicator {
 
     @Override
     public Health health() {
-        QueuesHealth.Found found = queues.find();
-        return (found.up() ? Health.up() : Health.down())
-                .withDetails(found.details())
+        QueuesHealth.Result result = queues.check();
+        return (result.up() ? Health.up() : Health.down())
+                .withDetails(result.details())
                 .build();
     }
 }

@@ -46,9 +46,9 @@ final class QueuesHealth {
      * @param up true if healthy or only degraded
      * @param details by queue and by listener
      */
-    record Found(boolean up, Map<String, Object> details) {}
+    record Result(boolean up, Map<String, Object> details) {}
 
-    Found find() {
+    Result check() {
         boolean up = true;
         Map<String, Object> details = new LinkedHashMap<>();
         for (Map.Entry<String, TernMQ> queue : queues.entrySet()) {
@@ -59,18 +59,18 @@ final class QueuesHealth {
         if (up) { // otherwise each listener would wait for an unresponsive queue
             for (TernListenerContainer listener : listeners.listeners()) {
                 if (listener.isRunning()) {
-                    up &= look(listener, details);
+                    up &= checkListener(listener, details);
                 }
             }
         }
-        return new Found(up, details);
+        return new Result(up, details);
     }
 
     private static Map<String, Object> described(String status, List<String> reasons) {
         return reasons.isEmpty() ? Map.of("status", status) : Map.of("status", status, "reasons", reasons);
     }
 
-    private boolean look(TernListenerContainer listener, Map<String, Object> details) {
+    private boolean checkListener(TernListenerContainer listener, Map<String, Object> details) {
         Lag lag;
         try {
             lag = listener.lag();
@@ -78,7 +78,7 @@ final class QueuesHealth {
             details.put(listener.id(), described("UNKNOWN", List.of(e.toString())));
             return true; // the queue has just reported that it is up
         }
-        List<String> reasons = tooFar(lag);
+        List<String> reasons = lagViolations(lag);
         Map<String, Object> described = new LinkedHashMap<>(described(reasons.isEmpty() ? "UP" : "DOWN", reasons));
         described.put("group", listener.group());
         described.put("lagMessages", lag.messages());
@@ -87,7 +87,7 @@ final class QueuesHealth {
         return reasons.isEmpty();
     }
 
-    private List<String> tooFar(Lag lag) {
+    private List<String> lagViolations(Lag lag) {
         List<String> reasons = new ArrayList<>();
         if (lagMessagesMax != null && lag.messages() > lagMessagesMax) {
             reasons.add(lag.messages() + " messages wait (expected: at most " + lagMessagesMax + ")");

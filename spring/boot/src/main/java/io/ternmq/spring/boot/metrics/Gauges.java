@@ -51,19 +51,19 @@ final class Gauges {
         return MultiGauge.builder(name).description(description);
     }
 
-    void show(List<Queue> queues, List<Listener> listeners) {
+    void update(List<Queue> queues, List<Listener> listeners) {
         up.register(
                 queues.stream()
                         .map(queue -> Row.of(Tags.of("queue", queue.name()), queue.up() ? 1 : 0))
                         .toList(),
                 true);
-        show(running, listeners, listener -> listener.running() ? 1 : 0);
-        show(lag, listeners, Listener::lag);
-        show(lagAge, listeners, Listener::lagSeconds);
-        show(deadLetters, listeners, Listener::deadLetters);
+        update(running, listeners, listener -> listener.running() ? 1 : 0);
+        update(lag, listeners, Listener::lag);
+        update(lagAge, listeners, Listener::lagSeconds);
+        update(deadLetters, listeners, Listener::deadLetters);
     }
 
-    private static void show(MultiGauge gauge, List<Listener> listeners, ToDoubleFunction<Listener> value) {
+    private static void update(MultiGauge gauge, List<Listener> listeners, ToDoubleFunction<Listener> value) {
         gauge.register(
                 listeners.stream()
                         .map(listener -> Row.of(

@@ -75,7 +75,7 @@ final class QueueMeters implements MeterBinder, AutoCloseable {
             List<Gauges.Listener> allListeners = listeners.listeners().stream()
                     .map(listener -> measured(listener, up))
                     .toList();
-            gauges.forEach(each -> each.show(allQueues, allListeners));
+            gauges.forEach(each -> each.update(allQueues, allListeners));
         } catch (RuntimeException e) { // an exception would cancel the periodic task
             LOG.warn("Failed to collect queue and listener metrics", e);
         }

@@ -1,0 +1,88 @@
+package io.ternmq.bench;
+
+import io.ternmq.bench.compare.AccessBench;
+import io.ternmq.bench.compare.ClientsBench;
+import io.ternmq.bench.compare.ClusterBench;
+import io.ternmq.bench.compare.ComparisonBench;
+import io.ternmq.bench.compare.HttpBench;
+import io.ternmq.bench.compare.KafkaBench;
+import io.ternmq.bench.compare.ManyQueuesBench;
+import io.ternmq.bench.compare.RestartBench;
+import io.ternmq.bench.compare.TimersBench;
+import io.ternmq.bench.engine.AppendBench;
+import io.ternmq.bench.engine.CostBench;
+import io.ternmq.bench.engine.EmbeddedBench;
+import io.ternmq.bench.engine.QueuesBench;
+import io.ternmq.bench.http.HttpLoad;
+import io.ternmq.bench.http.HttpResponder;
+import io.ternmq.bench.jdbc.JdbcBench;
+import io.ternmq.bench.jdbc.JdbcSoak;
+import io.ternmq.bench.load.FailoverLoad;
+import io.ternmq.bench.load.FirstSendProbe;
+import io.ternmq.bench.load.LoadCommand;
+import io.ternmq.bench.load.ManyTopics;
+import io.ternmq.bench.load.TimerLoad;
+import io.ternmq.bench.measure.Options;
+import io.ternmq.bench.responder.NullResponder;
+import java.util.Arrays;
+import java.util.List;
+
+/** Runs a benchmark tool by name: {@code java -cp … io.ternmq.bench.Main load --threads 64}. */
+public final class BenchMain {
+    private static final String TOOLS =
+            "compare, cluster, clients, access, kafka, http, http-load, http-responder, load, first-send, failover-load, topics, null-responder, append, embedded, jdbc, jdbc-soak, cost, queues, restart, many-queues, timers, timer-load";
+    private static final int FAILED = 4;
+    private static final int USAGE = 2;
+
+    private BenchMain() {}
+
+    /**
+     * Runs one tool and exits with its status.
+     *
+     * @param arguments the tool name, then its options
+     */
+    public static void main(String[] arguments) {
+        int status;
+        try {
+            List<String> options = Arrays.asList(arguments).subList(Math.min(1, arguments.length), arguments.length);
+            status = run(arguments.length == 0 ? "" : arguments[0], new Options(options));
+        } catch (IllegalArgumentException invalid) {
+            System.err.println("bench: " + invalid.getMessage());
+            status = USAGE;
+        } catch (Exception failure) {
+            failure.printStackTrace();
+            status = FAILED;
+        }
+        // RocketMQ's client leaves non-daemon threads that would keep the process alive.
+        Runtime.getRuntime().halt(status);
+    }
+
+    private static int run(String tool, Options options) throws Exception {
+        return switch (tool) {
+            case "compare" -> new ComparisonBench(options, System.out).run();
+            case "cluster" -> new ClusterBench(options, System.out).run();
+            case "clients" -> new ClientsBench(options, System.out).run();
+            case "access" -> new AccessBench(options, System.out).run();
+            case "kafka" -> new KafkaBench(options, System.out).run();
+            case "http" -> new HttpBench(options, System.out).run();
+            case "http-load" -> new HttpLoad(options, System.out).run();
+            case "http-responder" -> new HttpResponder(options, System.out).run();
+            case "load" -> new LoadCommand(options, System.out).run();
+            case "first-send" -> new FirstSendProbe(options, System.out).run();
+            case "failover-load" -> new FailoverLoad(options, System.out).run();
+            case "topics" -> new ManyTopics(options, System.out).run();
+            case "append" -> new AppendBench(options, System.out).run();
+            case "embedded" -> new EmbeddedBench(options, System.out).run();
+            case "jdbc" -> new JdbcBench(options, System.out).run();
+            case "jdbc-soak" -> new JdbcSoak(options, System.out).run();
+            case "cost" -> new CostBench(options, System.out).run();
+            case "queues" -> new QueuesBench(options, System.out).run();
+            case "restart" -> new RestartBench(options, System.out).run();
+            case "many-queues" -> new ManyQueuesBench(options, System.out).run();
+            case "timers" -> new TimersBench(options, System.out).run();
+            case "timer-load" -> new TimerLoad(options, System.out).run();
+            case "null-responder" -> new NullResponder(options, System.out).run();
+            default -> throw new IllegalArgumentException("tool: '" + tool + "' (expected: one of " + TOOLS + ")");
+        };
+    }
+}

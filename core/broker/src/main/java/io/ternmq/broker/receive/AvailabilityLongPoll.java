@@ -1,0 +1,54 @@
+package io.ternmq.broker.receive;
+
+import io.ternmq.broker.command.ErrorCode;
+import io.ternmq.broker.command.RejectedException;
+import io.ternmq.broker.lease.AwaitLeasable;
+import io.ternmq.broker.lease.Leases;
+import io.ternmq.broker.request.Callback;
+import io.ternmq.broker.request.Client;
+import io.ternmq.broker.request.Completion;
+import org.jspecify.annotations.Nullable;
+
+/** A long poll that completes when messages are available, without receiving them. */
+final class AvailabilityLongPoll extends AwaitLeasable implements Completion {
+    private final Client client;
+    private final Callback<ReceiveOutcome.Kind> callback;
+    private @Nullable RejectedException rejection;
+
+    AvailabilityLongPoll(Leases leases, Request request, Client client, Callback<ReceiveOutcome.Kind> callback) {
+        super(leases, request);
+        this.client = client;
+        this.callback = callback;
+    }
+
+    @Override
+    public boolean isAbandoned() {
+        return !client.isOpen();
+    }
+
+    @Override
+    protected void onCommitted() {
+        client.replies().add(this);
+    }
+
+    @Override
+    protected void onRejected(ErrorCode reason, String detail) {
+        rejection = new RejectedException(reason, detail);
+        client.replies().add(this);
+    }
+
+    @Override
+    public void failed() {
+        callback.onUnknown("the response could not be built");
+    }
+
+    @Override
+    public void finish() {
+        client.endWaiting();
+        if (rejection == null) {
+            callback.onSuccess(ReceiveOutcome.Kind.of(result()));
+        } else {
+            callback.onRejected(rejection);
+        }
+    }
+}

@@ -1,0 +1,254 @@
+package io.ternmq.broker.receive;
+
+import io.ternmq.broker.access.Broker;
+import io.ternmq.broker.access.ConsumerRules;
+import io.ternmq.broker.access.IgnoredOutcome;
+import io.ternmq.broker.account.Principal;
+import io.ternmq.broker.catalog.GroupConfig;
+import io.ternmq.broker.catalog.Topic;
+import io.ternmq.broker.claim.Connection;
+import io.ternmq.broker.claim.QueueClaim;
+import io.ternmq.broker.command.Command;
+import io.ternmq.broker.command.RejectedException;
+import io.ternmq.broker.lease.LaneMember;
+import io.ternmq.broker.memory.MemoryUse;
+import io.ternmq.broker.record.CommittedOffset;
+import io.ternmq.broker.request.Callback;
+import io.ternmq.broker.request.Client;
+import io.ternmq.broker.request.Completion;
+import io.ternmq.broker.request.LoopCallback;
+import io.ternmq.broker.tail.FoundRecord;
+import io.ternmq.log.ReadScratch;
+import io.ternmq.log.RecordSink;
+import io.ternmq.protocol.message.MessageRecord;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Delivers messages to consumers, by offset or by lease. Thread-safe; each request is processed on its client's event
+ * loop.
+ */
+public final class ConsumeService {
+    /** The interval at which a request paused by back-pressure checks for free memory. */
+    static final long MEMORY_RETRY_MS = 50;
+
+    private static final int DELAYED_REQUEST_BYTES = 1_024;
+
+    private final Broker broker;
+    private final ConsumerRules rules;
+    private final RecentReads recent;
+    private final SettlementService settlements;
+    private final Offsets offsets;
+
+    public ConsumeService(Broker broker, ConsumerRules rules) {
+        this.broker = broker;
+        this.rules = rules;
+        this.recent = new RecentReads(broker.shard().queues(), broker.pageCache());
+        this.settlements = new SettlementService(broker.shard().leases());
+        this.offsets = new Offsets(broker);
+    }
+
+    /**
+     * Reads by offset, long polling if necessary.
+     *
+     * @param callback rejected if the group may not read the queue or the broker is overloaded
+     */
+    public void read(Client client, OffsetReadRequest request, ResponseCollector<? extends RecordSink, OffsetReadResult> callback) {
+        ReadJob job;
+        try {
+            client.principal().requireReceive(request.topic(), request.group());
+            GroupConfig group = rules.group(request.group());
+            Topic topic = rules.queue(request.topic(), request.queueId());
+            Connection member = client.member();
+            QueueClaim claim = member == null
+                    ? null
+                    : broker.queueOwnership().claim(request.group(), request.topic(), request.queueId(), member);
+            commit(client, request, claim);
+            job = new ReadJob(
+                    this,
+                    client,
+                    request,
+                    callback,
+                    topic.queueNo(request.queueId()),
+                    broker.throttles().limiter(group, client.throttles()),
+                    claim);
+        } catch (RejectedException rejection) {
+            callback.onRejected(rejection);
+            return;
+        }
+        job.start();
+    }
+
+    private void commit(Client client, OffsetReadRequest request, @Nullable QueueClaim claim) {
+        if (request.committed() != OffsetReadRequest.NOTHING_COMMITTED) {
+            CommittedOffset offset =
+                    new CommittedOffset(request.group(), request.topic(), request.queueId(), request.committed());
+            boolean unused =
+                    client.submit(broker.queueOwnership().commit(offset, claim, new IgnoredOutcome<>())); // a lost commit is repeated soon
+        }
+    }
+
+    /**
+     * Receives messages by lease, long polling if necessary.
+     *
+     * @param callback rejected if the group may not consume the topic or the broker is overloaded
+     */
+    public void receive(Client client, LeaseRequest request, ReceiveCollector callback) {
+        ReceiveJob job;
+        try {
+            client.principal().requireReceive(request.topic(), request.group());
+            GroupConfig group = rules.group(request.group());
+            Topic unused = topic(request.topic(), request.queueId());
+            job = new ReceiveJob(
+                    this,
+                    client,
+                    request,
+                    callback,
+                    group.retryMax(),
+                    broker.throttles().limiter(group, client.throttles()));
+        } catch (RejectedException rejection) {
+            callback.onRejected(rejection);
+            return;
+        }
+        job.start();
+    }
+
+    /**
+     * Reads messages by log position, following relocations and skipping deleted messages.
+     *
+     * @param positions must not be modified afterwards
+     * @param found receives each message on a reader thread
+     * @param callback called after the last lookup
+     */
+    public void readAt(Client client, long[] positions, FoundRecord found, Callback<Boolean> callback) {
+        client.principal().requireRead();
+        boolean unused = readOnReaderThread(
+                client,
+                scratch -> {
+                    MessageRecord record = new MessageRecord();
+                    for (int i = 0; i < positions.length; i++) {
+                        boolean unusedFound = broker.readMessage(positions[i], found.sink(i, record), scratch);
+                    }
+                    return () -> callback.onSuccess(true);
+                },
+                () -> callback.onUnknown("the log could not be read"),
+                callback);
+    }
+
+    /** Waits until messages are available, without receiving them. The request's size limits are ignored. */
+    public void awaitAvailable(Client client, LeaseRequest request, Callback<ReceiveOutcome.Kind> callback) {
+        try {
+            Topic unused = check(client, request.group(), request.topic(), request.queueId());
+        } catch (RejectedException rejection) {
+            callback.onRejected(rejection);
+            return;
+        }
+        if (!client.beginWaiting()) {
+            callback.onSuccess(ReceiveOutcome.Kind.TOO_MANY_WAIT);
+            return;
+        }
+        long deadlineMs = request.waitMs() == 0 ? 0 : broker.shard().timeMs() + request.waitMs();
+        Principal principal = client.principal();
+        Callback<ReceiveOutcome.Kind> authorized = callback.after(kind -> {
+            broker.authorizer().requireDeliver(principal, request.topic(), request.group());
+            callback.onSuccess(kind);
+        });
+        if (!client.submit(new AvailabilityLongPoll(broker.shard().leases(), request.toWaitRequest(deadlineMs), client, authorized))) {
+            client.endWaiting();
+            callback.onRejected(RejectedException.busy());
+        }
+    }
+
+    /** Queries the number of a group's pending long polls over all queues of a topic. */
+    public void countWaiting(Client client, String group, String topic, Callback<Integer> callback) {
+        client.principal().requireViewGroup(group);
+        submit(client, broker.shard().leases().countWaiting(group, topic, new LoopCallback<>(client, callback)), callback);
+    }
+
+    /**
+     * Removes the client from the group. If the shard is too busy to be notified, the client's lanes expire shortly
+     * afterwards.
+     */
+    public void leave(Client client, String group) {
+        Connection member = client.member();
+        if (member != null) {
+            broker.membership().leaveConsumers(member, group);
+            boolean unused =
+                    client.submit(broker.shard().leases().leave(group, member.remoteAddress(), new IgnoredOutcome<>()));
+        }
+    }
+
+    /** Removes the client from one lane of a topic. It stays a member of the group. */
+    public void leave(Client client, String group, String topic, LaneMember lane) {
+        boolean unused = client.submit(broker.shard().leases().leaveLane(group, topic, lane, new IgnoredOutcome<>()));
+    }
+
+    public SettlementService settlements() {
+        return settlements;
+    }
+
+    public Offsets offsets() {
+        return offsets;
+    }
+
+    /**
+     * Checks that the client and the group may consume the topic or queue, and returns the topic.
+     *
+     * @param queueId the queue, or {@link LeaseRequest#ANY_QUEUE}
+     * @throws RejectedException if they may not
+     */
+    public Topic check(Client client, String group, String topic, int queueId) {
+        client.principal().requireReceive(topic, group);
+        GroupConfig unused = rules.group(group);
+        return topic(topic, queueId);
+    }
+
+    private Topic topic(String name, int queueId) {
+        return queueId == LeaseRequest.ANY_QUEUE ? rules.topic(name) : rules.queue(name, queueId);
+    }
+
+    Broker broker() {
+        return broker;
+    }
+
+    ConsumerRules rules() {
+        return rules;
+    }
+
+    RecentReads recent() {
+        return recent;
+    }
+
+    /**
+     * Runs the step after the delay, charging the request to the memory budget until then. Returns false if the budget
+     * is exhausted.
+     */
+    boolean delay(Client client, long delayMs, int subscriptionBytes, Completion step) {
+        long bytes = (long) DELAYED_REQUEST_BYTES + subscriptionBytes;
+        if (!broker.memory().tryCharge(MemoryUse.WAITING, bytes)) {
+            return false;
+        }
+        client.later(delayMs, () -> {
+            broker.memory().release(MemoryUse.WAITING, bytes);
+            step.finish();
+        });
+        return true;
+    }
+
+    /** Submits a command to the shard, or rejects the request as busy. */
+    static void submit(Client client, Command command, Callback<?> callback) {
+        if (!client.submit(command)) {
+            callback.onRejected(RejectedException.busy());
+        }
+    }
+
+    /** Reads on a reader thread. Returns false if the queue is full, in which case the request has been rejected. */
+    boolean readOnReaderThread(
+            Client client, Function<ReadScratch, Completion> reading, Completion failed, Callback<?> callback) {
+        boolean accepted = broker.readers().submit(client.replies(), reading, failed);
+        if (!accepted) {
+            callback.onRejected(RejectedException.busy());
+        }
+        return accepted;
+    }
+}

@@ -1,0 +1,28 @@
+package io.ternmq.broker.receive;
+
+import io.ternmq.log.RecordSink;
+import io.ternmq.protocol.message.MessageRecord;
+import org.agrona.DirectBuffer;
+
+/** A pass-through sink that records the store time of the first record. Not thread-safe. */
+final class FirstStoreTimeSink implements RecordSink {
+    private final RecordSink records;
+    private long storedMs;
+
+    FirstStoreTimeSink(RecordSink records) {
+        this.records = records;
+    }
+
+    /** Returns epoch milliseconds; 0 if there was no record. */
+    long storedMs() {
+        return storedMs;
+    }
+
+    @Override
+    public boolean accept(DirectBuffer buffer, int index, int length, long offset) {
+        if (storedMs == 0) {
+            storedMs = new MessageRecord().wrap(buffer, index, length).storeTimestamp();
+        }
+        return records.accept(buffer, index, length, offset);
+    }
+}

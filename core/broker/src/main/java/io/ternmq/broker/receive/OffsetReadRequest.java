@@ -1,0 +1,26 @@
+package io.ternmq.broker.receive;
+
+import io.ternmq.broker.member.TopicSubscription;
+
+/**
+ * A request to read by offset.
+ *
+ * @param isExact whether to compare tags and not only their hashes, for clients that do not filter again
+ * @param bytesMax the size limit, which a single message may exceed
+ * @param waitMs the long-poll timeout; 0 to return immediately
+ * @param committed a piggybacked offset commit, or {@link #NOTHING_COMMITTED}
+ */
+public record OffsetReadRequest(
+        String group,
+        String topic,
+        int queueId,
+        TopicSubscription subscription,
+        boolean isExact,
+        long offset,
+        int countMax,
+        int bytesMax,
+        long waitMs,
+        long committed) {
+    /** The request carries no offset commit. */
+    public static final long NOTHING_COMMITTED = -1;
+}

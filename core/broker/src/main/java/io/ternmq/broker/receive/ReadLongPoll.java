@@ -1,0 +1,54 @@
+package io.ternmq.broker.receive;
+
+import io.ternmq.broker.command.AwaitMessages;
+import io.ternmq.broker.command.ErrorCode;
+import io.ternmq.broker.command.RejectedException;
+import io.ternmq.broker.member.TopicSubscription;
+import io.ternmq.broker.request.Completion;
+import org.jspecify.annotations.Nullable;
+
+/** The long poll of a {@link ReadJob}, parked in the shard until a message arrives. */
+final class ReadLongPoll extends AwaitMessages implements Completion {
+    private final ReadJob job;
+    private @Nullable RejectedException rejection;
+
+    ReadLongPoll(ReadJob job, int queueNo, long offset, TopicSubscription topicSubscription, long deadlineMs) {
+        super(queueNo, offset, topicSubscription.tagHashes().length == 0 ? null : topicSubscription.tagHashes(), deadlineMs);
+        this.job = job;
+    }
+
+    @Override
+    public int heapBytes() {
+        return super.heapBytes() + job.subscriptionBytes();
+    }
+
+    @Override
+    public boolean isAbandoned() {
+        return !job.isAwaited();
+    }
+
+    @Override
+    protected void onCommitted() {
+        job.client().replies().add(this);
+    }
+
+    @Override
+    protected void onRejected(ErrorCode reason, String detail) {
+        rejection = new RejectedException(reason, detail);
+        job.client().replies().add(this);
+    }
+
+    @Override
+    public void failed() {
+        job.failed();
+    }
+
+    @Override
+    public void finish() {
+        if (rejection == null) {
+            job.onWakeUp();
+        } else {
+            job.onWaitRejected(rejection);
+        }
+    }
+}

@@ -1,0 +1,285 @@
+package io.ternmq.broker.receive;
+
+import io.ternmq.broker.Shard;
+import io.ternmq.broker.access.Broker;
+import io.ternmq.broker.account.Principal;
+import io.ternmq.broker.command.RejectedException;
+import io.ternmq.broker.lease.DeliveryPlan;
+import io.ternmq.broker.lease.UnsentLeases;
+import io.ternmq.broker.lease.LeasedMessages;
+import io.ternmq.broker.lease.LeasedMessageReader;
+import io.ternmq.broker.lease.LeasedMessageSink;
+import io.ternmq.broker.memory.MemoryUse;
+import io.ternmq.broker.request.Client;
+import io.ternmq.broker.request.Completion;
+import io.ternmq.broker.traffic.ConsumeLimiter;
+import io.ternmq.log.ReadScratch;
+import io.ternmq.protocol.filter.RecordFilter;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The lifecycle of one receive by lease:
+ * <pre>
+ *   start → lease (long poll in the shard) ─┬─ messages ──► read ─┬─ some match ──► response
+ *     ▲                                     └─ none ──► response  └─ all filtered out ─┐
+ *     └── once the client is writable ◄────────────────────────────────────────────────┘
+ * </pre>
+ * Runs on the event loop, except for the read itself.
+ */
+final class ReceiveJob {
+    /** The number of times that a request without a long poll tries to find matching messages. */
+    private static final int TRIES_MAX = 64;
+
+    /** The delay until messages that could not be delivered become visible again. */
+    private static final long RELEASE_DELAY_MS = 1_000;
+
+    private final ConsumeService consumeService;
+    private final Client client;
+    private final Principal principal;
+
+    private final LeaseRequest request;
+    private final ReceiveCollector response;
+    private final int retryMax;
+    private final ConsumeLimiter consumeLimiter;
+    private final @Nullable RecordFilter filter;
+    private final long deadlineMs;
+    private int tries;
+    private long heldUntilMs;
+    private long oldestMs;
+
+    /** @param retryMax the group's retry limit */
+    ReceiveJob(ConsumeService consumeService, Client client, LeaseRequest request, ReceiveCollector response, int retryMax, ConsumeLimiter consumeLimiter) {
+        this.consumeService = consumeService;
+        this.client = client;
+        this.principal = client.principal();
+        this.request = request;
+        this.response = response;
+        this.retryMax = retryMax;
+        this.consumeLimiter = consumeLimiter;
+        this.filter = TagCollisionFilter.matcher(request.subscription(), request.isExact());
+        this.deadlineMs = request.waitMs() == 0 ? 0 : nowMs() + request.waitMs();
+    }
+
+    void start() {
+        client.whenReady(this::receive);
+    }
+
+    int subscriptionBytes() {
+        return request.subscription().heldBytes();
+    }
+
+    Client client() {
+        return client;
+    }
+
+    /** Returns whether the client still awaits the response. Callable from any thread. */
+    boolean isAwaited() {
+        return client.isOpen() && !response.isAbandoned();
+    }
+
+    private void receive() {
+        long nowMs = nowMs();
+        long holdMs = consumeLimiter.isUnlimited() ? 0 : consumeLimiter.delayMs(nowMs);
+        long availableBytes = client.memory().availableBytes();
+        if (holdMs > 0) {
+            hold(nowMs, holdMs);
+        } else if (availableBytes == 0) {
+            hold(nowMs, ConsumeService.MEMORY_RETRY_MS);
+        } else if (client.beginWaiting()) {
+            tries++;
+            if (!client.submit(new ReceiveLongPoll(
+                    this,
+                    shard().leases(),
+                    request.toWaitRequest(deadlineMs),
+                    request.toOptions(consumeLimiter, availableBytes, nowMs, client.address())))) {
+                onRejected(RejectedException.busy());
+            }
+        } else {
+            end(ReceiveOutcome.Kind.TOO_MANY_WAIT);
+        }
+    }
+
+    /** Delays the request because of the group's rate limit or a slow client. */
+    private void hold(long nowMs, long holdMs) {
+        if (heldUntilMs == 0) {
+            heldUntilMs = deadlineMs == 0 ? nowMs + ConsumeLimiter.DELAY_MS_MAX : deadlineMs;
+        }
+        if (nowMs >= heldUntilMs) {
+            end(ReceiveOutcome.Kind.NOTHING);
+        } else if (client.beginWaiting()) {
+            if (!consumeService.delay(client, Math.min(holdMs, heldUntilMs - nowMs), subscriptionBytes(), this::onDelayElapsed)) {
+                onRejected(RejectedException.overBudget(broker().memory(), MemoryUse.WAITING));
+            }
+        } else {
+            end(ReceiveOutcome.Kind.TOO_MANY_WAIT);
+        }
+    }
+
+    private void onDelayElapsed() {
+        client.endWaiting();
+        if (isAwaited()) {
+            start();
+        }
+    }
+
+    void onRejected(RejectedException rejection) {
+        client.endWaiting();
+        response.onRejected(rejection);
+    }
+
+    void onLeased(ReceiveLongPoll poll) {
+        client.endWaiting();
+        if (poll.leased().isEmpty()) {
+            end(ReceiveOutcome.Kind.of(poll.result()));
+        } else if (!isAwaited()) {
+            returned(poll).releaseAll(0);
+        } else if (!client.isReady() || !client.memory().hasCapacity()) {
+            returned(poll).releaseAll(0); // release them to clients that keep up
+            start();
+        } else if (isReadable(poll)) {
+            read(poll);
+        }
+    }
+
+    /** The topic may have been made unreadable during the long poll. */
+    private boolean isReadable(ReceiveLongPoll poll) {
+        try {
+            return consumeService.rules().topic(request.topic()) != null;
+        } catch (RejectedException rejection) {
+            returned(poll).releaseAll(RELEASE_DELAY_MS);
+            response.onRejected(rejection);
+            return false;
+        }
+    }
+
+    private void read(ReceiveLongPoll poll) {
+        RecentReads.Loop loop = consumeService.recent().current();
+        if (!client.mayReadInline() || !areInMemory(poll.leased(), loop)) {
+            readOnReaderThread(poll);
+            return;
+        }
+        Completion next = () -> failed(poll);
+        try {
+            next = read(poll, loop.scratch(), true);
+        } finally {
+            next.finish();
+        }
+    }
+
+    private static boolean areInMemory(List<LeasedMessages> all, RecentReads.Loop loop) {
+        for (LeasedMessages taken : all) {
+            if (!loop.isInMemory(taken.queueNo(), taken.offsets()[0])) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private void readOnReaderThread(ReceiveLongPoll poll) {
+        if (!consumeService.readOnReaderThread(client, scratch -> read(poll, scratch, false), () -> failed(poll), response)) {
+            returned(poll).releaseAll(RELEASE_DELAY_MS);
+        }
+    }
+
+    /** Releases the leases and makes sure that the client gets a response. */
+    void failed(ReceiveLongPoll poll) {
+        returned(poll).releaseAll(RELEASE_DELAY_MS);
+        response.onUnknown("the log could not be read");
+    }
+
+    private Completion read(ReceiveLongPoll poll, ReadScratch scratch, boolean onEventLoop) {
+        boolean completed = false;
+        try {
+            response.setPopTime(poll.popTimeMs());
+            List<DeliveryPlan> deliveries = read(poll, response.begin(request.bytesMax() / 16, onEventLoop), scratch);
+            completed = true;
+            return response.needsReaderThread() ? () -> readOnReaderThread(poll) : () -> deliver(poll, deliveries);
+        } finally {
+            if (!completed) {
+                response.discard();
+            }
+        }
+    }
+
+    private List<DeliveryPlan> read(ReceiveLongPoll poll, LeasedMessageSink target, ReadScratch scratch) {
+        oldestMs = Long.MAX_VALUE;
+        LeasedMessageSink sink = (record, lease) -> {
+            oldestMs = Math.min(oldestMs, record.storeTimestamp());
+            return target.accept(record, lease);
+        };
+        LeasedMessageReader.Wanted wanted = new LeasedMessageReader.Wanted(request.topic(), filter, retryMax);
+        List<DeliveryPlan> deliveries = new ArrayList<>(poll.leased().size());
+        for (LeasedMessages taken : poll.leased()) {
+            DeliveryPlan deliveryPlan = DeliveryPlan.of(taken);
+            new LeasedMessageReader(deliveryPlan, wanted, sink, 2 * request.bytesMax())
+                    .read(shard().reader(), shard().queues().minOffset(taken.queueNo()), scratch);
+            deliveries.add(deliveryPlan);
+        }
+        return deliveries;
+    }
+
+    private void deliver(ReceiveLongPoll poll, List<DeliveryPlan> deliveries) {
+        try {
+            broker().authorizer().requireDeliver(principal, request.topic(), request.group());
+        } catch (RejectedException rejection) {
+            // Release all of them, so that this request's filter acknowledges nothing for the group. No attempt is
+            // counted.
+            returned(poll).releaseAll(0);
+            response.discard();
+            response.onRejected(rejection);
+            return;
+        }
+        UnsentLeases unsentLeases = returned(poll);
+        boolean isOpen = isAwaited();
+        int count = 0;
+        for (DeliveryPlan deliveryPlan : deliveries) {
+            unsentLeases.settleUnsent(deliveryPlan);
+            count += deliveryPlan.sent().size();
+            if (!isOpen) {
+                unsentLeases.releaseSent(deliveryPlan);
+            }
+        }
+        if (!isOpen) {
+            response.discard();
+        } else if (count == 0) {
+            response.discard();
+            onNoMatch();
+        } else {
+            consumeLimiter.charge(count, response.bytes(), nowMs());
+            broker().traffic().recordDelivered(request.topic(), request.group(), count, response.bytes());
+            broker().traffic().recordDeliveryLatency(oldestMs);
+            response.onSuccess(new ReceiveOutcome(ReceiveOutcome.Kind.FOUND, poll.popTimeMs(), poll.remainingCount(), deliveries));
+        }
+    }
+
+    private void onNoMatch() {
+        boolean isTimedOut = deadlineMs == 0 ? tries >= TRIES_MAX : nowMs() >= deadlineMs;
+        if (isTimedOut) {
+            end(ReceiveOutcome.Kind.NOTHING);
+        } else {
+            start();
+        }
+    }
+
+    private void end(ReceiveOutcome.Kind kind) {
+        response.onSuccess(new ReceiveOutcome(kind, nowMs(), 0, List.of()));
+    }
+
+    private UnsentLeases returned(ReceiveLongPoll poll) {
+        return new UnsentLeases(shard().leases(), client::submit, request.group(), poll);
+    }
+
+    private long nowMs() {
+        return shard().timeMs();
+    }
+
+    private Shard shard() {
+        return broker().shard();
+    }
+
+    private Broker broker() {
+        return consumeService.broker();
+    }
+}

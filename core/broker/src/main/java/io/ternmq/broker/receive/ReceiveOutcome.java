@@ -1,0 +1,31 @@
+package io.ternmq.broker.receive;
+
+import io.ternmq.broker.lease.DeliveryPlan;
+import io.ternmq.broker.lease.LeasePoll;
+import java.util.List;
+
+/**
+ * The result of a receive by lease.
+ *
+ * @param popTimeMs epoch milliseconds; identifies each lease together with its queue and offset
+ * @param restCount a lower bound on the undelivered messages left in the queues
+ * @param deliveries the delivered messages by queue; empty if none were found
+ */
+public record ReceiveOutcome(Kind kind, long popTimeMs, long restCount, List<DeliveryPlan> deliveries) {
+    public enum Kind {
+        /** Messages were found. */
+        FOUND,
+        /** No message arrived before the timeout. */
+        NOTHING,
+        /** Too many long polls are pending. */
+        TOO_MANY_WAIT;
+
+        static Kind of(LeasePoll.Result result) {
+            return switch (result) {
+                case FOUND -> FOUND;
+                case NOTHING -> NOTHING;
+                case TOO_MANY_WAIT -> TOO_MANY_WAIT;
+            };
+        }
+    }
+}

@@ -1,0 +1,129 @@
+package io.ternmq.broker.receive;
+
+import io.ternmq.broker.command.Command;
+import io.ternmq.broker.command.Outcome;
+import io.ternmq.broker.command.RejectedException;
+import io.ternmq.broker.lease.ChangedLease;
+import io.ternmq.broker.lease.LeaseStatus;
+import io.ternmq.broker.lease.LeaseHandle;
+import io.ternmq.broker.lease.Leases;
+import io.ternmq.broker.request.Callback;
+import io.ternmq.broker.request.Client;
+import io.ternmq.broker.request.LoopCallback;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Acknowledges, extends, retries, releases and dead-letters leased messages. Thread-safe. */
+public final class SettlementService {
+    private final Leases leases;
+
+    SettlementService(Leases leases) {
+        this.leases = leases;
+    }
+
+    /**
+     * Settles one lease, or several of one queue that were received together.
+     *
+     * @param callback gets {@link LeaseStatus#DONE} on success; an already acknowledged message cannot be changed
+     */
+    public void settle(Client client, LeaseHandle lease, Settlement settlement, Callback<ChangedLease> callback) {
+        client.principal().requireReceive(lease.queue().group());
+        if (!client.submit(command(lease, settlement, client, callback))) {
+            callback.onRejected(RejectedException.busy());
+        }
+    }
+
+    /**
+     * The result for one lease of a batch.
+     *
+     * @param answer meaningless if the request was rejected
+     * @param rejection the rejection, or null
+     */
+    public record Settled(LeaseStatus answer, @Nullable RejectedException rejection) {}
+
+    /**
+     * Settles several leases.
+     *
+     * @param callback gets the results in order, once all are complete
+     */
+    public void settle(Client client, List<LeaseHandle> all, Settlement settlement, Callback<List<Settled>> callback) {
+        BatchResults batchResults = new BatchResults(all.size(), callback);
+        for (int i = 0; i < all.size(); i++) {
+            settle(client, all.get(i), settlement, batchResults.at(i));
+        }
+        batchResults.countDown();
+    }
+
+    private Command command(LeaseHandle lease, Settlement settlement, Client client, Callback<ChangedLease> callback) {
+        if (settlement instanceof Settlement.Extended extended) {
+            return leases.change(lease, extended.invisibleMs(), changed(client, callback));
+        }
+        if (settlement instanceof Settlement.Retried retried) {
+            return leases.nack(lease, retried.delayMs(), retried.retryMax(), changed(client, callback));
+        }
+        Outcome<LeaseStatus> ended =
+                new LoopCallback<>(client, callback.after((LeaseStatus each) -> callback.onSuccess(new ChangedLease(each, 0))));
+        if (settlement instanceof Settlement.Released released) {
+            return leases.revertDelivery(lease, released.delayMs(), ended);
+        }
+        return settlement instanceof Settlement.DeadLettered deadLettered
+                ? leases.deadLetter(lease, deadLettered.failure(), ended)
+                : leases.acknowledge(lease, ended);
+    }
+
+    /** A result without a new pop time means that the message was already acknowledged. */
+    private static Outcome<ChangedLease> changed(Client client, Callback<ChangedLease> callback) {
+        return new LoopCallback<>(
+                client,
+                callback.after((ChangedLease changed) -> callback.onSuccess(
+                        changed.status() == LeaseStatus.DONE && changed.popTimeMs() == 0
+                                ? new ChangedLease(LeaseStatus.UNKNOWN, 0)
+                                : changed)));
+    }
+
+    /** Collects the results of a batch on the client's event loop. */
+    private static final class BatchResults {
+        private final @Nullable Settled[] settled;
+        private final Callback<List<Settled>> callback;
+        private int remaining;
+
+        BatchResults(int count, Callback<List<Settled>> callback) {
+            this.settled = new Settled[count];
+            this.callback = callback;
+            this.remaining = count + 1; // one extra until all commands are submitted
+        }
+
+        Callback<ChangedLease> at(int index) {
+            return new Callback<>() {
+                @Override
+                public void onSuccess(ChangedLease changed) {
+                    ended(new Settled(changed.status(), null));
+                }
+
+                @Override
+                public void onRejected(RejectedException rejection) {
+                    ended(new Settled(LeaseStatus.UNKNOWN, rejection));
+                }
+
+                @Override
+                public void onUnknown(String detail) {
+                    ended(new Settled(LeaseStatus.UNKNOWN, RejectedException.busy()));
+                }
+
+                private void ended(Settled one) {
+                    settled[index] = one;
+                    countDown();
+                }
+            };
+        }
+
+        void countDown() {
+            remaining--;
+            if (remaining == 0) {
+                callback.onSuccess(Arrays.stream(settled).map(Objects::requireNonNull).toList());
+            }
+        }
+    }
+}

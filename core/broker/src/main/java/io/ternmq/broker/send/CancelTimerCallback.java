@@ -1,0 +1,69 @@
+package io.ternmq.broker.send;
+
+import io.ternmq.broker.command.EncodedMessage;
+import io.ternmq.broker.command.RejectedException;
+import io.ternmq.broker.request.Callback;
+import io.ternmq.broker.timer.TimerKey;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Completes the legacy RocketMQ way of cancelling a timed message: a second message with the same delivery time that
+ * names the first. Neither is delivered, so the second is not stored, but its sender gets a normal send response.
+ */
+final class CancelTimerCallback implements Callback<Integer>, StoredMessages {
+    private final ProduceCallback answer;
+    private final EncodedMessage message;
+    private final int queueId;
+
+    CancelTimerCallback(ProduceCallback answer, EncodedMessage message, int queueId) {
+        this.answer = answer;
+        this.message = message;
+        this.queueId = queueId;
+    }
+
+    @Override
+    public void onSuccess(Integer cancelledCount) {
+        message.appended(0, 0);
+        answer.onSuccess(this);
+    }
+
+    @Override
+    public void onRejected(RejectedException rejection) {
+        answer.onRejected(rejection);
+    }
+
+    @Override
+    public void onUnknown(String detail) {
+        answer.onUnknown(detail);
+    }
+
+    @Override
+    public int count() {
+        return 1;
+    }
+
+    @Override
+    public EncodedMessage message(int i) {
+        return message;
+    }
+
+    @Override
+    public int queueId(int i) {
+        return queueId;
+    }
+
+    @Override
+    public int uniqueKeyIndex() {
+        return 0;
+    }
+
+    @Override
+    public int uniqueKeyLength() {
+        return 0;
+    }
+
+    @Override
+    public @Nullable TimerKey timer() {
+        return null;
+    }
+}

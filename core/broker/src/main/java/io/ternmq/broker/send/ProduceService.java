@@ -1,0 +1,333 @@
+package io.ternmq.broker.send;
+
+import io.ternmq.broker.Shard;
+import io.ternmq.broker.access.Broker;
+import io.ternmq.broker.account.Principal;
+import io.ternmq.broker.catalog.GroupConfig;
+import io.ternmq.broker.catalog.KeyedQueue;
+import io.ternmq.broker.catalog.MessageType;
+import io.ternmq.broker.catalog.Names;
+import io.ternmq.broker.catalog.Permission;
+import io.ternmq.broker.catalog.Priority;
+import io.ternmq.broker.catalog.Topic;
+import io.ternmq.broker.catalog.TopicConfig;
+import io.ternmq.broker.catalog.TopicTemplate;
+import io.ternmq.broker.command.EncodedMessage;
+import io.ternmq.broker.command.ErrorCode;
+import io.ternmq.broker.command.RejectedException;
+import io.ternmq.broker.command.StateCommands;
+import io.ternmq.broker.record.MessageId;
+import io.ternmq.broker.request.Callback;
+import io.ternmq.broker.request.Client;
+import io.ternmq.broker.request.LoopCallback;
+import io.ternmq.broker.retry.ResendRule;
+import io.ternmq.broker.send.SendCommand.Request;
+import io.ternmq.broker.timer.RecallTimer;
+import io.ternmq.broker.timer.TimerKey;
+import io.ternmq.broker.transaction.TransactionEnd;
+import io.ternmq.log.CommandLimits;
+import io.ternmq.protocol.message.MalformedMessageException;
+import io.ternmq.protocol.message.MessageRecordLayout;
+import io.ternmq.protocol.message.PropertyNames;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Validates and stores produced messages. Validation runs on the sending thread, before the shard is involved.
+ * Thread-safe.
+ */
+public final class ProduceService {
+    /** The expected record overhead: fixed fields, topic, and a few properties that the broker adds. */
+    private static final int RECORD_BYTES_EXPECTED = MessageRecordLayout.RECORD_BYTES_MIN + 64;
+
+    private final Shard shard;
+    private final ProduceOptions options;
+    private final Predicate<String> consumesInOrder;
+    private final Placement placement;
+    private final RoundRobin rotation = new RoundRobin();
+    // encoder state, one per sending thread
+    @SuppressWarnings("ThreadLocalUsage")
+    private final ThreadLocal<RecordWriter> writers = ThreadLocal.withInitial(RecordWriter::new);
+
+    public ProduceService(Broker broker, ProduceOptions options) {
+        this(broker.shard(), options, broker.membership().locks()::isHeldBy, broker.traffic()::stored);
+    }
+
+    /**
+     * @param consumesInOrder tests whether a group is currently consuming in order
+     * @param listener notified of stored messages
+     */
+    public ProduceService(Shard shard, ProduceOptions options, Predicate<String> consumesInOrder, StoredListener listener) {
+        this.shard = shard;
+        this.options = options;
+        this.consumesInOrder = consumesInOrder;
+        this.placement = new Placement(shard, options, listener);
+    }
+
+    /**
+     * Sends messages atomically, first auto-creating the topic if that is allowed.
+     *
+     * @param answer called once, possibly before this method returns
+     */
+    public void send(Client client, ProduceRequest produceRequest, ProduceCallback answer) {
+        try {
+            client.principal().requireSend(produceRequest.topic());
+            Topic topic = topic(produceRequest.topic());
+            if (topic == null) {
+                createTopicAndSend(newTopic(produceRequest), client, produceRequest, answer);
+            } else if (produceRequest.count() == 1) {
+                sendOne(client, produceRequest, topic, answer);
+            } else {
+                sendBatch(client, produceRequest, topic, answer);
+            }
+        } catch (RejectedException e) {
+            answer.onRejected(e);
+        } catch (MalformedMessageException e) {
+            answer.onRejected(new RejectedException(ErrorCode.BAD_MESSAGE, String.valueOf(e.getMessage())));
+        }
+    }
+
+    /** Commits or rolls back a half message. The first decision wins. */
+    public void endTransaction(Client client, TransactionEnd end, Callback<TransactionEnd> callback) {
+        Principal principal = client.principal();
+        principal.requireAuthenticated();
+        Predicate<String> mayDecide = principal.mayUseAll() ? null : principal::maySend;
+        if (!client.submit(shard.transactions().end(end, mayDecide, new LoopCallback<>(client, callback)))) {
+            callback.onRejected(RejectedException.busy());
+        }
+    }
+
+    /** Returns an empty atomic batch. */
+    public AtomicBatch newBatch() {
+        return new AtomicBatch(options.storeHost());
+    }
+
+    /** Stores an atomic batch. For the server's internal state only, not for client requests. */
+    public void store(Client client, AtomicBatch atomicBatch, Callback<AtomicBatch> callback) {
+        client.principal().requireOperator();
+        String problem = shard.limits().commandProblem(atomicBatch.bytes());
+        if (problem != null) {
+            callback.onRejected(new RejectedException(ErrorCode.TOO_LARGE, problem));
+        } else if (!client.submit(new StoreAtomicBatch(atomicBatch, new LoopCallback<>(client, callback)))) {
+            callback.onRejected(RejectedException.busy());
+        }
+    }
+
+    private @Nullable Topic topic(String name) {
+        Topic topic = shard.catalog().topic(name);
+        if (Names.isWrittenByBroker(name)
+                || (topic != null && !Permission.isWritable(topic.config().permission()))) {
+            throw new RejectedException(ErrorCode.NOT_PERMITTED, "the topic '" + name + "' is not writable");
+        }
+        return topic;
+    }
+
+    private TopicConfig newTopic(ProduceRequest produceRequest) {
+        String name = produceRequest.topic();
+        String template = produceRequest.template();
+        TopicConfig config = null;
+        try {
+            if (template != null && Names.isRetryTopic(name)) {
+                config = TopicTemplate.retryTopic(group(Names.groupOfRetryTopic(name)));
+            } else if (template != null && (options.autoCreateTopics() || !template.equals(Names.TEMPLATE_TOPIC))) {
+                config = TopicTemplate.derive(shard.catalog(), name, template, produceRequest.templateQueues());
+            }
+        } catch (IllegalArgumentException e) {
+            throw new RejectedException(ErrorCode.ILLEGAL, String.valueOf(e.getMessage()));
+        }
+        if (config == null) {
+            throw new RejectedException(ErrorCode.UNKNOWN_TOPIC, "the topic '" + name + "' does not exist");
+        }
+        return config;
+    }
+
+    /** Retains the request until its topic has been created, then sends it. */
+    private void createTopicAndSend(TopicConfig config, Client client, ProduceRequest produceRequest, ProduceCallback answer) {
+        SendAfterTopicCreation pending = new SendAfterTopicCreation(this, client, produceRequest.retain(), answer);
+        if (!client.submit(StateCommands.putTopicIfAbsent(config, new LoopCallback<>(client, pending)))) {
+            pending.onRejected(RejectedException.busy());
+        }
+    }
+
+    private void sendOne(Client client, ProduceRequest produceRequest, Topic topic, ProduceCallback answer) {
+        RecordWriter writer = writers.get();
+        long nowMs = shard.timeMs();
+        SentProperties properties = writer.next(produceRequest, topic.name(), nowMs);
+        check(produceRequest, topic, properties);
+        Request request = new Request(client, answer, topic, queueId(produceRequest, topic, writer), properties.kind(), nowMs);
+        if (isExhausted(produceRequest, topic.name(), writer.reconsumeTimes())) {
+            deadLetter(produceRequest, request, writer, nowMs);
+        } else if (properties.isCancelling() && properties.isTimed()) {
+            cancel(request, writer, nowMs);
+        } else {
+            submit(placement.place(request, writer, nowMs), nowMs);
+        }
+    }
+
+    /** Dead-letters a message that has exhausted its retries. */
+    private void deadLetter(ProduceRequest produceRequest, Request request, RecordWriter writer, long nowMs) {
+        String group = Names.groupOfRetryTopic(request.topic().name());
+        Topic deadLetters = shard.catalog().topic(Names.deadLetterTopic(group));
+        if (deadLetters == null) {
+            createTopicAndSend(TopicTemplate.deadLetterTopic(group), request.client(), produceRequest, request.callback());
+        } else {
+            writer.redirectTo(deadLetters.name());
+            submit(
+                    placement.immediate(
+                            new Request(request.client(), request.callback(), deadLetters, 0, request.kind(), nowMs),
+                            writer),
+                    nowMs);
+        }
+    }
+
+    private void cancel(Request request, RecordWriter writer, long nowMs) {
+        String topic = request.topic().name();
+        String key = writer.property(PropertyNames.TIMER_CANCELLED_KEY);
+        String prefix = topic + '+'; // newer clients prefix the key with the topic
+        TimerKey cancelled = new TimerKey(
+                topic, key.startsWith(prefix) ? key.substring(prefix.length()) : key, placement.dueMs(writer, nowMs));
+        CancelTimerCallback answer = new CancelTimerCallback(
+                request.callback(), placement.write(request, writer, topic, request.queueId()), request.queueId());
+        LoopCallback<Integer> outcome = new LoopCallback<>(request.client(), answer);
+        if (!request.client().submit(new RecallTimer(shard.reader(), shard.queues(), cancelled, outcome))) {
+            throw RejectedException.busy();
+        }
+    }
+
+    private void sendBatch(Client client, ProduceRequest produceRequest, Topic topic, ProduceCallback answer) {
+        int count = produceRequest.count();
+        long nowMs = shard.timeMs();
+        long expectedBytes = checkBatch(produceRequest, topic, count);
+        RecordWriter writer = writers.get();
+        EncodedMessage[] messages = new EncodedMessage[count];
+        @Nullable MessageId[] ids = new @Nullable MessageId[topic.deduplicationMs() == 0 ? 0 : count];
+        long[] sendHashes = new long[shard.retriedSends() == null ? 0 : count];
+        UnsafeBuffer records = new UnsafeBuffer(0, 0);
+        answer.allocate(records, (int) expectedBytes);
+        Request request = null;
+        int end = 0;
+        for (int i = 0; i < count; i++) {
+            SentProperties properties = writer.next(produceRequest, topic.name(), nowMs);
+            check(produceRequest, topic, properties);
+            if (properties.isTransactional() || properties.isTimed() || writer.delayLevel() > 0) {
+                throw new RejectedException(
+                        ErrorCode.WRONG_KIND, "a " + properties.kind() + " message cannot be sent with others");
+            }
+            if (request == null) {
+                request = new Request(client, answer, topic, queueId(produceRequest, topic, writer), properties.kind(), nowMs);
+            } else if (topic.isPrioritized() && queueId(produceRequest, topic, writer) != request.queueId()) {
+                throw new RejectedException(
+                        ErrorCode.WRONG_KIND, "messages of different priorities cannot be sent together");
+            }
+            int length = writer.measure(topic.name(), request.queueId(), client.address(), options.storeHost());
+            if (end + length > records.capacity()) {
+                answer.allocate(records, Math.max(end + length, 2 * records.capacity()));
+            }
+            messages[i] = writer.write(records, end, length, true);
+            if (ids.length > 0) {
+                ids[i] = writer.messageId();
+            }
+            if (sendHashes.length > 0) {
+                sendHashes[i] = Placement.sendHash(writer, messages[i]);
+            }
+            end += length;
+        }
+        submit(placement.batch(Objects.requireNonNull(request), messages, ids, sendHashes), nowMs);
+    }
+
+    /** Validates a batch before decoding its messages, and returns the estimated size of its records. */
+    private long checkBatch(ProduceRequest produceRequest, Topic topic, int count) {
+        if (count == 0) {
+            throw new RejectedException(ErrorCode.BAD_MESSAGE, "messages: 0 (expected: at least one)");
+        }
+        if (count > produceRequest.countMax()) {
+            throw new RejectedException(
+                    ErrorCode.TOO_LARGE, "messages: " + count + " (expected: at most " + produceRequest.countMax() + " at once)");
+        }
+        if (Names.isRetryTopic(topic.name())) {
+            throw new RejectedException(ErrorCode.BAD_MESSAGE, "a batch cannot be sent to a retry topic");
+        }
+        long recordBytes = produceRequest.contentBytes()
+                + (long) count * (RECORD_BYTES_EXPECTED + topic.name().length());
+        long leastBytes = (long) count * CommandLimits.messageBytes(MessageRecordLayout.RECORD_BYTES_MIN, 0);
+        String problem = shard.limits().commandProblem(Math.max(leastBytes, produceRequest.contentBytes()));
+        if (problem != null) {
+            throw new RejectedException(ErrorCode.TOO_LARGE, problem);
+        }
+        return Math.min(recordBytes, shard.limits().commandBytesMax());
+    }
+
+    private void submit(SendCommand command, long nowMs) {
+        String problem = command.problem(shard.limits());
+        if (problem != null) {
+            throw new RejectedException(ErrorCode.TOO_LARGE, problem);
+        }
+        Client client = command.request().client();
+        if (!client.submit(command)) {
+            throw RejectedException.busy();
+        }
+        client.onSent(command.count(), command.heldBytes(), nowMs);
+    }
+
+    private static void check(ProduceRequest produceRequest, Topic topic, SentProperties properties) {
+        if (topic.isCompacted() && !properties.isKeyed()) {
+            throw new RejectedException(
+                    ErrorCode.KEY_MISSING,
+                    "KEYS: none (expected: a key, since the topic '" + topic.name() + "' is compacted)");
+        }
+        if (properties.isLite()) {
+            throw new RejectedException(
+                    ErrorCode.WRONG_KIND, PropertyNames.LITE_TOPIC + ": set (expected: none, there are no lite topics)");
+        }
+        if (produceRequest.enforcesMessageType()) {
+            Set<MessageType> accepted = MessageType.acceptedBy(topic.config());
+            if (!accepted.contains(properties.kind())) {
+                throw new RejectedException(
+                        ErrorCode.WRONG_KIND,
+                        "the topic '" + topic.name() + "' takes " + accepted + " messages, this one is "
+                                + properties.kind());
+            }
+        }
+    }
+
+    /**
+     * Chooses the queue. A retired queue is still drained and accepts messages addressed to it explicitly. In a
+     * priority topic the message's priority decides, unless it has an ordering key.
+     */
+    private int queueId(ProduceRequest produceRequest, Topic topic, RecordWriter writer) {
+        int queueId = produceRequest.queueId();
+        if (queueId >= topic.queueCount()) {
+            throw new RejectedException(
+                    ErrorCode.ILLEGAL,
+                    "queueId: " + queueId + " (expected: less than " + topic.queueCount() + ", which is how many '"
+                            + topic.name() + "' has)");
+        }
+        if (topic.isPrioritized() && !writer.properties().isOrdered()) {
+            return Priority.queueId(
+                    writer.property(PropertyNames.PRIORITY), topic.config().writeQueues());
+        }
+        if (queueId >= 0) {
+            return queueId;
+        }
+        int queues = topic.config().writeQueues();
+        return writer.properties().isOrdered()
+                ? KeyedQueue.of(writer.property(PropertyNames.SHARDING_KEY), queues)
+                : Math.floorMod(rotation.counter(topic.name()).getAndIncrement(), queues);
+    }
+
+    private boolean isExhausted(ProduceRequest produceRequest, String topic, int reconsumeTimes) {
+        if (!Names.isRetryTopic(topic)) {
+            return false;
+        }
+        String group = Names.groupOfRetryTopic(topic);
+        return ResendRule.isExhausted(group(group), reconsumeTimes, produceRequest.retryMax(), consumesInOrder.test(group));
+    }
+
+    private GroupConfig group(String name) {
+        GroupConfig known = shard.catalog().group(name);
+        return known == null ? GroupConfig.of(name) : known;
+    }
+}

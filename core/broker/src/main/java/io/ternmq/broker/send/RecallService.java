@@ -1,0 +1,99 @@
+package io.ternmq.broker.send;
+
+import io.ternmq.broker.Shard;
+import io.ternmq.broker.access.Broker;
+import io.ternmq.broker.command.ErrorCode;
+import io.ternmq.broker.command.RejectedException;
+import io.ternmq.broker.request.Callback;
+import io.ternmq.broker.request.Client;
+import io.ternmq.broker.request.LoopCallback;
+import io.ternmq.broker.timer.DeliveredTimers;
+import io.ternmq.broker.timer.RecallHandle;
+import io.ternmq.broker.timer.RecallTimer;
+import io.ternmq.broker.timer.TimerKey;
+
+/** Recalls timed messages and reports a definite outcome for each. Thread-safe. */
+public final class RecallService {
+    private final Broker broker;
+    private final Shard shard;
+    private final String brokerName;
+
+    /** @param brokerName the name in this broker's recall handles */
+    public RecallService(Broker broker, String brokerName) {
+        this.broker = broker;
+        this.shard = broker.shard();
+        this.brokerName = brokerName;
+    }
+
+    /**
+     * Recalls a message; the result is its unique key. Rejected if the message was already delivered or is unknown.
+     *
+     * @param topic its target topic
+     * @param handle the recall handle from the send response
+     */
+    public void recall(Client client, String topic, String handle, Callback<String> callback) {
+        try {
+            client.principal().requireSend(topic);
+            if (shard.catalog().topic(topic) == null) {
+                throw new RejectedException(ErrorCode.UNKNOWN_TOPIC, "the topic '" + topic + "' does not exist");
+            }
+            recall(client, key(topic, handle), callback);
+        } catch (RejectedException e) {
+            callback.onRejected(e);
+        }
+    }
+
+    /** Like {@link #recall(Client, String, String, Callback)}, for adapters with their own handle format. */
+    public void recall(Client client, TimerKey key, Callback<String> callback) {
+        client.principal().requireSend(key.topic());
+        RecallTimer command = new RecallTimer(
+                shard.reader(),
+                shard.queues(),
+                key,
+                new LoopCallback<>(client, callback.after(count -> onRecallResult(client, key, count, callback))));
+        if (!client.submit(command)) {
+            callback.onRejected(RejectedException.busy());
+        }
+    }
+
+    private TimerKey key(String topic, String text) {
+        RecallHandle handle = RecallHandle.decode(text);
+        if (handle == null || handle.key().dueMs() < 0) {
+            throw notRecallable("recallHandle: '" + text + "' (expected: one from a send response)");
+        }
+        if (!handle.key().topic().equals(topic)) {
+            throw notRecallable("topic: " + topic + " (expected: " + handle.key().topic() + ", as the handle says)");
+        }
+        if (!handle.brokerName().equals(brokerName)) {
+            throw notRecallable("recallHandle: of the broker " + handle.brokerName() + " (expected: " + brokerName + ")");
+        }
+        return handle.key();
+    }
+
+    private void onRecallResult(Client client, TimerKey key, int count, Callback<String> callback) {
+        if (count > 0) {
+            callback.onSuccess(key.uniqueKey());
+            return;
+        }
+        DeliveredTimers delivered = new DeliveredTimers(shard.keys(), shard.reader());
+        boolean submitted = broker.readers()
+                .submit(
+                        client.replies(),
+                        scratch -> {
+                            RejectedException reason = delivered.contains(key, scratch)
+                                    ? notRecallable("the message " + key.uniqueKey() + " was delivered already")
+                                    : new RejectedException(
+                                            ErrorCode.UNKNOWN_MESSAGE,
+                                            "no timed message " + key.uniqueKey() + " is known there");
+                            return () -> callback.onRejected(reason);
+                        },
+                        () -> callback.onUnknown("the log could not be read"));
+        if (!submitted) {
+            throw RejectedException.busy();
+        }
+    }
+
+    private static RejectedException notRecallable(String detail) {
+        return new RejectedException(ErrorCode.NOT_RECALLABLE, detail);
+    }
+}

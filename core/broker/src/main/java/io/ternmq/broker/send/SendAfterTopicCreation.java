@@ -1,0 +1,50 @@
+package io.ternmq.broker.send;
+
+import io.ternmq.broker.catalog.Topic;
+import io.ternmq.broker.command.RejectedException;
+import io.ternmq.broker.request.Callback;
+import io.ternmq.broker.request.Client;
+
+/** Resumes a send once its topic has been auto-created. */
+final class SendAfterTopicCreation implements Callback<Topic> {
+    private final ProduceService produceService;
+    private final Client client;
+    private final ProduceRequest retained;
+    private final ProduceCallback answer;
+    private boolean released;
+
+    SendAfterTopicCreation(ProduceService produceService, Client client, ProduceRequest retained, ProduceCallback answer) {
+        this.produceService = produceService;
+        this.client = client;
+        this.retained = retained;
+        this.answer = answer;
+    }
+
+    @Override
+    public void onSuccess(Topic created) {
+        try {
+            produceService.send(client, retained, answer);
+        } finally {
+            end();
+        }
+    }
+
+    @Override
+    public void onRejected(RejectedException rejection) {
+        end();
+        answer.onRejected(rejection);
+    }
+
+    @Override
+    public void onUnknown(String detail) {
+        end();
+        answer.onUnknown(detail);
+    }
+
+    private void end() {
+        if (!released) {
+            released = true;
+            retained.release();
+        }
+    }
+}

@@ -1,0 +1,124 @@
+package io.ternmq.broker.send;
+
+import io.ternmq.broker.Shard;
+import io.ternmq.broker.access.Broker;
+import io.ternmq.broker.account.Principal;
+import io.ternmq.broker.catalog.GroupConfig;
+import io.ternmq.broker.catalog.Topic;
+import io.ternmq.broker.command.AppendCommand;
+import io.ternmq.broker.command.Command;
+import io.ternmq.broker.command.Outcome;
+import io.ternmq.broker.command.ErrorCode;
+import io.ternmq.broker.command.RejectedException;
+import io.ternmq.broker.command.StateCommands;
+import io.ternmq.broker.request.Callback;
+import io.ternmq.broker.request.Client;
+import io.ternmq.broker.request.Completion;
+import io.ternmq.broker.request.LoopCallback;
+import io.ternmq.broker.retry.SendBackCopier;
+import io.ternmq.log.ReadScratch;
+import io.ternmq.protocol.message.MessageRecord;
+
+/**
+ * Handles messages that a pull consumer sends back after a failure: they are redelivered later or dead-lettered.
+ * Thread-safe.
+ */
+public final class SendBackService {
+    private final Broker broker;
+    private final Shard shard;
+
+    public SendBackService(Broker broker) {
+        this.broker = broker;
+        this.shard = broker.shard();
+    }
+
+    /**
+     * A send-back request.
+     *
+     * @param position the log position from the message id
+     * @param wish the consumer's retry options
+     */
+    public record Request(String group, long position, SendBackCopier.Options wish) {}
+
+    /** Stores a retry or dead-letter copy of the message. The result is the copy's size in bytes. */
+    public void sendBack(Client client, Request request, Callback<Integer> callback) {
+        Principal principal = client.principal();
+        principal.requireReceive(request.group());
+        GroupConfig group = shard.catalog().group(request.group());
+        if (group == null) {
+            callback.onRejected(
+                    new RejectedException(ErrorCode.UNKNOWN_GROUP, "the group '" + request.group() + "' does not exist"));
+        } else if (!broker.readers()
+                .submit(
+                        client.replies(),
+                        scratch -> readAndCopy(client, principal, request, group, callback, scratch),
+                        () -> callback.onUnknown("the message could not be read"))) {
+            callback.onRejected(RejectedException.busy());
+        }
+    }
+
+    /** Copies the message on a reader thread and returns the continuation for the client's event loop. */
+    private Completion readAndCopy(
+            Client client,
+            Principal principal,
+            Request request,
+            GroupConfig group,
+            Callback<Integer> callback,
+            ReadScratch scratch) {
+        SendBackCopier.Copy[] copy = {null};
+        boolean found = broker.readMessage(
+                request.position(),
+                (buffer, index, length, offset) -> {
+                    MessageRecord record = new MessageRecord().wrap(buffer, index, length);
+                    if (broker.authorizer().mayDeliver(principal, record.topic(), request.group())) {
+                        copy[0] = new SendBackCopier().copy(record, group, request.wish(), shard.timeMs());
+                    }
+                    return true;
+                },
+                scratch);
+        if (found && copy[0] == null) {
+            return () -> callback.onRejected(new RejectedException(
+                    ErrorCode.NOT_PERMITTED,
+                    "the user '" + principal.name() + "' may not receive the message at position "
+                            + request.position()));
+        }
+        return found
+                ? () -> store(client, copy[0], callback)
+                : () -> callback.onRejected(
+                        new RejectedException(ErrorCode.UNKNOWN_MESSAGE, "no message at position " + request.position()));
+    }
+
+    /** Stores the copy, first creating its topic if necessary. */
+    private void store(Client client, SendBackCopier.Copy copy, Callback<Integer> callback) {
+        boolean topicExists = shard.catalog().topic(copy.destination().name()) != null;
+        try {
+            Command command = topicExists
+                    ? append(copy, new LoopCallback<>(client, callback))
+                    : StateCommands.putTopicIfAbsent(
+                            copy.destination(), new LoopCallback<>(client, callback.after(home -> store(client, copy, callback))));
+            if (!client.submit(command)) {
+                throw RejectedException.busy();
+            }
+        } catch (RejectedException e) {
+            callback.onRejected(e);
+        }
+    }
+
+    private Command append(SendBackCopier.Copy copy, Outcome<Integer> outcome) {
+        Topic topic = shard.catalog().topic(copy.topic());
+        if (topic == null || !topic.hasQueue(copy.queueId())) {
+            throw new RejectedException(ErrorCode.UNKNOWN_TOPIC, "the topic '" + copy.topic() + "' does not exist");
+        }
+        return new AppendCommand(copy.rule(), topic.queueNo(copy.queueId()), copy.message()) {
+            @Override
+            protected void onCommitted() {
+                outcome.onCommitted(copy.message().length());
+            }
+
+            @Override
+            protected void onRejected(ErrorCode errorCode, String detail) {
+                outcome.onRejected(errorCode, detail);
+            }
+        };
+    }
+}

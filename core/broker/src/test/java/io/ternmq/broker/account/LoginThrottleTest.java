@@ -1,0 +1,57 @@
+package io.ternmq.broker.account;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ternmq.broker.command.RejectedException;
+import io.ternmq.log.TurnedClock;
+import io.ternmq.protocol.message.HostAddress;
+import org.junit.jupiter.api.Test;
+
+class LoginThrottleTest {
+    private static final HostAddress HERE = HostAddress.of(new byte[] {10, 0, 0, 1}, 1234);
+    private static final HostAddress HERE_AGAIN = HostAddress.of(new byte[] {10, 0, 0, 1}, 999);
+    private static final HostAddress THERE = HostAddress.of(new byte[] {10, 0, 0, 2}, 1234);
+
+    private final TurnedClock clock = new TurnedClock(1_000_000);
+    private final LoginThrottle loginThrottle = new LoginThrottle(clock);
+
+    private void fail(int times) {
+        for (int i = 0; i < times; i++) {
+            loginThrottle.failed(HERE, "anna");
+        }
+    }
+
+    @Test
+    void whoGuessesWaitsLongerEachTimeAndOthersDoNot() {
+        fail(LoginThrottle.FREE_BY_NAME);
+        assertThatCode(() -> loginThrottle.admit(HERE, "anna")).doesNotThrowAnyException();
+        fail(1);
+        assertThatThrownBy(() -> loginThrottle.admit(HERE_AGAIN, "anna"))
+                .isInstanceOf(RejectedException.class)
+                .hasMessageContaining("too many logins of 'anna' failed");
+        assertThatCode(() -> loginThrottle.admit(HERE, "bert")).doesNotThrowAnyException();
+        assertThatCode(() -> loginThrottle.admit(THERE, "anna")).doesNotThrowAnyException();
+        clock.advance(1_000);
+        assertThatCode(() -> loginThrottle.admit(HERE, "anna")).doesNotThrowAnyException();
+        fail(1);
+        clock.advance(1_999);
+        assertThatThrownBy(() -> loginThrottle.admit(HERE, "anna")).isInstanceOf(RejectedException.class);
+    }
+
+    @Test
+    void whoKnowsTheSecretIsNotHeldUpByAnInstanceThatHasTheOldOne() {
+        fail(1);
+        loginThrottle.succeeded(HERE, "anna");
+        fail(LoginThrottle.FREE_BY_ADDRESS + 1);
+        assertThatCode(() -> loginThrottle.admit(HERE, "anna")).doesNotThrowAnyException();
+    }
+
+    @Test
+    void failuresAreReportedOnce() {
+        fail(3);
+        assertThat(loginThrottle.report()).containsExactly(new LoginThrottle.Failure(HERE.withoutPort(), "anna", 3));
+        assertThat(loginThrottle.report()).isEmpty();
+    }
+}

@@ -1,0 +1,36 @@
+package io.ternmq.log;
+
+/**
+ * Fsyncs the log on request (asynchronous flush), and the flushed-position file once a second. Runs on the maintenance
+ * thread.
+ */
+final class BackgroundFsync implements Maintenance.Task {
+    private static final long POSITION_FSYNC_INTERVAL_MS = 1_000;
+
+    private final LogFlusher flusher;
+    private volatile boolean requested;
+    private long positionFsyncMs;
+
+    BackgroundFsync(LogFlusher flusher) {
+        this.flusher = flusher;
+    }
+
+    /** Requests an fsync. Thread-safe. */
+    void request() {
+        requested = true;
+    }
+
+    @Override
+    public boolean work(long nowMs) {
+        boolean worked = requested;
+        if (worked) {
+            requested = false;
+            flusher.fsync();
+        }
+        if (nowMs - positionFsyncMs >= POSITION_FSYNC_INTERVAL_MS || nowMs < positionFsyncMs) {
+            positionFsyncMs = nowMs;
+            worked |= flusher.fsyncPositionFile();
+        }
+        return worked;
+    }
+}

@@ -1,0 +1,117 @@
+package io.ternmq.log;
+
+import io.ternmq.log.LogSettings.CheckpointInterval;
+import io.ternmq.log.storage.SliceOutput;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The writer thread's side of checkpointing: decides when a checkpoint is due and produces a few slices per call.
+ * Writer thread only, except for {@link #task}.
+ */
+final class CheckpointProducer {
+    private static final int SLICES_PER_CALL = 2;
+    /** The key index slice comes first: it records how far the key index was sealed when the checkpoint began. */
+    private static final int KEY_SLICES = 1;
+
+    private final Indexes indexes;
+    private final LogState state;
+    private volatile @Nullable CheckpointTask task;
+    private SliceOutput keySlice = new SliceOutput();
+    private int queueSlices;
+    private int stateSlices;
+    private int written;
+    private long lastPosition;
+    private long lastMs = Long.MIN_VALUE;
+
+    CheckpointProducer(Indexes indexes, LogState state) {
+        this.indexes = indexes;
+        this.state = state;
+    }
+
+    /** Resumes from the position of the newest existing checkpoint. */
+    void resume(long position) {
+        lastPosition = position;
+    }
+
+    /** Returns the checkpoint in progress, or null. Thread-safe. */
+    @Nullable
+    CheckpointTask task() {
+        return task;
+    }
+
+    boolean hasSlicesLeft() {
+        CheckpointTask current = task;
+        return current != null && current.isOpen() && written < KEY_SLICES + queueSlices + stateSlices;
+    }
+
+    boolean isDue(long nowMs, long endPosition, CheckpointInterval every) {
+        if (lastMs == Long.MIN_VALUE) {
+            lastMs = nowMs;
+        }
+        long bytes = endPosition - lastPosition;
+        return task == null && bytes > 0 && (bytes >= every.bytes() || nowMs - lastMs >= every.ms());
+    }
+
+    boolean isUpToDate(long endPosition) {
+        return endPosition == lastPosition;
+    }
+
+    void start(long nowMs, ChainLink next, long startPosition) {
+        lastMs = nowMs;
+        lastPosition = next.position();
+        indexes.queues().checkpointBegun(next.position());
+        indexes.keys().seal();
+        keySlice = new SliceOutput();
+        indexes.keys().writeSlice(keySlice);
+        queueSlices = indexes.queues().sliceCount();
+        stateSlices = state.sliceCount();
+        written = 0;
+        task = new CheckpointTask(next, startPosition);
+    }
+
+    /**
+     * Produces a few slices, as many as the file writer has capacity for, or cleans up after a finished checkpoint.
+     *
+     * @param position the log end position
+     * @return the number of slices produced
+     */
+    int work(long position) {
+        CheckpointTask current = task;
+        if (current == null) {
+            return 0;
+        }
+        if (!current.isOpen()) {
+            if (current.succeeded()) {
+                indexes.queues().checkpointCompleted(current.replay().position());
+            }
+            task = null;
+            return 0;
+        }
+        int count = 0;
+        int total = KEY_SLICES + queueSlices + stateSlices;
+        while (count < SLICES_PER_CALL && written < total && current.hasCapacity()) {
+            current.put(slice(written, position));
+            written++;
+            count++;
+        }
+        if (written == total && current.endPosition() < 0) {
+            current.complete(position);
+        }
+        return count;
+    }
+
+    private CheckpointSlice slice(int index, long stamp) {
+        SliceOutput out = new SliceOutput();
+        if (index < KEY_SLICES) {
+            return new CheckpointSlice(CheckpointLayout.OWNER_KEYS, index, stamp, keySlice);
+        }
+        int number = index - KEY_SLICES;
+        if (number < queueSlices) {
+            indexes.queues().writeSlice(number, out);
+            return new CheckpointSlice(CheckpointLayout.OWNER_QUEUES, number, stamp, out);
+        }
+        number -= queueSlices;
+        state.writeSlice(number, out);
+        return new CheckpointSlice(CheckpointLayout.OWNER_STATE, number, stamp, out);
+    }
+}

@@ -1,0 +1,39 @@
+package io.ternmq.log;
+
+import java.util.HashSet;
+import java.util.Set;
+
+/** Tracks the corrupt ranges found in the log, so that each is counted and reported once. Thread-safe. */
+final class CorruptionTracker {
+    /**
+     * A destroyed file yields one corrupt range per message, so ranges beyond this number are neither counted nor
+     * reported.
+     */
+    static final int RANGES_MAX = 10_000;
+
+    private final LogListener listener;
+    private final Set<Long> positions = new HashSet<>();
+
+    CorruptionTracker(LogListener listener) {
+        this.listener = listener;
+    }
+
+    void report(long position, long bytes, String reason) {
+        boolean last;
+        synchronized (this) {
+            if (positions.size() == RANGES_MAX || !positions.add(position)) {
+                return;
+            }
+            last = positions.size() == RANGES_MAX;
+        }
+        listener.onCorruption(position, bytes, last ? reason + "; further corrupt ranges are not reported" : reason);
+    }
+
+    synchronized void markRepaired(long position) {
+        positions.remove(position);
+    }
+
+    synchronized long count() {
+        return positions.size();
+    }
+}

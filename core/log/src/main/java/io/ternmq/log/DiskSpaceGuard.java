@@ -1,0 +1,172 @@
+package io.ternmq.log;
+
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.util.function.BooleanSupplier;
+import org.agrona.concurrent.EpochClock;
+
+/**
+ * Decides whether a write fits on the disk. Queries the file system at most every {@value #REFRESH_INTERVAL_MS} ms unless
+ * space is low. Client messages must leave the reserve free. Control records and copied-forward records may use the
+ * reserve and then the preallocated zeros, which no other process can take. Writer thread only, except for
+ * {@link #full} and {@link #usableBytes}.
+ */
+final class DiskSpaceGuard {
+    private static final long REFRESH_INTERVAL_MS = 200;
+    /**
+     * With less free space than this or the reserve, index files are preallocated and the file system is queried after
+     * each write.
+     */
+    private static final long LOW_SPACE_BYTES = 16L * 1024 * 1024;
+    /** A failed write is attributed to a full disk if less than this would have remained after it. */
+    private static final long SLACK_BYTES = 1024 * 1024;
+
+    private final SegmentFiles files;
+    private final LogFailureLatch logFailureLatch;
+    private final BooleanSupplier reserveIndexSpace;
+    private final long reserveBytes;
+    private final long aheadBytesLow;
+    private final EpochClock clock;
+    private final LogListener listener;
+    private long refreshedMs = Long.MIN_VALUE;
+    private long refreshedPosition;
+    private long usableBytes;
+    private boolean stalled;
+    private boolean reportedFull;
+    /** Set by the preallocation task, which rechecks periodically. */
+    private volatile boolean full;
+
+    /**
+     * Creates the guard.
+     *
+     * @param reserveIndexSpace preallocates the index space that a command needs and returns whether it succeeded
+     */
+    DiskSpaceGuard(
+            SegmentFiles files,
+            LogFailureLatch logFailureLatch,
+            BooleanSupplier reserveIndexSpace,
+            LogSettings settings,
+            EpochClock clock,
+            LogListener listener) {
+        this.files = files;
+        this.logFailureLatch = logFailureLatch;
+        this.reserveIndexSpace = reserveIndexSpace;
+        this.reserveBytes = settings.reserveBytes();
+        this.aheadBytesLow = settings.zeroFillAheadBytes() / 2;
+        this.clock = clock;
+        this.listener = listener;
+    }
+
+    void full(boolean newFull) {
+        full = newFull;
+    }
+
+    boolean full() {
+        return full;
+    }
+
+    /** Returns whether the preallocated space is running low and the disk has space for more. */
+    boolean needsPreallocation() {
+        Segment active = files.active();
+        return !full && active.filledEnd() - active.end() < aheadBytesLow;
+    }
+
+    /**
+     * Returns whether a write fits.
+     *
+     * @param bytes the size to write, including the buffered batch
+     * @param mayUseReserve whether the write may use the reserve and the preallocated space
+     */
+    boolean fits(long bytes, boolean mayUseReserve) {
+        long nowMs = clock.time();
+        boolean refreshed = refreshIfDue(nowMs);
+        boolean fits = admits(bytes, mayUseReserve);
+        if (!fits && mayUseReserve && !refreshed) {
+            refresh(nowMs); // space may have been freed, and such a write may not get a second chance
+            fits = admits(bytes, true);
+        }
+        if (!fits) {
+            notifyIfChanged(true);
+        } else if (!mayUseReserve) {
+            notifyIfChanged(false);
+        }
+        return fits;
+    }
+
+    private boolean admits(long bytes, boolean mayUseReserve) {
+        return !stalled
+                && (mayUseReserve ? isPreallocated(bytes) || isFree(bytes) : !full && isFree(bytes + reserveBytes))
+                && (isFree(bytes + Math.max(reserveBytes, LOW_SPACE_BYTES)) || reserveIndexSpace.getAsBoolean());
+    }
+
+    /**
+     * Called after a failed write. If the disk is full, {@link #fits} returns false until {@link #onWritten} is called.
+     *
+     * @return whether the disk is full, so that the same write can be retried later
+     */
+    boolean isStalledBy(long bytes) {
+        refresh(clock.time());
+        stalled = usableBytes < bytes + SLACK_BYTES;
+        if (stalled) {
+            notifyIfChanged(true);
+        }
+        return stalled;
+    }
+
+    /** Called when all buffered data has been written. */
+    void onWritten() {
+        stalled = false;
+    }
+
+    private void notifyIfChanged(boolean isFull) {
+        if (isFull != reportedFull) {
+            reportedFull = isFull;
+            listener.onDiskFull(isFull);
+        }
+    }
+
+    /** Returns whether the bytes fit into preallocated space, in this segment or the spare one. */
+    private boolean isPreallocated(long bytes) {
+        Segment active = files.active();
+        return bytes <= active.filledEnd() - active.end()
+                || (active.filledEnd() >= active.begin() + files.segmentBytes()
+                        && bytes <= files.spare().filledBytes());
+    }
+
+    private boolean isFree(long bytes) {
+        return usableBytes - (files.writtenPosition() - refreshedPosition) >= bytes;
+    }
+
+    /** Queries the file system if due, and returns whether it did. */
+    private boolean refreshIfDue(long nowMs) {
+        boolean isStale = nowMs - refreshedMs >= REFRESH_INTERVAL_MS || nowMs < refreshedMs || refreshedMs == Long.MIN_VALUE;
+        boolean isDue = isStale || (usableBytes < reserveBytes + LOW_SPACE_BYTES && files.writtenPosition() > refreshedPosition);
+        if (isDue) {
+            refresh(nowMs);
+        }
+        return isDue;
+    }
+
+    private void refresh(long nowMs) {
+        refreshedMs = nowMs;
+        refreshedPosition = files.writtenPosition();
+        try {
+            usableBytes = usableBytes();
+        } catch (IOException e) {
+            usableBytes = 0; // treat an I/O error as a full disk
+        }
+    }
+
+    /**
+     * Queries the file system for free bytes. Thread-safe.
+     *
+     * @throws LogFailedException if the log's directory was deleted, since writes to its open files would be lost
+     */
+    long usableBytes() throws IOException {
+        try {
+            return files.directory().usableBytes();
+        } catch (NoSuchFileException gone) {
+            throw logFailureLatch.fail("access to the log directory", gone);
+        }
+    }
+}

@@ -1,0 +1,35 @@
+package io.ternmq.log;
+
+import org.agrona.concurrent.EpochClock;
+
+/** Reports recovery progress every few seconds, so that a long startup is not mistaken for a hang. */
+final class RecoveryProgress {
+    static final long INTERVAL_MS = 3_000;
+
+    private final EpochClock clock;
+    private final LogListener listener;
+    private long reportedMs;
+    private long begin;
+    private long end;
+
+    RecoveryProgress(EpochClock clock, LogListener listener) {
+        this.clock = clock;
+        this.listener = listener;
+        this.reportedMs = clock.time();
+    }
+
+    /** Sets the range that will be read. */
+    void begin(long newBegin, long newEnd) {
+        begin = newBegin;
+        end = newEnd;
+    }
+
+    /** Records that everything before the position has been read. */
+    void at(long position) {
+        long nowMs = clock.time();
+        if (nowMs - reportedMs >= INTERVAL_MS) {
+            reportedMs = nowMs;
+            listener.onRecoveryProgress(position - begin, end - begin);
+        }
+    }
+}

@@ -1,0 +1,143 @@
+package io.ternmq.log;
+
+import io.ternmq.log.index.QueueIndex;
+import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Applies entries sealed by the leader: verifies them as recovery does, then makes the same changes as the leader in
+ * the same order. Writer thread only.
+ */
+final class ReplicatedEntryApplier {
+    private final EntryBuilder entries;
+    private final Indexes indexes;
+    private final LogState state;
+    private final long logId;
+    private final EntryView view = new EntryView();
+    private final long[] keyHashes = new long[EntryLayout.KEYS_MAX];
+
+    ReplicatedEntryApplier(EntryBuilder entries, Indexes indexes, LogState state, long logId) {
+        this.entries = entries;
+        this.indexes = indexes;
+        this.state = state;
+        this.logId = logId;
+    }
+
+    /** Consumes all whole entries in the buffer and advances its position past them. */
+    void append(ByteBuffer bytes) {
+        skipExisting(bytes);
+        int end = check(bytes);
+        while (bytes.position() < end) {
+            view.wrap(bytes, bytes.position());
+            entries.appendSealed(view);
+            apply();
+            bytes.position(bytes.position() + view.totalBytes());
+        }
+    }
+
+    /** Skips entries that are redelivered after a restart. The last of them must match the last entry of this log. */
+    private void skipExisting(ByteBuffer bytes) {
+        ChainLink end = entries.nextLink();
+        while (bytes.remaining() >= EntryLayout.HEADER_BYTES) {
+            view.wrap(bytes, bytes.position());
+            if (view.position() >= end.position() || bytes.remaining() < view.totalBytes()) {
+                return;
+            }
+            requireValid(view.headerProblem(view.position(), logId), view.position());
+            boolean isLast = view.next().position() == end.position();
+            if (view.next().position() > end.position() || (isLast && view.checksum() != end.previousChecksum())) {
+                throw new DivergentEntryException("entry at " + view.position()
+                        + ": differs from the local entry at that position (expected: the same on all nodes)");
+            }
+            bytes.position(bytes.position() + view.totalBytes());
+        }
+    }
+
+    private static void requireValid(@Nullable String problem, long position) {
+        if (problem != null) {
+            throw new DivergentEntryException("entry at " + position + ": " + problem);
+        }
+    }
+
+    /** Verifies the entries and returns the buffer index after the last whole one. */
+    private int check(ByteBuffer bytes) {
+        ChainLink expected = entries.nextLink();
+        int at = bytes.position();
+        while (isComplete(bytes, at, expected.position())) {
+            String problem = problem(expected);
+            if (problem != null) {
+                throw new DivergentEntryException("entry at " + expected.position() + ": " + problem
+                        + " (expected: entry " + expected.entryIndex() + " of log " + Long.toHexString(logId) + ")");
+            }
+            expected = view.next();
+            at += view.totalBytes();
+        }
+        return at;
+    }
+
+    private boolean isComplete(ByteBuffer bytes, int at, long position) {
+        if (bytes.limit() - at < EntryLayout.HEADER_BYTES) {
+            return false;
+        }
+        view.wrap(bytes, at);
+        requireValid(view.headerProblem(position, logId), position);
+        return bytes.limit() - at >= view.totalBytes();
+    }
+
+    private @Nullable String problem(ChainLink expected) {
+        String problem = view.problem();
+        if (problem != null) {
+            return problem;
+        }
+        if (!view.continues(expected)) {
+            return "entry index " + view.entryIndex() + " and does not continue this log";
+        }
+        view.beginRows();
+        while (view.nextRow()) {
+            if (!view.isRecordValid()) {
+                return "the checksum of the record at " + view.recordPosition() + " does not match";
+            }
+        }
+        return null;
+    }
+
+    private void apply() {
+        view.beginRows();
+        while (view.nextRow()) {
+            if (RecordKind.isMessage(view.kind())) {
+                index();
+                notifyMessage(view, state);
+            } else if (view.kind() <= RecordKind.OWNER_MAX) {
+                int payload = view.recordIndex() + ControlRecordLayout.PAYLOAD;
+                int payloadBytes = view.recordBytes() - ControlRecordLayout.PAYLOAD;
+                state.apply(view.kind(), view.buffer(), payload, payloadBytes, view.recordPosition(), view.timeMs());
+            }
+        }
+    }
+
+    /** Notifies the state of the message in the current row. */
+    static void notifyMessage(EntryView entry, LogState state) {
+        if (entry.kind() == RecordKind.MESSAGE) {
+            state.message(entry.buffer(), entry.recordIndex(), entry.recordBytes(), entry.recordPosition());
+        }
+    }
+
+    private void index() {
+        QueueIndex queues = indexes.queues();
+        long position = view.recordPosition();
+        for (int i = 0; i < view.destinationCount(); i++) {
+            int queueNo = view.queueNo(i);
+            long offset = view.queueOffset(i);
+            if (view.kind() == RecordKind.MOVED) {
+                queues.move(queueNo, offset, position, view.recordBytes(), view.recordChecksum(), view.tagHash(i));
+            } else {
+                queues.appendReplayed(
+                        queueNo, offset, position, view.recordBytes(), view.recordChecksum(), view.tagHash(i));
+            }
+        }
+        for (int i = 0; i < view.keyCount(); i++) {
+            keyHashes[i] = view.keyHash(i);
+        }
+        indexes.keys().append(keyHashes, view.keyCount(), position, view.timeMs());
+    }
+}

@@ -1,0 +1,100 @@
+package io.ternmq.log;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+
+/**
+ * Preallocates by writing and fsyncing zeros ahead of the writer, so that a foreground fsync need not flush file
+ * metadata, and prepares the spare file for the next segment. Stops at the disk reserve and rechecks periodically.
+ * Within the reserve it still keeps a small preallocated range, which guarantees space for control records. Runs on
+ * the maintenance thread.
+ */
+final class SegmentPreallocator implements Maintenance.Task {
+    private static final int STEP_BYTES_MAX = 1024 * 1024;
+    private static final long CHECK_INTERVAL_MS = 500;
+    /** Bytes kept preallocated on a full disk. */
+    private static final int MINIMUM_BYTES = 512 * 1024;
+
+    private static final int MINIMUM_STEP_BYTES = 64 * 1024;
+
+    private final SegmentFiles files;
+    private final DiskSpaceGuard diskSpaceGuard;
+    private final LogFailureLatch logFailureLatch;
+    private final int aheadBytes;
+    private final int stepBytes;
+    private final long reserveBytes;
+    private final ByteBuffer zeros;
+    private long nextCheckMs = Long.MIN_VALUE;
+
+    SegmentPreallocator(SegmentFiles files, DiskSpaceGuard diskSpaceGuard, LogFailureLatch logFailureLatch, LogSettings settings) {
+        this.files = files;
+        this.diskSpaceGuard = diskSpaceGuard;
+        this.logFailureLatch = logFailureLatch;
+        this.aheadBytes = settings.zeroFillAheadBytes();
+        this.stepBytes = Math.min(STEP_BYTES_MAX, Math.max(1, Math.min(aheadBytes, settings.segmentBytes())));
+        this.reserveBytes = settings.reserveBytes();
+        this.zeros = ByteBuffer.allocateDirect(stepBytes);
+    }
+
+    @Override
+    public boolean work(long nowMs) {
+        if (diskSpaceGuard.full() && nowMs < nextCheckMs) {
+            return false;
+        }
+        Segment active = files.active();
+        long limit = active.begin() + files.segmentBytes();
+        boolean fills = active.filledEnd() - active.end() < aheadBytes && active.filledEnd() < limit;
+        boolean spares = !fills
+                && aheadBytes > 0
+                && limit - active.end() <= aheadBytes
+                && files.spare().filledBytes() == 0;
+        if (!fills && !spares && nowMs < nextCheckMs) {
+            return false;
+        }
+        try {
+            if (!hasSpace(fills ? stepBytes : spares ? aheadBytes : 1, nowMs)) {
+                return fillMinimum(active, limit);
+            }
+            return fills ? fill(active, limit, zeros) : spares && prepareSpare();
+        } catch (IOException e) {
+            markFull(nowMs); // harmless: only zeros were being written
+            return false;
+        }
+    }
+
+    private boolean hasSpace(int bytes, long nowMs) throws IOException {
+        nextCheckMs = nowMs + CHECK_INTERVAL_MS;
+        boolean isFull = diskSpaceGuard.usableBytes() - bytes < reserveBytes;
+        diskSpaceGuard.full(isFull);
+        return !isFull;
+    }
+
+    private void markFull(long nowMs) {
+        diskSpaceGuard.full(true);
+        nextCheckMs = nowMs + CHECK_INTERVAL_MS;
+    }
+
+    private boolean fillMinimum(Segment active, long limit) throws IOException {
+        boolean isShort = active.filledEnd() - active.end() < MINIMUM_BYTES;
+        boolean hasSome = diskSpaceGuard.usableBytes() >= MINIMUM_STEP_BYTES;
+        return isShort && hasSome && fill(active, limit, ByteBuffer.allocate(MINIMUM_STEP_BYTES));
+    }
+
+    private boolean fill(Segment active, long limit, ByteBuffer step) throws IOException {
+        int bytes = (int) Math.min(step.capacity(), limit - active.filledEnd());
+        if (bytes <= 0 || !active.fill(step.clear().limit(bytes))) {
+            return false;
+        }
+        try {
+            active.file().fsync();
+        } catch (IOException e) {
+            throw logFailureLatch.fail("fsync of a segment", e); // the failed fsync may have covered the writer's data too
+        }
+        return true;
+    }
+
+    private boolean prepareSpare() throws IOException {
+        files.spare().prepare(zeros.clear(), Math.max(1, aheadBytes / stepBytes));
+        return true;
+    }
+}

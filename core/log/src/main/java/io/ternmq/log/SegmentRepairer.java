@@ -1,0 +1,72 @@
+package io.ternmq.log;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+
+/** Repairs corrupt ranges of the log with bytes from a replica. Thread-safe; one repair runs at a time. */
+final class SegmentRepairer {
+    private final SegmentFiles files;
+    private final EntryLocator entryLocator;
+    private final LogFlusher flusher;
+    private final CorruptionTracker corruptionTracker;
+
+    SegmentRepairer(SegmentFiles files, EntryLocator entryLocator, LogFlusher flusher, CorruptionTracker corruptionTracker) {
+        this.files = files;
+        this.entryLocator = entryLocator;
+        this.flusher = flusher;
+        this.corruptionTracker = corruptionTracker;
+    }
+
+    /** Returns true if the range is repaired or already deleted by retention. Otherwise the old bytes are restored. */
+    synchronized boolean repair(long position, ByteBuffer bytes) throws IOException {
+        Segment segment = files.acquire(position);
+        if (segment == null) {
+            return true;
+        }
+        try (ReadScratch scratch = new ReadScratch()) {
+            if (position + bytes.remaining() > Math.min(segment.end(), flusher.flushedPosition())) {
+                return false; // the range may still be being written
+            }
+            long at = position - segment.begin();
+            ByteBuffer before = ByteBuffer.allocate(bytes.remaining());
+            boolean wasRead = read(segment, before, at);
+            segment.file().write(bytes.duplicate(), at);
+            if (!isValid(segment, position, scratch)) {
+                if (wasRead) {
+                    segment.file().write(before.flip(), at);
+                }
+                return false;
+            }
+            segment.file().fsync();
+            corruptionTracker.markRepaired(position);
+            return true;
+        } finally {
+            segment.release();
+        }
+    }
+
+    private static boolean read(Segment segment, ByteBuffer into, long at) {
+        try {
+            return segment.file().read(into, at) == into.capacity();
+        } catch (IOException unreadable) {
+            return false; // expected: the range is being repaired
+        }
+    }
+
+    /** Returns whether the entry at or around the position, and its records from there on, are valid. */
+    private boolean isValid(Segment segment, long position, ReadScratch scratch) throws IOException {
+        boolean found = entryLocator.load(segment, position, segment.end(), scratch)
+                || entryLocator.find(segment, position, segment.end(), scratch) != EntryLocator.Found.NO_ENTRY;
+        if (!found) {
+            return false;
+        }
+        EntryView entry = scratch.entry();
+        entry.beginRows();
+        while (entry.nextRow()) {
+            if (entry.recordPosition() >= position && !entry.isRecordValid()) {
+                return false;
+            }
+        }
+        return true;
+    }
+}

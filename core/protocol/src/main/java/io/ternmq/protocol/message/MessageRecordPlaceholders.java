@@ -1,0 +1,37 @@
+package io.ternmq.protocol.message;
+
+import static java.nio.ByteOrder.BIG_ENDIAN;
+
+import org.agrona.MutableDirectBuffer;
+
+/** Fills in the record fields that the log assigns: queue offset, position and store timestamp. */
+public final class MessageRecordPlaceholders {
+    private MessageRecordPlaceholders() {}
+
+    /**
+     * Fills the placeholders of the record at {@code index}.
+     *
+     * @param position the record's position in the shard's log
+     * @param storeTimeMs epoch milliseconds
+     */
+    public static void fill(MutableDirectBuffer buffer, int index, long queueOffset, long position, long storeTimeMs) {
+        int sysFlag = buffer.getInt(index + MessageRecordLayout.SYS_FLAG, BIG_ENDIAN);
+        buffer.putLong(index + MessageRecordLayout.QUEUE_OFFSET, queueOffset, BIG_ENDIAN);
+        buffer.putLong(index + MessageRecordLayout.PHYSICAL_OFFSET, position, BIG_ENDIAN);
+        buffer.putLong(index + MessageRecordLayout.storeTimestamp(sysFlag), storeTimeMs, BIG_ENDIAN);
+    }
+
+    /**
+     * Sets the new position of a moved record. Its original position is preserved in the prepared-transaction offset,
+     * where committed transactional messages also keep theirs.
+     */
+    public static void move(MutableDirectBuffer buffer, int index, long position) {
+        int sysFlag = buffer.getInt(index + MessageRecordLayout.SYS_FLAG, BIG_ENDIAN);
+        int firstAt = index + MessageRecordLayout.preparedTransactionOffset(sysFlag);
+        if (buffer.getLong(firstAt, BIG_ENDIAN) == 0) {
+            buffer.putLong(
+                    firstAt, buffer.getLong(index + MessageRecordLayout.PHYSICAL_OFFSET, BIG_ENDIAN), BIG_ENDIAN);
+        }
+        buffer.putLong(index + MessageRecordLayout.PHYSICAL_OFFSET, position, BIG_ENDIAN);
+    }
+}

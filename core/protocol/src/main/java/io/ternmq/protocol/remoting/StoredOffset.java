@@ -1,0 +1,59 @@
+package io.ternmq.protocol.remoting;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/**
+ * The queue and offset of one message of a batch. A send response normally gives only the first message's, and clients
+ * increment from there. If that would be wrong because some messages were deduplicated, TernMQ lists all of them in
+ * the field {@value #FIELD}, as {@code queue:offset,queue:offset}.
+ */
+public record StoredOffset(int queueId, long offset) {
+    /** The name of the response field. */
+    public static final String FIELD = "storedAt";
+
+    public static String format(List<StoredOffset> places) {
+        return places.stream().map(place -> place.queueId + ":" + place.offset).collect(Collectors.joining(","));
+    }
+
+    /**
+     * Reads the locations of a batch's messages from a send response.
+     *
+     * @param count the number of messages in the batch
+     * @throws BadFieldException if the response lacks them
+     */
+    public static List<StoredOffset> of(RemotingFrame response, int count) throws BadFieldException {
+        String all = response.get(FIELD);
+        List<StoredOffset> places = new ArrayList<>(count);
+        if (all == null) {
+            int queueId = response.getInt("queueId");
+            long offset = response.getLong("queueOffset");
+            for (int i = 0; i < count; i++) {
+                places.add(new StoredOffset(queueId, offset + i));
+            }
+            return places;
+        }
+        for (String place : all.split(",", -1)) {
+            places.add(parse(place));
+        }
+        if (places.size() != count) {
+            throw bad(all);
+        }
+        return places;
+    }
+
+    private static StoredOffset parse(String text) throws BadFieldException {
+        int colon = text.indexOf(':');
+        try {
+            return new StoredOffset(
+                    Integer.parseInt(text.substring(0, Math.max(0, colon))), Long.parseLong(text.substring(colon + 1)));
+        } catch (NumberFormatException e) {
+            throw bad(text);
+        }
+    }
+
+    private static BadFieldException bad(String text) {
+        return new BadFieldException(FIELD, text, "queue and offset of each message");
+    }
+}

@@ -1,0 +1,45 @@
+package io.ternmq.client.lease;
+
+import io.ternmq.client.wire.RequestBatcher;
+import io.ternmq.client.wire.Request;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Merges the acknowledgements of one group that are queued for the event loop together into one request. */
+final class AckBatcher implements RequestBatcher {
+
+    private static final int COUNT_MAX = 1_024;
+    /** The bitmap needs one bit per offset from the start of the POP response to the acknowledged message. */
+    private static final int BITS_MAX = 8_192;
+
+    private final List<AckCall> all = new ArrayList<>();
+
+    AckBatcher(AckCall first) {
+        all.add(first);
+    }
+
+    @Override
+    public boolean add(Request request) {
+        AckCall more = (AckCall) request;
+        if (all.size() == COUNT_MAX || !fits(more) || !fits(all.get(0))) {
+            return false;
+        }
+        all.add(more);
+        return true;
+    }
+
+    private static boolean fits(AckCall one) {
+        long bit = one.handle().offset() - one.handle().startOffset();
+        return bit >= 0 && bit < BITS_MAX;
+    }
+
+    @Override
+    public boolean mayLinger() {
+        return true;
+    }
+
+    @Override
+    public Request close() {
+        return all.size() == 1 ? all.get(0) : new BatchAckCall(all);
+    }
+}

@@ -1,0 +1,241 @@
+package io.ternmq.client.lease;
+
+import io.ternmq.ClosedException;
+import io.ternmq.client.wire.WireErrors;
+import io.ternmq.engine.GroupMember.LeaseRequest;
+import io.ternmq.engine.LeasedMessage;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One receive of a member. With one broker it long-polls that broker. With several it first polls each in turn without
+ * waiting; if none has messages it long-polls all of them, returns the first result and buffers later ones for the
+ * next receive. A broker's pending long poll is reused rather than duplicated.
+ */
+final class PendingReceive {
+
+    /** The retry delay for a missing topic or a failed broker. */
+    private static final Duration RETRY_DELAY = Duration.ofMillis(500);
+
+    private final PopContext context;
+    private final TopicPoller topic;
+    private final LeaseRequest request;
+    private final Leftovers leftovers;
+    private final long deadlineNs;
+    private final AtomicBoolean completed = new AtomicBoolean();
+    private final CompletableFuture<List<LeasedMessage>> result = new CompletableFuture<>();
+
+    /** Handles messages that a receive does not return. */
+    interface Leftovers {
+
+        /** Buffers messages for the next receive. */
+        void buffer(List<LeasedMessage> messages);
+
+        /** Removes and returns buffered messages. */
+        List<LeasedMessage> pollBuffered(LeaseRequest request);
+
+        /** Releases messages to the server. */
+        void release(List<LeasedMessage> messages);
+
+        /** Acknowledges messages that do not match the consumer's filter. */
+        void discard(List<LeasedMessage> messages);
+    }
+
+    PendingReceive(PopContext context, TopicPoller topic, LeaseRequest request, Leftovers leftovers) {
+        this.context = context;
+        this.topic = topic;
+        this.request = request;
+        this.leftovers = leftovers;
+        this.deadlineNs = context.nanoClock().nanoTime() + request.waitAtMost().toNanos();
+    }
+
+    CompletableFuture<List<LeasedMessage>> start() {
+        round();
+        return result;
+    }
+
+    private void round() {
+        if (result.isDone()) {
+            return;
+        }
+        CompletableFuture<?> unused = topic.brokers().whenComplete((brokers, failure) -> {
+            if (failure != null) {
+                fail(failure);
+            } else if (brokers.isEmpty()) {
+                retry();
+            } else if (brokers.size() == 1) {
+                poll(brokers.get(0), remainingMs(), this::retry, this::fail);
+            } else {
+                pollEach(brokers, 0);
+            }
+        });
+    }
+
+    private void pollEach(List<String> brokers, int index) {
+        if (index == brokers.size()) {
+            waitForAny(brokers);
+        } else {
+            poll(brokers.get(index), 0, () -> pollEach(brokers, index + 1), unreachable -> pollEach(brokers, index + 1));
+        }
+    }
+
+    private void waitForAny(List<String> brokers) {
+        long remainingMs = remainingMs();
+        if (remainingMs <= 0) {
+            retry();
+            return;
+        }
+        schedule(Duration.ofMillis(remainingMs), this::onTimeout); // a joined poll may outlast our timeout
+        MultiPoll multiPoll = new MultiPoll(brokers.size());
+        brokers.forEach(broker -> multiPoll.listen(broker, true));
+        multiPoll.deliver(); // messages may have been buffered since the last check
+    }
+
+    /** Long-polls several brokers concurrently. An unreachable broker does not affect the others. */
+    private final class MultiPoll {
+
+        private final AtomicInteger missing;
+        private final AtomicInteger reached = new AtomicInteger();
+
+        MultiPoll(int brokers) {
+            this.missing = new AtomicInteger(brokers);
+        }
+
+        /** @param isAwaited false for a retry after a failure, which already counted as this broker's result */
+        void listen(String broker, boolean isAwaited) {
+            Polls.Poll poll = topic.polls()
+                    .join(broker, () -> topic.receive(broker, request, Math.max(0, remainingMs())), this::buffer);
+            CompletableFuture<?> unused = poll.hasMessages().whenComplete((some, failure) -> {
+                if (completed.get() || deliver()) {
+                    return;
+                }
+                boolean isForOthers = poll.isJoined() || (failure == null && some);
+                if (isForOthers && remainingMs() > 0) {
+                    listen(broker, isAwaited);
+                    return;
+                }
+                if (failure != null && remainingMs() > RETRY_DELAY.toMillis()) {
+                    // The broker may be back after a leader election, long before the other polls time out.
+                    schedule(RETRY_DELAY, () -> listen(broker, false));
+                }
+                if (isAwaited) {
+                    ended(failure);
+                }
+            });
+        }
+
+        private void ended(@Nullable Throwable failure) {
+            if (failure == null) {
+                reached.incrementAndGet();
+            }
+            if (missing.decrementAndGet() > 0) {
+                return;
+            }
+            if (failure == null || reached.get() > 0) {
+                retry();
+            } else {
+                fail(failure);
+            }
+        }
+
+        private void buffer(List<LeasedMessage> received) {
+            List<LeasedMessage> matching = filter(received);
+            if (!matching.isEmpty()) {
+                leftovers.buffer(matching);
+            }
+        }
+
+        /** Completes the receive from the buffer. Returns false if the buffer is empty. */
+        boolean deliver() {
+            if (completed.get()) {
+                return true;
+            }
+            List<LeasedMessage> buffered = leftovers.pollBuffered(request);
+            if (buffered.isEmpty()) {
+                return false;
+            }
+            if (!completed.compareAndSet(false, true) || !result.complete(buffered)) {
+                leftovers.buffer(buffered);
+            }
+            return true;
+        }
+    }
+
+    private void poll(String broker, long waitMs, Runnable onEmpty, Consumer<Throwable> onFailure) {
+        CompletableFuture<?> unused = topic.receive(broker, request, Math.max(0, waitMs))
+                .whenComplete((received, failure) -> {
+                    if (failure != null) {
+                        onFailure.accept(failure);
+                    } else if (!deliver(received)) {
+                        onEmpty.run();
+                    }
+                });
+    }
+
+    /** Completes the receive. Returns false if no message matches the filter. */
+    private boolean deliver(List<LeasedMessage> received) {
+        List<LeasedMessage> matching = filter(received);
+        if (matching.isEmpty()) {
+            return false;
+        }
+        if (!completed.compareAndSet(false, true) || !result.complete(matching)) {
+            leftovers.release(matching);
+        }
+        return true;
+    }
+
+    private List<LeasedMessage> filter(List<LeasedMessage> received) {
+        List<LeasedMessage> matching = new ArrayList<>(received.size());
+        List<LeasedMessage> filteredOut = new ArrayList<>(0);
+        for (LeasedMessage message : received) {
+            (topic.tags().test(message.message()) ? matching : filteredOut).add(message);
+        }
+        if (!filteredOut.isEmpty()) {
+            leftovers.discard(filteredOut);
+        }
+        return matching;
+    }
+
+    private void retry() {
+        long remainingMs = remainingMs();
+        if (remainingMs <= 0) {
+            onTimeout();
+        } else if (topic.isMissing()) {
+            schedule(Duration.ofMillis(Math.min(remainingMs, RETRY_DELAY.toMillis())), this::round);
+        } else {
+            round();
+        }
+    }
+
+    private void schedule(Duration delay, Runnable task) {
+        try {
+            Runnable cancel = context.connections().schedule(delay, task);
+            CompletableFuture<?> unused = result.whenComplete((received, failure) -> cancel.run());
+        } catch (ClosedException closed) {
+            fail(closed);
+        }
+    }
+
+    private void onTimeout() {
+        if (completed.compareAndSet(false, true)) {
+            result.complete(List.of());
+        }
+    }
+
+    private void fail(Throwable failure) {
+        if (completed.compareAndSet(false, true)) {
+            result.completeExceptionally(WireErrors.cause(failure));
+        }
+    }
+
+    private long remainingMs() {
+        return TimeUnit.NANOSECONDS.toMillis(deadlineNs - context.nanoClock().nanoTime());
+    }
+}

@@ -1,0 +1,287 @@
+package io.ternmq.client.lease;
+
+import io.ternmq.ClosedException;
+import io.ternmq.LeaseLostException;
+import io.ternmq.TernMQException;
+import io.ternmq.client.message.Origin;
+import io.ternmq.client.wire.Call;
+import io.ternmq.client.wire.ServerConnection;
+import io.ternmq.engine.GroupMember.LeaseRequest;
+import io.ternmq.engine.LeasedMessage;
+import io.ternmq.engine.StoredMessage;
+import io.ternmq.protocol.remoting.ReceiptHandle;
+import io.ternmq.protocol.remoting.RemotingFrame;
+import io.ternmq.protocol.remoting.RequestCode;
+import io.ternmq.protocol.remoting.ResponseCode;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+
+/** Receives and settles the leases of one member. Thread-safe. */
+public final class PopClient {
+
+    /** The shortest invisible time. */
+    private static final Duration INVISIBLE_MIN = Duration.ofMillis(1);
+    /** The delay level that dead-letters a message. */
+    private static final int DEAD_LETTER_LEVEL = -1;
+
+    private final PopContext context;
+    private final Map<String, TopicPoller> topics = new ConcurrentHashMap<>();
+    private final Map<String, Queue<LeasedMessage>> buffered = new ConcurrentHashMap<>();
+    private volatile boolean closed;
+
+    public PopClient(PopContext context) {
+        this.context = context;
+    }
+
+    /**
+     * Registers the member's lane on its existing topics, so that messages sent from now on are held for it. Errors
+     * are left for the next receive to report. Completes immediately for a member without a lane.
+     */
+    public CompletableFuture<Void> enterLane() {
+        return context.member().lane().isEmpty()
+                ? CompletableFuture.completedFuture(null)
+                : CompletableFuture.allOf(context.member().topics().keySet().stream()
+                        .map(name -> poller(name).enterLane())
+                        .toArray(CompletableFuture<?>[]::new));
+    }
+
+    private TopicPoller poller(String topic) {
+        return topics.computeIfAbsent(topic, name -> new TopicPoller(context, name));
+    }
+
+    /** Receives messages; the list is empty if none arrives in time. */
+    public CompletableFuture<List<LeasedMessage>> receive(LeaseRequest request) {
+        if (closed) {
+            return CompletableFuture.failedFuture(new ClosedException("the member of " + context.group() + " has left"));
+        }
+        TopicBuffer buffer = new TopicBuffer(request.topic());
+        List<LeasedMessage> earlier = buffer.pollBuffered(request);
+        if (!earlier.isEmpty()) {
+            return CompletableFuture.completedFuture(earlier);
+        }
+        return new PendingReceive(context, poller(request.topic()), request, buffer).start();
+    }
+
+    private final class TopicBuffer implements PendingReceive.Leftovers {
+
+        private final String topic;
+
+        TopicBuffer(String topic) {
+            this.topic = topic;
+        }
+
+        @Override
+        public void buffer(List<LeasedMessage> messages) {
+            if (closed) {
+                release(messages);
+                return;
+            }
+            Queue<LeasedMessage> queue = buffered.computeIfAbsent(topic, name -> new ArrayDeque<>());
+            synchronized (queue) {
+                queue.addAll(messages);
+            }
+        }
+
+        /** Returns buffered messages, and releases those with less than half of their lease left. */
+        @Override
+        public List<LeasedMessage> pollBuffered(LeaseRequest request) {
+            Queue<LeasedMessage> queue = buffered.get(topic);
+            if (queue == null) {
+                return List.of();
+            }
+            Instant fresh = Instant.ofEpochMilli(
+                    context.clock().time() + request.invisible().toMillis() / 2);
+            List<LeasedMessage> found = new ArrayList<>();
+            List<LeasedMessage> old = new ArrayList<>(0);
+            synchronized (queue) {
+                while (found.size() < request.countMax() && !queue.isEmpty()) {
+                    LeasedMessage next = queue.remove();
+                    (next.deadline().isAfter(fresh) ? found : old).add(next);
+                }
+            }
+            release(old);
+            return found;
+        }
+
+        @Override
+        public void release(List<LeasedMessage> messages) {
+            for (LeasedMessage message : messages) {
+                CompletableFuture<Void> unused = PopClient.this.release(message);
+            }
+        }
+
+        @Override
+        public void discard(List<LeasedMessage> messages) {
+            for (LeasedMessage message : messages) {
+                CompletableFuture<Void> unused = ack(message);
+            }
+        }
+    }
+
+    /** Acknowledges a message. Fails with {@link LeaseLostException} if the lease has expired. */
+    public CompletableFuture<Void> ack(LeasedMessage lease) {
+        try {
+            ReceiptHandle handle = handle(lease);
+            ServerConnection serverConnection = context.routes().connection(handle.broker());
+            AckCall request = new AckCall(context, topic(lease), handle, serverConnection);
+            serverConnection.submit(request);
+            return request.result();
+        } catch (TernMQException unreachable) {
+            return CompletableFuture.failedFuture(unreachable);
+        }
+    }
+
+    /** Extends a lease, counted from now, and returns the lease that replaces it. */
+    public CompletableFuture<LeasedMessage> extend(LeasedMessage lease, Duration invisible) {
+        long invisibleMs = Math.max(INVISIBLE_MIN.toMillis(), invisible.toMillis());
+        return change(lease, "keep", call -> call.field("invisibleTime", invisibleMs), response -> {
+            ReceiptHandle handle = handle(lease);
+            ReceiptHandle renewed = handle.renewed(
+                    response.getLong("popTime", handle.popTimeMs()),
+                    response.getLong("invisibleTime", invisibleMs),
+                    response.getInt("reviveQid", handle.reviveQueueId()));
+            Instant deadline = Instant.ofEpochMilli(context.clock().time() + invisibleMs);
+            return new LeasedMessage(lease.message(), deadline, renewed);
+        });
+    }
+
+    private <T> CompletableFuture<T> change(
+            LeasedMessage lease, String verb, UnaryOperator<Call> customizer, Function<RemotingFrame, T> decoder) {
+        ReceiptHandle handle = handle(lease);
+        String topic = topic(lease);
+        String what = verb + " a message of " + topic;
+        ServerConnection serverConnection;
+        try {
+            serverConnection = context.routes().connection(handle.broker());
+        } catch (TernMQException unreachable) {
+            return CompletableFuture.failedFuture(unreachable);
+        }
+        Call call = new Call(RequestCode.CHANGE_MESSAGE_INVISIBLETIME, what, context.timeoutMs())
+                .field("consumerGroup", context.group())
+                .field("topic", RetryTopics.realTopic(handle.mark(), topic, context.group()))
+                .field("queueId", handle.queueId())
+                .field("extraInfo", handle.encode())
+                .field("offset", handle.offset());
+        return customizer.apply(call).to(serverConnection, response -> {
+            if (response.code() != ResponseCode.SUCCESS) {
+                throw AckCall.toException(what, response);
+            }
+            return decoder.apply(response);
+        });
+    }
+
+    /** Overrides the group's attempt limit. RocketMQ's field counts retries, not attempts. */
+    private static Call withAttemptsMax(int attemptsMax, Call call) {
+        return attemptsMax > 0 ? call.field("maxReconsumeTimes", attemptsMax - 1) : call;
+    }
+
+    /**
+     * Schedules a redelivery.
+     *
+     * @param attemptsMax the total number of attempts, used if it exceeds the group's limit; 0 for the group's limit
+     */
+    @SuppressWarnings("NullAway") // null is the only value of Void
+    public CompletableFuture<Void> retry(LeasedMessage lease, Duration delay, int attemptsMax) {
+        long delayMs = Math.max(INVISIBLE_MIN.toMillis(), delay.toMillis());
+        return change(
+                lease,
+                "nack",
+                call -> call.field("invisibleTime", delayMs)
+                        .field("maxReconsumeTimes", Math.max(0, attemptsMax - 1)), // also distinguishes a nack from an extension
+                response -> null);
+    }
+
+    /**
+     * Releases a message immediately. An extension field tells a TernMQ server that its handler never started; other
+     * servers count an attempt.
+     */
+    @SuppressWarnings("NullAway") // null is the only value of Void
+    public CompletableFuture<Void> release(LeasedMessage lease) {
+        return change(
+                lease,
+                "release",
+                call -> call.field("invisibleTime", INVISIBLE_MIN.toMillis()).field("notBegun", true),
+                response -> null);
+    }
+
+    /**
+     * Copies a message to the dead-letter topic, then acknowledges it.
+     *
+     * @param lease must have just been extended
+     * @param reason one line; may be empty
+     */
+    public CompletableFuture<Void> deadLetter(LeasedMessage lease, String reason) {
+        return sendBack(lease.message(), DEAD_LETTER_LEVEL, 0, reason).thenCompose(copied -> ack(lease));
+    }
+
+    /**
+     * Schedules a redelivery of a message that was read by offset rather than leased.
+     *
+     * @param delay rounded up to a RocketMQ delay level
+     * @param attemptsMax see {@link #retry}
+     * @param reason one line; may be empty
+     */
+    public CompletableFuture<Void> sendBack(StoredMessage message, Duration delay, int attemptsMax, String reason) {
+        return sendBack(message, RetryDelayLevels.of(delay), attemptsMax, reason);
+    }
+
+    private CompletableFuture<Void> sendBack(StoredMessage message, int delayLevel, int attemptsMax, String reason) {
+        Origin origin = (Origin) message.origin();
+        String topic = message.partition().topic();
+        ServerConnection serverConnection;
+        try {
+            serverConnection = context.routes().connection(origin.broker());
+        } catch (TernMQException unreachable) {
+            return CompletableFuture.failedFuture(unreachable);
+        }
+        Call call = new Call(
+                        RequestCode.CONSUMER_SEND_MSG_BACK, "send a message of " + topic + " back", context.timeoutMs())
+                .notIdempotent()
+                .field("group", context.group())
+                .field("offset", origin.position())
+                .field("delayLevel", delayLevel)
+                .field("originMsgId", message.id())
+                .field("originTopic", topic)
+                .field("unitMode", false)
+                .field("bname", origin.broker())
+                .field("retries", message.attempt() - 1); // this field and the next are TernMQ extensions, which other servers ignore
+        if (!reason.isEmpty()) {
+            call.field("failure", reason);
+        }
+        return withAttemptsMax(attemptsMax > message.attempt() ? attemptsMax : 0, call).expect(serverConnection);
+    }
+
+    /** Releases buffered messages that were never delivered to the application. */
+    public void close() {
+        closed = true;
+        buffered.forEach((topic, queue) -> {
+            synchronized (queue) {
+                new TopicBuffer(topic).release(List.copyOf(queue));
+                queue.clear();
+            }
+        });
+    }
+
+    private static ReceiptHandle handle(LeasedMessage lease) {
+        return (ReceiptHandle) lease.handle();
+    }
+
+    /**
+     * Returns the topic to acknowledge on. A dead letter reports its original topic, but is acknowledged on the topic
+     * that stores it.
+     */
+    private static String topic(LeasedMessage lease) {
+        return handle(lease).mark() == ReceiptHandle.OF_TOPIC
+                ? ((Origin) lease.message().origin()).topic()
+                : lease.message().partition().topic();
+    }
+}

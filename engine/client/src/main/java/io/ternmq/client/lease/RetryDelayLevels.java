@@ -1,0 +1,28 @@
+package io.ternmq.client.lease;
+
+import java.time.Duration;
+
+/** RocketMQ's classic delay levels, numbered from 1. */
+final class RetryDelayLevels {
+
+    private static final long[] SECONDS = {
+        1, 5, 10, 30, 60, 120, 180, 240, 300, 360, 420, 480, 540, 600, 1_200, 1_800, 3_600, 7_200
+    };
+
+    private RetryDelayLevels() {}
+
+    /**
+     * Returns the lowest level that is at least this delay, or the highest level; -1 (dead-letter) for a negative
+     * delay.
+     */
+    static int of(Duration delay) {
+        if (delay.isNegative()) {
+            return -1;
+        }
+        int level = 1;
+        while (level < SECONDS.length && delay.compareTo(Duration.ofSeconds(SECONDS[level - 1])) > 0) {
+            level++;
+        }
+        return level;
+    }
+}

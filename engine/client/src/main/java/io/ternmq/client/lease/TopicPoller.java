@@ -1,0 +1,177 @@
+package io.ternmq.client.lease;
+
+import io.ternmq.Filter;
+import io.ternmq.Partition;
+import io.ternmq.TernMQException;
+import io.ternmq.UnsupportedException;
+import io.ternmq.client.message.ExactTagFilter;
+import io.ternmq.client.wire.Call;
+import io.ternmq.client.wire.ServerConnection;
+import io.ternmq.client.wire.WireErrors;
+import io.ternmq.engine.GroupMember.LeaseRequest;
+import io.ternmq.engine.LeasedMessage;
+import io.ternmq.protocol.remoting.RemotingFrame;
+import io.ternmq.protocol.remoting.RequestCode;
+import io.ternmq.protocol.remoting.ResponseCode;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/** Sends POP requests to the brokers of one topic. Thread-safe. */
+final class TopicPoller {
+
+    /** The maximum timeout of one long poll. */
+    private static final long POLL_MS_MAX = 20_000;
+
+    /** RocketMQ rejects larger batches. */
+    private static final int COUNT_MAX = 32;
+
+    private static final int ANY_QUEUE = -1;
+
+    /**
+     * RocketMQ's init mode that starts a new group at the first offset. A member that starts elsewhere has already
+     * committed its offsets.
+     */
+    private static final int FROM_FIRST = 0;
+
+    private final PopContext context;
+    private final String topic;
+    private final Filter filter;
+    private final ExactTagFilter tags;
+    private final Polls polls = new Polls();
+    private final AtomicInteger turn = new AtomicInteger();
+    private volatile boolean missing;
+
+    TopicPoller(PopContext context, String topic) {
+        this.context = context;
+        this.topic = topic;
+        this.filter = context.member().topics().getOrDefault(topic, Filter.all());
+        this.tags = ExactTagFilter.of(filter);
+    }
+
+    ExactTagFilter tags() {
+        return tags;
+    }
+
+    Polls polls() {
+        return polls;
+    }
+
+    /**
+     * Returns whether the last request found the topic missing, including through a stale route to a broker that has
+     * deleted it.
+     */
+    boolean isMissing() {
+        return missing;
+    }
+
+    /** Returns the brokers with readable partitions, rotated on each call. */
+    CompletableFuture<List<String>> brokers() {
+        return context.routes().readable(topic).thenApply(partitions -> {
+            List<String> brokers =
+                    partitions.stream().map(Partition::broker).distinct().toList();
+            missing = brokers.isEmpty();
+            if (brokers.size() < 2) {
+                return brokers;
+            }
+            int first = Math.floorMod(turn.getAndIncrement(), brokers.size());
+            List<String> rotated = new ArrayList<>(brokers.subList(first, brokers.size()));
+            rotated.addAll(brokers.subList(0, first));
+            return rotated;
+        });
+    }
+
+    /** Sends each broker a notification request, which registers the member in its lane. The future never fails. */
+    CompletableFuture<Boolean> enterLane() {
+        return brokers()
+                .thenCompose(names -> CompletableFuture.allOf(
+                        names.stream().map(this::enterLane).toArray(CompletableFuture<?>[]::new)))
+                .handle((all, failure) -> failure == null);
+    }
+
+    private CompletableFuture<Void> enterLane(String broker) {
+        ServerConnection serverConnection = context.routes().connection(broker);
+        return requireLaneSupport(serverConnection).thenCompose(known -> {
+            Call call = new Call(RequestCode.NOTIFICATION, "enter a lane of " + topic, context.timeoutMs())
+                    .field("consumerGroup", context.group())
+                    .field("topic", topic)
+                    .field("queueId", ANY_QUEUE)
+                    .field("pollTime", 0)
+                    .field("order", context.member().ordered());
+            return inLane(call).expect(serverConnection);
+        });
+    }
+
+    /** Long-polls one broker for up to {@code waitMs}. */
+    CompletableFuture<List<LeasedMessage>> receive(String broker, LeaseRequest request, long waitMs) {
+        ServerConnection serverConnection;
+        try {
+            serverConnection = context.routes().connection(broker);
+        } catch (TernMQException unreachable) {
+            return CompletableFuture.failedFuture(unreachable);
+        }
+        return context.member().lane().isEmpty()
+                ? pop(serverConnection, broker, request, waitMs)
+                : requireLaneSupport(serverConnection).thenCompose(known -> pop(serverConnection, broker, request, waitMs));
+    }
+
+    /** Requires a TernMQ server; any other would ignore the lane and deliver base messages. */
+    private CompletableFuture<ServerConnection> requireLaneSupport(ServerConnection serverConnection) {
+        return context.servers().isTern(serverConnection).thenApply(isTern -> {
+            if (!isTern) {
+                throw new UnsupportedException("lane: '" + context.member().lane().orElse("") + "' (expected: none, as "
+                        + serverConnection.address() + " is not a TernMQ server)");
+            }
+            return serverConnection;
+        });
+    }
+
+    private Call inLane(Call call) {
+        context.member().lane().ifPresent(lane -> call.field("lane", lane));
+        return call;
+    }
+
+    private CompletableFuture<List<LeasedMessage>> pop(
+            ServerConnection serverConnection, String broker, LeaseRequest request, long waitMs) {
+        long pollMs = Math.min(waitMs, POLL_MS_MAX);
+        String what = "receive messages of " + topic;
+        Call call = new Call(RequestCode.POP_MESSAGE, what, context.timeoutMs())
+                .longPoll(pollMs)
+                .field("consumerGroup", context.group())
+                .field("topic", topic)
+                .field("queueId", ANY_QUEUE)
+                .field("maxMsgNums", count(serverConnection, request))
+                .field("invisibleTime", request.invisible().toMillis())
+                .field("pollTime", pollMs)
+                .field("bornTime", context.clock().time())
+                .field("initMode", FROM_FIRST)
+                .field("expType", ExactTagFilter.language(filter))
+                .field("exp", filter.expression())
+                .field("order", context.member().ordered());
+        return inLane(call).to(serverConnection, response -> read(what, broker, serverConnection, response));
+    }
+
+    /** Returns the requested batch size, capped unless the server is known to be TernMQ. */
+    private int count(ServerConnection serverConnection, LeaseRequest request) {
+        boolean isMore = request.countMax() > COUNT_MAX;
+        return isMore && !context.servers().isKnownAsTern(serverConnection) ? COUNT_MAX : request.countMax();
+    }
+
+    private List<LeasedMessage> read(String what, String broker, ServerConnection serverConnection, RemotingFrame response) {
+        missing = response.code() == ResponseCode.TOPIC_NOT_EXIST;
+        return switch (response.code()) {
+            case ResponseCode.SUCCESS ->
+                PopResponseDecoder.read(topic, broker, response, context.clock().time());
+            case ResponseCode.PULL_NOT_FOUND, ResponseCode.POLLING_TIMEOUT -> List.of();
+            case ResponseCode.TOPIC_NOT_EXIST -> {
+                context.routes().invalidate(topic);
+                yield List.of();
+            }
+            default -> {
+                context.servers().invalidate(serverConnection);
+                throw WireErrors.rejected(what, response);
+            }
+        };
+    }
+}

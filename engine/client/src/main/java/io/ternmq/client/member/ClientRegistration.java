@@ -1,0 +1,368 @@
+package io.ternmq.client.member;
+
+import io.ternmq.ClosedException;
+import io.ternmq.Filter;
+import io.ternmq.InvalidRequestException;
+import io.ternmq.TernMQException;
+import io.ternmq.UnavailableException;
+import io.ternmq.client.json.JsonObject;
+import io.ternmq.client.route.RouteCache;
+import io.ternmq.client.wire.Call;
+import io.ternmq.client.wire.ServerConnection;
+import io.ternmq.client.wire.ConnectionListener;
+import io.ternmq.client.wire.Connections;
+import io.ternmq.client.wire.WireErrors;
+import io.ternmq.client.wire.PushResponse;
+import io.ternmq.engine.MemberOptions;
+import io.ternmq.protocol.remoting.HostPort;
+import io.ternmq.protocol.remoting.RemotingFrame;
+import io.ternmq.protocol.remoting.RequestCode;
+import io.ternmq.protocol.remoting.ResponseCode;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
+import org.agrona.concurrent.EpochClock;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Registers this client with brokers: when it joins or leaves a group, every {@link #HEARTBEAT}, and after a
+ * reconnect. A client without consumer or producer groups sends no heartbeats. Thread-safe.
+ */
+public final class ClientRegistration implements ConnectionListener {
+
+    private static final Logger LOG = LoggerFactory.getLogger(ClientRegistration.class);
+    /** Brokers expire a client after two minutes without a heartbeat. */
+    private static final Duration HEARTBEAT = Duration.ofSeconds(30);
+
+    private static final Duration RECONNECT = Duration.ofSeconds(1);
+
+    private final String clientId;
+    private final Connections connections;
+    private final RouteCache routeCache;
+    private final EpochClock clock;
+    private final long timeoutMs;
+    private final AnyBroker anyBroker;
+    private final Heartbeat heartbeat;
+    private final Map<String, JoinedGroup> groups = new ConcurrentHashMap<>();
+    private final Set<String> producerGroups = ConcurrentHashMap.newKeySet();
+    /** Producer group registrations that are in flight or have succeeded. */
+    private final Map<String, CompletableFuture<Void>> registrations = new ConcurrentHashMap<>();
+
+    private final AtomicLong version = new AtomicLong();
+
+    /** The dependencies; {@code timeoutMs} is the request timeout. */
+    public record Parts(String clientId, Connections connections, RouteCache routes, EpochClock clock, long timeoutMs) {}
+
+    public ClientRegistration(Parts parts) {
+        this(parts, parts.connections()::schedule);
+    }
+
+    ClientRegistration(Parts parts, Heartbeat.Scheduler scheduler) {
+        this.clientId = parts.clientId();
+        this.connections = parts.connections();
+        this.routeCache = parts.routes();
+        this.clock = parts.clock();
+        this.timeoutMs = parts.timeoutMs();
+        this.anyBroker = new AnyBroker(connections, routeCache);
+        this.heartbeat = new Heartbeat(HEARTBEAT, scheduler, () -> !isIdle(), this::beat);
+        this.version.set(clock.time());
+        connections.listen(this);
+        connections.on(RequestCode.NOTIFY_CONSUMER_IDS_CHANGED, this::membersChanged);
+        connections.on(RequestCode.GET_CONSUMER_RUNNING_INFO, this::describe);
+    }
+
+    public String clientId() {
+        return clientId;
+    }
+
+    /**
+     * Joins a producer group, so that brokers can send requests to this client. Every later heartbeat includes the
+     * group, even if the first registration fails. The future completes when one broker has confirmed.
+     */
+    public CompletableFuture<Void> joinProducers(String group) {
+        producerGroups.add(group);
+        heartbeat.start();
+        CompletableFuture<Void> mine = new CompletableFuture<>();
+        CompletableFuture<Void> known = registrations.putIfAbsent(group, mine);
+        if (known != null) {
+            return known;
+        }
+        CompletableFuture<Void> unused = register(Stream.of(RouteCache.TEMPLATE_TOPIC))
+                .whenComplete((sent, failure) -> {
+                    if (failure == null) {
+                        mine.complete(null);
+                    } else {
+                        registrations.remove(group, mine);
+                        mine.completeExceptionally(WireErrors.cause(failure));
+                    }
+                });
+        return mine;
+    }
+
+    /**
+     * Joins a consumer group. The future completes when one broker has confirmed.
+     *
+     * @param events called when the group's membership changes
+     * @throws InvalidRequestException if the group name or a topic name is invalid
+     */
+    public CompletableFuture<Membership> join(MemberOptions options, Runnable events) {
+        SubscriptionNames.check(options);
+        JoinedGroup.Joined member = new JoinedGroup.Joined(options, events);
+        JoinedGroup group = groups.compute(options.group(), (name, known) -> {
+            JoinedGroup joined = known == null ? new JoinedGroup(name, clientId, clock.time()) : known;
+            joined.add(member);
+            return joined;
+        });
+        version.set(Math.max(version.get() + 1, clock.time()));
+        Membership membership = new Membership(group, member);
+        return register(Stream.concat(options.topics().keySet().stream(), Stream.of(RouteCache.TEMPLATE_TOPIC)))
+                .thenCompose(sent -> checkFilters(options))
+                .thenCompose(valid -> refreshMembers(group))
+                .handle((sent, failure) -> {
+                    if (failure == null) {
+                        return membership;
+                    }
+                    CompletableFuture<Void> unused = membership.leave();
+                    throw failure instanceof CompletionException wrapped ? wrapped : new CompletionException(failure);
+                });
+    }
+
+    /**
+     * Validates SQL filters up front. A broker that parses them lazily would otherwise leave the consumer waiting
+     * forever.
+     */
+    private CompletableFuture<Void> checkFilters(MemberOptions options) {
+        HeartbeatBody body = new HeartbeatBody(clientId, List.of(), List.of(), version.get());
+        return CompletableFuture.allOf(options.topics().entrySet().stream()
+                .filter(topic -> topic.getValue().kind() == Filter.Kind.SQL)
+                .map(topic -> anyBroker.request(broker -> new Call(
+                                RequestCode.CHECK_CLIENT_CONFIG,
+                                "consume " + topic.getKey() + " where "
+                                        + topic.getValue().expression(),
+                                timeoutMs)
+                        .body(body.subscription(options.group(), topic.getKey(), topic.getValue()))
+                        .expect(broker)))
+                .toArray(CompletableFuture<?>[]::new));
+    }
+
+    /** One member's registration in a group. */
+    public final class Membership {
+
+        private final JoinedGroup group;
+        private final JoinedGroup.Joined member;
+        private final AtomicBoolean left = new AtomicBoolean();
+
+        private Membership(JoinedGroup group, JoinedGroup.Joined member) {
+            this.group = group;
+            this.member = member;
+        }
+
+        /** Returns the last known client ids of the group, sorted. */
+        public List<String> clients() {
+            return group.clients();
+        }
+
+        /**
+         * Leaves the group. Idempotent. The future fails if a broker could not be notified; that broker expires the
+         * member later.
+         */
+        public CompletableFuture<Void> leave() {
+            if (!left.compareAndSet(false, true)) {
+                return CompletableFuture.completedFuture(null);
+            }
+            JoinedGroup rest = groups.compute(group.name(), (name, known) -> group.removeLast(member) ? null : known);
+            if (rest != null) {
+                return leaveLane();
+            }
+            CompletableFuture<Void> sent = unregister("consumerGroup", group.name());
+            if (groups.containsKey(group.name())) {
+                heartbeatAll(); // re-register a member that joined concurrently, which the broker may just have removed
+            }
+            return sent;
+        }
+
+        /** Other local members remain, so only unregister the lane for topics on which it has no local member left. */
+        private CompletableFuture<Void> leaveLane() {
+            String lane = member.options().lane().orElse("");
+            return CompletableFuture.allOf(group.lastInLane(member).stream()
+                    .map(topic -> sendUnregister(
+                            group.name(), Map.of("consumerGroup", group.name(), "lane", lane, "topic", topic)))
+                    .toArray(CompletableFuture<?>[]::new));
+        }
+    }
+
+    /** Leaves all producer groups. */
+    public void close() {
+        for (String group : Set.copyOf(producerGroups)) {
+            producerGroups.remove(group);
+            registrations.remove(group);
+            CompletableFuture<Void> unused = unregister("producerGroup", group);
+        }
+    }
+
+    private CompletableFuture<Void> unregister(String field, String group) {
+        return sendUnregister(group, Map.of(field, group));
+    }
+
+    private CompletableFuture<Void> sendUnregister(String group, Map<String, String> fields) {
+        List<CompletableFuture<Void>> sent = new ArrayList<>();
+        for (HostPort broker : routeCache.brokers()) {
+            try {
+                Call leaving = new Call(RequestCode.UNREGISTER_CLIENT, "leave " + group, timeoutMs);
+                leaving.field("clientID", clientId);
+                fields.forEach(leaving::field);
+                sent.add(leaving.expect(connections.to(broker)));
+            } catch (ClosedException closed) {
+                LOG.debug("Cannot notify {} that this client has left group {}", broker, group, closed);
+            }
+        }
+        return CompletableFuture.allOf(sent.toArray(CompletableFuture<?>[]::new));
+    }
+
+    /**
+     * Resolves the topics' routes and registers with their brokers. The heartbeat starts first, so that it retries on
+     * failure.
+     */
+    private CompletableFuture<Void> register(Stream<String> topics) {
+        heartbeat.start();
+        CompletableFuture<?>[] found = topics.map(routeCache::route).toArray(CompletableFuture<?>[]::new);
+        return CompletableFuture.allOf(found).thenCompose(known -> heartbeatAny());
+    }
+
+    /**
+     * Refreshes the routes, which determine the current brokers, and sends heartbeats. No broker is known until a name
+     * server has responded.
+     */
+    private void beat() {
+        Stream<String> topics = groups.values().stream()
+                .flatMap(group -> group.mergedOptions().stream())
+                .flatMap(options -> options.topics().keySet().stream());
+        CompletableFuture<?>[] found = Stream.concat(Stream.of(RouteCache.TEMPLATE_TOPIC), topics)
+                .distinct()
+                .map(routeCache::route)
+                .toArray(CompletableFuture<?>[]::new);
+        CompletableFuture<?> unused = CompletableFuture.allOf(found).whenComplete((all, failure) -> {
+            heartbeatAll();
+            for (JoinedGroup group : groups.values()) {
+                CompletableFuture<Void> unusedMembers = refreshMembers(group);
+            }
+        });
+    }
+
+    private void heartbeatAll() {
+        for (HostPort broker : routeCache.brokers()) {
+            CompletableFuture<Void> unused = sendHeartbeat(connections.to(broker));
+        }
+    }
+
+    /** Sends a heartbeat to all brokers and completes on the first success. */
+    private CompletableFuture<Void> heartbeatAny() {
+        List<CompletableFuture<Void>> sent =
+                routeCache.brokers().stream().map(connections::to).map(this::sendHeartbeat).toList();
+        CompletableFuture<Void> result = new CompletableFuture<>();
+        CompletableFuture<?> unused = CompletableFuture.allOf(sent.toArray(CompletableFuture<?>[]::new))
+                .whenComplete((all, failure) -> {
+                    if (sent.isEmpty() || sent.stream().allMatch(CompletableFuture::isCompletedExceptionally)) {
+                        result.completeExceptionally(joinFailure(failure));
+                    }
+                });
+        sent.forEach(one -> completeWith(one, result));
+        return result;
+    }
+
+    private static TernMQException joinFailure(@Nullable Throwable failure) {
+        Throwable cause = failure == null ? null : WireErrors.cause(failure);
+        return cause instanceof ClosedException || cause instanceof InvalidRequestException
+                ? (TernMQException) cause
+                : new UnavailableException("cannot join a group: no broker responds", failure);
+    }
+
+    private static void completeWith(CompletableFuture<Void> one, CompletableFuture<Void> result) {
+        CompletableFuture<Void> unused = one.thenRun(() -> result.complete(null));
+    }
+
+    private CompletableFuture<Void> sendHeartbeat(ServerConnection broker) {
+        HeartbeatBody body = new HeartbeatBody(
+                clientId,
+                producerGroups,
+                groups.values().stream()
+                        .flatMap(group -> group.mergedOptions().stream())
+                        .toList(),
+                version.get());
+        return new Call(RequestCode.HEART_BEAT, "send a heartbeat to " + broker.address(), timeoutMs)
+                .body(body.toBytes())
+                .expect(broker);
+    }
+
+    private boolean isIdle() {
+        return groups.isEmpty() && producerGroups.isEmpty();
+    }
+
+    private PushResponse membersChanged(ServerConnection from, RemotingFrame request) {
+        String name = request.get("consumerGroup");
+        JoinedGroup group = name == null ? null : groups.get(name);
+        if (group != null) {
+            CompletableFuture<Void> unused = refreshMembers(group);
+        }
+        return PushResponse.OK;
+    }
+
+    /** Serves an admin tool's request for the consumer running info. */
+    private PushResponse describe(ServerConnection from, RemotingFrame request) {
+        String name = request.getRequired("consumerGroup");
+        JoinedGroup group = groups.get(name);
+        if (group == null) {
+            return PushResponse.rejected(ResponseCode.SYSTEM_ERROR, "this client is not in the group '" + name + "'");
+        }
+        String threads = Boolean.parseBoolean(request.get("jstackEnable")) ? ThreadStacks.text() : "";
+        return PushResponse.of(
+                new HeartbeatBody(clientId, List.of(), group.mergedOptions().stream().toList(), version.get())
+                        .running(group.sinceMs(), threads));
+    }
+
+    /** Fetches the member list from any broker, since all members register with every broker. */
+    private CompletableFuture<Void> refreshMembers(JoinedGroup group) {
+        return anyBroker
+                .request(broker -> new Call(
+                                RequestCode.GET_CONSUMER_LIST_BY_GROUP,
+                                "list the members of " + group.name(),
+                                timeoutMs)
+                        .field("consumerGroup", group.name())
+                        .to(
+                                broker,
+                                response -> response.code() == ResponseCode.SUCCESS
+                                        ? JsonObject.read(response.body()).texts("consumerIdList")
+                                        : List.of(clientId)))
+                .thenAccept(found ->
+                        group.clients(found.stream().distinct().sorted().toList()));
+    }
+
+    @Override
+    public void opened(ServerConnection serverConnection) {
+        if (!isIdle() && routeCache.isBroker(serverConnection.address())) {
+            CompletableFuture<Void> unused = sendHeartbeat(serverConnection);
+        }
+    }
+
+    @Override
+    public void lost(ServerConnection serverConnection) {
+        if (!isIdle() && routeCache.isBroker(serverConnection.address())) {
+            Runnable unused = connections.schedule(RECONNECT, () -> reconnect(serverConnection));
+        }
+    }
+
+    /** Sending a heartbeat reopens the connection. */
+    private void reconnect(ServerConnection serverConnection) {
+        CompletableFuture<Void> unused = sendHeartbeat(serverConnection);
+    }
+}

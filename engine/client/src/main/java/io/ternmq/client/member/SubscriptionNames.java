@@ -1,0 +1,34 @@
+package io.ternmq.client.member;
+
+import io.ternmq.InvalidRequestException;
+import io.ternmq.engine.MemberOptions;
+import java.util.regex.Pattern;
+
+/**
+ * Validates group and topic names on joining. Otherwise brokers would reject invalid names only later, on every
+ * receive.
+ */
+final class SubscriptionNames {
+
+    private static final Pattern ALLOWED = Pattern.compile("[a-zA-Z0-9%|_-]+");
+    /** The prefix of a group's retry topic. */
+    static final String RETRY_PREFIX = "%RETRY%";
+
+    private static final int TOPIC_CHARS_MAX = 255;
+    /** Leaves space for the retry topic's prefix. */
+    private static final int GROUP_CHARS_MAX = TOPIC_CHARS_MAX - RETRY_PREFIX.length();
+
+    private SubscriptionNames() {}
+
+    static void check(MemberOptions options) {
+        check("group", options.group(), GROUP_CHARS_MAX);
+        options.topics().keySet().forEach(topic -> check("topic", topic, TOPIC_CHARS_MAX));
+    }
+
+    private static void check(String what, String name, int charsMax) {
+        if (name.length() > charsMax || !ALLOWED.matcher(name).matches()) {
+            throw new InvalidRequestException(
+                    what + ": '" + name + "' (expected: 1 to " + charsMax + " letters, digits and %|-_ only)");
+        }
+    }
+}

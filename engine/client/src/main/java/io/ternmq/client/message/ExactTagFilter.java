@@ -1,0 +1,50 @@
+package io.ternmq.client.message;
+
+import io.ternmq.Filter;
+import io.ternmq.engine.StoredMessage;
+import java.util.Arrays;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/**
+ * Drops messages that passed the broker's filter only because of a tag hash collision. Filters that are not by tag
+ * match everything.
+ */
+public final class ExactTagFilter implements Predicate<StoredMessage> {
+
+    private static final String ALL = "*";
+
+    private final Set<String> tags;
+
+    private ExactTagFilter(Set<String> tags) {
+        this.tags = tags;
+    }
+
+    public static ExactTagFilter of(Filter filter) {
+        String expression = filter.expression().trim();
+        if (filter.kind() != Filter.Kind.TAG || expression.equals(ALL) || expression.isEmpty()) {
+            return new ExactTagFilter(Set.of());
+        }
+        return new ExactTagFilter(Arrays.stream(expression.split("\\|\\|"))
+                .map(String::trim)
+                .filter(tag -> !tag.isEmpty())
+                .collect(Collectors.toUnmodifiableSet()));
+    }
+
+    @Override
+    public boolean test(StoredMessage message) {
+        return matches(message.headers().tag());
+    }
+
+    /** Returns whether a message with this tag, or without one, matches. */
+    public boolean matches(Optional<String> tag) {
+        return tags.isEmpty() || (tag.isPresent() && tags.contains(tag.get()));
+    }
+
+    /** Returns RocketMQ's expression type of a filter: TAG or SQL92. */
+    public static String language(Filter filter) {
+        return filter.kind() == Filter.Kind.TAG ? "TAG" : "SQL92";
+    }
+}

@@ -1,0 +1,79 @@
+package io.ternmq.client.offset;
+
+import io.ternmq.Partition;
+import io.ternmq.client.route.RouteCache;
+import io.ternmq.client.wire.Call;
+import io.ternmq.client.wire.WireErrors;
+import io.ternmq.engine.OffsetRange;
+import io.ternmq.protocol.remoting.RequestCode;
+import io.ternmq.protocol.remoting.ResponseCode;
+import io.ternmq.runtime.message.EpochMillis;
+import java.time.Instant;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+
+/** Queries the offset ranges of partitions, and reads and commits group offsets. Thread-safe. */
+public final class OffsetClient {
+
+    private final RouteCache routeCache;
+    private final long timeoutMs;
+
+    public OffsetClient(RouteCache routeCache, long timeoutMs) {
+        this.routeCache = routeCache;
+        this.timeoutMs = timeoutMs;
+    }
+
+    public CompletableFuture<OffsetRange> range(Partition partition) {
+        CompletableFuture<Long> begin = fetchOffset(call(RequestCode.GET_MIN_OFFSET, partition), partition);
+        CompletableFuture<Long> end = fetchOffset(call(RequestCode.GET_MAX_OFFSET, partition), partition);
+        return begin.thenCombine(end, (first, last) -> new OffsetRange(Math.max(0, first), Math.max(first, last)));
+    }
+
+    /** Returns the offset of the first message stored at or after the given time. */
+    public CompletableFuture<Long> at(Partition partition, Instant time) {
+        return fetchOffset(
+                call(RequestCode.SEARCH_OFFSET_BY_TIMESTAMP, partition).field("timestamp", EpochMillis.ms(time)),
+                partition);
+    }
+
+    /** Returns a group's committed offset, or empty if it has none. */
+    public CompletableFuture<OptionalLong> committed(String group, Partition partition) {
+        String what = "fetch the offset of " + group + " in " + partition;
+        Call call = call(RequestCode.QUERY_CONSUMER_OFFSET, partition)
+                .field("consumerGroup", group)
+                .field("setZeroIfNotFound", false);
+        return routeCache.find(partition)
+                .thenCompose(serverConnection -> call.to(serverConnection, response -> switch (response.code()) {
+                    case ResponseCode.SUCCESS -> OptionalLong.of(response.getLong("offset"));
+                    case ResponseCode.QUERY_NOT_FOUND -> OptionalLong.empty();
+                    default -> throw WireErrors.rejected(what, response);
+                }));
+    }
+
+    /** Commits the next offset to consume for each partition. */
+    public CompletableFuture<Void> commit(String group, Map<Partition, Long> offsets) {
+        return CompletableFuture.allOf(offsets.entrySet().stream()
+                .map(entry -> commit(group, entry.getKey(), entry.getValue()))
+                .toArray(CompletableFuture<?>[]::new));
+    }
+
+    private CompletableFuture<Void> commit(String group, Partition partition, long offset) {
+        Call call = call(RequestCode.UPDATE_CONSUMER_OFFSET, partition)
+                .field("consumerGroup", group)
+                .field("commitOffset", offset);
+        return routeCache.find(partition).thenCompose(call::expect);
+    }
+
+    private Call call(int code, Partition partition) {
+        return new Call(code, "query the offsets of " + partition, timeoutMs)
+                .field("topic", partition.topic())
+                .field("queueId", partition.id())
+                .field("bname", partition.broker());
+    }
+
+    private CompletableFuture<Long> fetchOffset(Call call, Partition partition) {
+        return routeCache.find(partition)
+                .thenCompose(serverConnection -> call.expect(serverConnection, response -> response.getLong("offset")));
+    }
+}

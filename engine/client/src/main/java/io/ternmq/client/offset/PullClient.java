@@ -1,0 +1,136 @@
+package io.ternmq.client.offset;
+
+import io.netty.buffer.ByteBuf;
+import io.ternmq.client.message.RecordReader;
+import io.ternmq.client.message.ExactTagFilter;
+import io.ternmq.client.route.RouteCache;
+import io.ternmq.client.wire.Call;
+import io.ternmq.client.wire.ServerConnection;
+import io.ternmq.client.wire.WireErrors;
+import io.ternmq.engine.ReadResponse;
+import io.ternmq.engine.ReadRequest;
+import io.ternmq.protocol.remoting.PullRequest;
+import io.ternmq.protocol.remoting.RemotingFrame;
+import io.ternmq.protocol.remoting.RequestCode;
+import io.ternmq.protocol.remoting.ResponseCode;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.agrona.concurrent.EpochClock;
+import org.agrona.concurrent.NanoClock;
+
+/** Pulls messages by offset. Thread-safe. */
+public final class PullClient {
+
+    /** The maximum timeout of one long poll. */
+    private static final long WAIT_MS_MAX = 20_000;
+    /**
+     * Extra response time for a long poll. RocketMQ checks for expired polls only every five seconds, and that
+     * response may carry a reset, which is sent only once.
+     */
+    private static final long GRACE_MS = 10_000;
+
+    private final RouteCache routeCache;
+    private final EpochClock clock;
+    private final NanoClock nanoClock;
+    private final long timeoutMs;
+
+    public PullClient(RouteCache routeCache, EpochClock clock, NanoClock nanoClock, long timeoutMs) {
+        this.routeCache = routeCache;
+        this.clock = clock;
+        this.nanoClock = nanoClock;
+        this.timeoutMs = timeoutMs;
+    }
+
+    /**
+     * The messages of a pull, in order, and the offset for the next one.
+     *
+     * @param <M> the message type
+     */
+    public record Found<M>(List<M> messages, long nextOffset) {}
+
+    @FunctionalInterface
+    public interface Records<M> {
+
+        /** Decodes the matching records of a response body, in order. The body is valid only during the call. */
+        List<M> read(ByteBuf body);
+    }
+
+    public CompletableFuture<ReadResponse> read(ReadRequest request) {
+        ExactTagFilter tags = ExactTagFilter.of(request.filter());
+        RecordReader records = new RecordReader(
+                request.partition().topic(), request.partition().broker());
+        return read(request, body -> records.read(body).stream().filter(tags).toList())
+                .thenApply(found -> new ReadResponse(found.messages(), found.nextOffset()));
+    }
+
+    /** Long-polls for messages and decodes them with the given decoder. */
+    public <M> CompletableFuture<Found<M>> read(ReadRequest request, Records<M> records) {
+        return read(
+                request, records, nanoClock.nanoTime() + request.waitAtMost().toNanos());
+    }
+
+    private <M> CompletableFuture<Found<M>> read(ReadRequest request, Records<M> records, long deadlineNs) {
+        return routeCache.find(request.partition())
+                .thenCompose(serverConnection -> pull(serverConnection, request, records, deadlineNs))
+                .thenCompose(response -> {
+                    boolean timedOut = nanoClock.nanoTime() - deadlineNs >= 0;
+                    if (!response.messages().isEmpty() || timedOut) {
+                        return CompletableFuture.completedFuture(response);
+                    }
+                    // Everything was filtered out, or the offset moved: continue from the offset that the server
+                    // returned.
+                    return read(at(request, response.nextOffset()), records, deadlineNs);
+                });
+    }
+
+    private <M> CompletableFuture<Found<M>> pull(
+            ServerConnection serverConnection, ReadRequest request, Records<M> records, long deadlineNs) {
+        long remainingMs = TimeUnit.NANOSECONDS.toMillis(deadlineNs - nanoClock.nanoTime());
+        long waitMs = Math.max(0, Math.min(WAIT_MS_MAX, remainingMs));
+        int flags = PullRequest.FLAG_SUBSCRIPTION | (waitMs > 0 ? PullRequest.FLAG_SUSPEND : 0);
+        return new Call(RequestCode.PULL_MESSAGE, what(request), timeoutMs)
+                .longPoll(waitMs > 0 ? waitMs + GRACE_MS : 0)
+                .field("consumerGroup", request.group())
+                .field("topic", request.partition().topic())
+                .field("queueId", request.partition().id())
+                .field("queueOffset", request.offset())
+                .field("maxMsgNums", request.countMax())
+                .field("sysFlag", flags)
+                .field("commitOffset", 0)
+                .field("suspendTimeoutMillis", waitMs)
+                .field("subscription", request.filter().expression())
+                .field("subVersion", clock.time())
+                .field("expressionType", ExactTagFilter.language(request.filter()))
+                .field("bname", request.partition().broker())
+                .to(serverConnection, response -> decode(request, records, response));
+    }
+
+    private static String what(ReadRequest request) {
+        return "read " + request.partition();
+    }
+
+    private <M> Found<M> decode(ReadRequest request, Records<M> records, RemotingFrame response) {
+        return switch (response.code()) {
+            case ResponseCode.SUCCESS -> new Found<>(records.read(response.body()), response.getLong("nextBeginOffset"));
+            case ResponseCode.PULL_NOT_FOUND ->
+                new Found<>(List.of(), response.getLong("nextBeginOffset", request.offset()));
+            case ResponseCode.PULL_RETRY_IMMEDIATELY, ResponseCode.PULL_OFFSET_MOVED ->
+                new Found<>(List.of(), response.getLong("nextBeginOffset"));
+            default -> {
+                routeCache.invalidate(request.partition().topic());
+                throw WireErrors.rejected(what(request), response);
+            }
+        };
+    }
+
+    private static ReadRequest at(ReadRequest request, long offset) {
+        return new ReadRequest(
+                request.group(),
+                request.partition(),
+                offset,
+                request.filter(),
+                request.countMax(),
+                request.waitAtMost());
+    }
+}

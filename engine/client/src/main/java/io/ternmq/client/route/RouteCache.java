@@ -1,0 +1,273 @@
+package io.ternmq.client.route;
+
+import io.ternmq.ClosedException;
+import io.ternmq.InvalidRequestException;
+import io.ternmq.Partition;
+import io.ternmq.UnavailableException;
+import io.ternmq.client.json.JsonObject;
+import io.ternmq.client.wire.Call;
+import io.ternmq.client.wire.ServerConnection;
+import io.ternmq.client.wire.Connections;
+import io.ternmq.client.wire.WireErrors;
+import io.ternmq.protocol.remoting.HostPort;
+import io.ternmq.protocol.remoting.RequestCode;
+import io.ternmq.protocol.remoting.ResponseCode;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import org.agrona.concurrent.NanoClock;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Caches topic routes. A route in use is refreshed in the background after {@link #REFRESH_MS}; an invalidated one is
+ * fetched on its next use. The cache is cleared when it is full. Thread-safe.
+ */
+public final class RouteCache {
+
+    /** The topic whose route is the template for auto-created topics. */
+    public static final String TEMPLATE_TOPIC = "TBW102";
+
+    /** The number of partitions per broker of an auto-created topic. */
+    public static final int NEW_TOPIC_PARTITIONS = 4;
+
+    /** The age at which a route in use is refreshed. */
+    public static final long REFRESH_MS = 30_000;
+
+    /** The refresh interval for a topic that does not exist yet. */
+    private static final long ASSUMED_MS = 500;
+
+    /** While a broker is unreachable, its routes are looked up at most this often. */
+    private static final long FAILOVER_REFRESH_MS = 200;
+
+    /** The number of lookups triggered by one use of an unreachable broker; enough to cover a leader election. */
+    private static final int RELOCATIONS_MAX = 10;
+
+    private static final int ROUTES_MAX = 16_384;
+    private static final String WHAT = "find the topic ";
+
+    private final NameServers nameServers;
+    private final Connections connections;
+    private final NanoClock clock;
+    private final long timeoutMs;
+    /** For each broker, the topic whose route listed it most recently. */
+    private final Map<String, String> topicOfBroker = new ConcurrentHashMap<>();
+
+    private final Set<String> relocating = ConcurrentHashMap.newKeySet();
+    private final Map<String, Entry> byTopic = new ConcurrentHashMap<>();
+    private final Map<String, CompletableFuture<TopicRoute>> lookups = new ConcurrentHashMap<>();
+    /**
+     * Every broker ever seen in a route, because a message must be acknowledged on the broker that delivered it even
+     * if routes have changed.
+     */
+    private final Map<String, HostPort> brokers = new ConcurrentHashMap<>();
+
+    public RouteCache(NameServers nameServers, Connections connections, NanoClock clock, long timeoutMs) {
+        this.nameServers = nameServers;
+        this.connections = connections;
+        this.clock = clock;
+        this.timeoutMs = timeoutMs;
+    }
+
+    /** A cached route. Its lists are kept as completed futures because every send requests them. */
+    private static final class Entry {
+        final TopicRoute route;
+        final long fetchedNs;
+        final CompletableFuture<List<Partition>> readable;
+        final CompletableFuture<List<Partition>> writable;
+        volatile boolean refreshing;
+
+        Entry(TopicRoute route, long fetchedNs) {
+            this.route = route;
+            this.fetchedNs = fetchedNs;
+            this.readable = CompletableFuture.completedFuture(route.readable());
+            this.writable = CompletableFuture.completedFuture(route.writable());
+        }
+
+        boolean isStale(long nowNs) {
+            long ageMs = TimeUnit.NANOSECONDS.toMillis(nowNs - fetchedNs);
+            return ageMs >= (route.assumed() ? ASSUMED_MS : REFRESH_MS);
+        }
+    }
+
+    /** Returns the readable partitions; empty if the topic does not exist. */
+    public CompletableFuture<List<Partition>> readable(String topic) {
+        Entry entry = cached(topic);
+        return entry != null && !entry.route.assumed()
+                ? entry.readable
+                : fetch(topic).thenApply(TopicRoute::readable);
+    }
+
+    /**
+     * Returns the writable partitions, never empty. For a missing topic, returns those it will have after
+     * auto-creation.
+     */
+    public CompletableFuture<List<Partition>> writable(String topic) {
+        Entry entry = cached(topic);
+        if (entry != null && !entry.route.writable().isEmpty()) {
+            return entry.writable;
+        }
+        return fetch(topic)
+                .thenCompose(route -> route.equals(TopicRoute.NONE) ? assume(topic) : completed(route))
+                .thenApply(route -> {
+                    if (route.writable().isEmpty()) {
+                        throw new UnavailableException(
+                                "cannot send to " + topic + ": no broker currently accepts messages for it");
+                    }
+                    return route.writable();
+                });
+    }
+
+    /** Returns a topic's route, which has no brokers if the topic does not exist. */
+    public CompletableFuture<TopicRoute> route(String topic) {
+        Entry entry = cached(topic);
+        return entry != null && !entry.route.assumed() ? completed(entry.route) : fetch(topic);
+    }
+
+    private @Nullable Entry cached(String topic) {
+        Entry entry = byTopic.get(topic);
+        if (entry != null && entry.isStale(clock.nanoTime()) && !entry.refreshing) {
+            entry.refreshing = true;
+            CompletableFuture<?> unused = fetch(topic).whenComplete((route, failure) -> entry.refreshing = false);
+        }
+        return entry;
+    }
+
+    /** Fetches and caches a route. Concurrent callers share one request. */
+    private CompletableFuture<TopicRoute> fetch(String topic) {
+        CompletableFuture<TopicRoute> created = new CompletableFuture<>();
+        CompletableFuture<TopicRoute> known = lookups.putIfAbsent(topic, created);
+        if (known != null) {
+            return known;
+        }
+        CompletableFuture<?> unused = fetchFromNameServers(topic).whenComplete((route, failure) -> {
+            lookups.remove(topic, created);
+            if (failure == null) {
+                created.complete(route);
+            } else {
+                created.completeExceptionally(WireErrors.cause(failure));
+            }
+        });
+        return created;
+    }
+
+    private CompletableFuture<TopicRoute> fetchFromNameServers(String topic) {
+        return nameServers.request(
+                () -> new Call(RequestCode.GET_ROUTEINFO_BY_TOPIC, WHAT + topic, timeoutMs)
+                        .field("topic", topic)
+                        .field("acceptStandardJsonOnly", true),
+                response -> switch (response.code()) {
+                    case ResponseCode.SUCCESS ->
+                        cache(topic, TopicRoute.read(topic, JsonObject.read(response.body())));
+                    case ResponseCode.TOPIC_NOT_EXIST -> {
+                        byTopic.computeIfPresent(
+                                topic,
+                                (name, entry) ->
+                                        entry.route.assumed() ? new Entry(entry.route, clock.nanoTime()) : null);
+                        yield TopicRoute.NONE;
+                    }
+                    default -> throw WireErrors.rejected(WHAT + topic, response);
+                });
+    }
+
+    private CompletableFuture<TopicRoute> assume(String topic) {
+        return fetch(TEMPLATE_TOPIC).thenApply(template -> {
+            if (template.writable().isEmpty()) {
+                throw new InvalidRequestException("topic: '" + topic
+                        + "' does not exist, and auto-creation is disabled on the server (expected: one that exists)");
+            }
+            return cache(topic, template.asTemplateOf(topic));
+        });
+    }
+
+    private TopicRoute cache(String topic, TopicRoute route) {
+        if (byTopic.size() >= ROUTES_MAX) {
+            byTopic.clear();
+        }
+        brokers.putAll(route.brokers());
+        if (!route.assumed()) {
+            route.brokers().keySet().forEach(broker -> topicOfBroker.put(broker, topic));
+        }
+        byTopic.put(topic, new Entry(route, clock.nanoTime()));
+        return route;
+    }
+
+    /** Invalidates a stale route, so that its next use fetches it again. */
+    public void invalidate(String topic) {
+        byTopic.remove(topic);
+        lookups.remove(topic); // an in-flight lookup may be stale too
+    }
+
+    /** Returns whether the cached route is that of a topic which the first send will auto-create. */
+    public boolean isAssumed(String topic) {
+        Entry entry = byTopic.get(topic);
+        return entry != null && entry.route.assumed();
+    }
+
+    /**
+     * Returns the connection to a broker, by name.
+     *
+     * @throws UnavailableException if no route has listed the broker
+     */
+    public ServerConnection connection(String broker) {
+        HostPort address = brokers.get(broker);
+        if (address == null) {
+            throw new UnavailableException(
+                    "broker: '" + broker + "' is not known (expected: one of " + brokers.keySet() + ")");
+        }
+        ServerConnection serverConnection = connections.to(address);
+        if (serverConnection.isBroken() && relocating.add(broker)) {
+            relocate(broker, address, RELOCATIONS_MAX);
+        }
+        return serverConnection;
+    }
+
+    /**
+     * Follows a broker to another node after a leader election. Otherwise a client that only consumes or acknowledges
+     * would keep the dead address until the regular refresh.
+     */
+    private void relocate(String broker, HostPort dead, int triesLeft) {
+        String topic = topicOfBroker.get(broker);
+        if (topic == null || triesLeft == 0 || !dead.equals(brokers.get(broker))) {
+            relocating.remove(broker);
+            return;
+        }
+        CompletableFuture<?> unused = fetch(topic).whenComplete((route, failure) -> {
+            try {
+                int left = connections.to(dead).isBroken() ? triesLeft - 1 : 0;
+                Runnable unusedCancel = connections.schedule(
+                        Duration.ofMillis(FAILOVER_REFRESH_MS), () -> relocate(broker, dead, left));
+            } catch (ClosedException closed) {
+                relocating.remove(broker);
+            }
+        });
+    }
+
+    /** Returns the connection to a partition's broker, fetching the route first if necessary. */
+    public CompletableFuture<ServerConnection> find(Partition partition) {
+        return brokers.containsKey(partition.broker())
+                ? CompletableFuture.completedFuture(connection(partition.broker()))
+                : route(partition.topic()).thenApply(route -> connection(partition.broker()));
+    }
+
+    /** Returns the addresses of all brokers in the cached routes. */
+    public Collection<HostPort> brokers() {
+        return byTopic.values().stream()
+                .flatMap(entry -> entry.route.brokers().values().stream())
+                .distinct()
+                .toList();
+    }
+
+    /** Returns whether the address belongs to a known broker rather than only to a name server. */
+    public boolean isBroker(HostPort address) {
+        return brokers.containsValue(address);
+    }
+
+    private static CompletableFuture<TopicRoute> completed(TopicRoute route) {
+        return CompletableFuture.completedFuture(route);
+    }
+}

@@ -1,0 +1,107 @@
+package io.ternmq.client.send;
+
+import io.ternmq.OutcomeUnknownException;
+import io.ternmq.Partition;
+import io.ternmq.SendReceipt;
+import io.ternmq.TernMQException;
+import io.ternmq.client.wire.Request;
+import io.ternmq.client.wire.RequestWriter;
+import io.ternmq.protocol.remoting.BadFieldException;
+import io.ternmq.protocol.remoting.RemotingFrame;
+import io.ternmq.protocol.remoting.RequestCode;
+import io.ternmq.protocol.remoting.StoredOffset;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** A batch sent explicitly by the application, which is stored atomically. */
+final class AtomicBatchSend extends Request {
+
+    private final SendContext context;
+    private final List<WireMessage> messages;
+    private final WireMessage first;
+    private final int bytes;
+    private final CompletableFuture<List<SendReceipt>> result = new CompletableFuture<>();
+
+    AtomicBatchSend(SendContext context, List<WireMessage> messages) {
+        this.context = context;
+        this.messages = messages;
+        this.first = messages.get(0);
+        this.bytes = messages.stream().mapToInt(WireMessage::batchedBytes).sum();
+    }
+
+    CompletableFuture<List<SendReceipt>> result() {
+        return result;
+    }
+
+    int bytes() {
+        return bytes;
+    }
+
+    @Override
+    protected String description() {
+        return "send a batch of " + messages.size() + " to " + first.partition();
+    }
+
+    @Override
+    protected int heldBytes() {
+        return bytes;
+    }
+
+    @Override
+    protected long timeoutMs() {
+        return context.timeoutMs();
+    }
+
+    @Override
+    protected boolean isIdempotent() {
+        return false;
+    }
+
+    @Override
+    protected Object orderedAfterKey() {
+        return first.partition();
+    }
+
+    @Override
+    protected void write(RequestWriter out) {
+        SendFields.writeBatch(out, RequestCode.SEND_BATCH_MESSAGE, context, first)
+                .end(new BatchBodyWriter<>(messages, encoded -> encoded, bytes));
+    }
+
+    @Override
+    protected void onResponse(@Nullable RemotingFrame response) {
+        if (response == null) {
+            return;
+        }
+        TernMQException rejection = Send.toException(description(), response, context, first);
+        if (rejection == null) {
+            try {
+                result.complete(receipts(StoredOffset.of(response, messages.size())));
+            } catch (BadFieldException unreadable) {
+                fail(new OutcomeUnknownException("cannot " + description() + ": malformed response", unreadable));
+            }
+        } else {
+            fail(rejection);
+        }
+    }
+
+    private List<SendReceipt> receipts(List<StoredOffset> places) {
+        List<SendReceipt> receipts = new ArrayList<>(messages.size());
+        for (int i = 0; i < messages.size(); i++) {
+            StoredOffset place = places.get(i);
+            Partition requested = first.partition();
+            Partition partition = new Partition(requested.topic(), requested.broker(), place.queueId());
+            receipts.add(new SendReceipt(messages.get(i).id(), partition, place.offset(), Optional.empty()));
+        }
+        return receipts;
+    }
+
+    @Override
+    protected void fail(TernMQException failure) {
+        context.invalidateIfUnreachable(first.partition(), failure);
+        result.completeExceptionally(failure);
+    }
+}

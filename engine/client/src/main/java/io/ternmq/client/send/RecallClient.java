@@ -1,0 +1,112 @@
+package io.ternmq.client.send;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.ternmq.InvalidRequestException;
+import io.ternmq.Partition;
+import io.ternmq.RecallResult;
+import io.ternmq.UnsupportedException;
+import io.ternmq.client.route.RouteCache;
+import io.ternmq.client.wire.Call;
+import io.ternmq.client.wire.ServerConnection;
+import io.ternmq.client.wire.WireErrors;
+import io.ternmq.protocol.remoting.RemotingFrame;
+import io.ternmq.protocol.remoting.RequestCode;
+import io.ternmq.protocol.remoting.ResponseCode;
+import java.util.Base64;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/** Cancels delayed messages. Thread-safe. */
+public final class RecallClient {
+
+    private static final int HANDLE_FIELDS = 5;
+    private static final int BROKER = 2;
+
+    /** The prefix of a handle that was issued before its message had a broker. Not a Base64 character. */
+    private static final String RESERVED = "*";
+
+    private final RouteCache routeCache;
+    private final String producerGroup;
+    private final long timeoutMs;
+
+    public RecallClient(RouteCache routeCache, String producerGroup, long timeoutMs) {
+        this.routeCache = routeCache;
+        this.producerGroup = producerGroup;
+        this.timeoutMs = timeoutMs;
+    }
+
+    /** Cancels a delayed message by the handle from its receipt. */
+    public CompletableFuture<RecallResult> recall(String topic, String handle) {
+        return handle.startsWith(RESERVED)
+                ? recallOnEveryBroker(topic, handle.substring(RESERVED.length()))
+                : recall(topic, broker(handle), handle);
+    }
+
+    public static String reservedHandle(String id, long dueMs) {
+        return RESERVED + dueMs + ' ' + id;
+    }
+
+    /** Cancellation on any broker settles the result, even if another one cannot be reached. */
+    private CompletableFuture<RecallResult> recallOnEveryBroker(String topic, String timerKey) {
+        return routeCache.readable(topic).thenCompose(partitions -> {
+            List<CompletableFuture<RecallResult>> results = partitions.stream()
+                    .map(Partition::broker)
+                    .distinct()
+                    .map(broker -> recall(topic, broker, encode("v1 " + topic + ' ' + broker + ' ' + timerKey)))
+                    .toList();
+            return CompletableFuture.allOf(results.toArray(CompletableFuture<?>[]::new))
+                    .handle((done, failure) -> merge(results));
+        });
+    }
+
+    private static RecallResult merge(List<CompletableFuture<RecallResult>> results) {
+        if (results.stream()
+                .anyMatch(result -> !result.isCompletedExceptionally() && result.join() == RecallResult.CANCELLED)) {
+            return RecallResult.CANCELLED;
+        }
+        return results.stream().map(CompletableFuture::join).anyMatch(RecallResult.DELIVERED::equals)
+                ? RecallResult.DELIVERED
+                : RecallResult.UNKNOWN;
+    }
+
+    private static String encode(String fields) {
+        return Base64.getUrlEncoder().encodeToString(fields.getBytes(UTF_8));
+    }
+
+    private CompletableFuture<RecallResult> recall(String topic, String broker, String handle) {
+        String what = "recall a message of " + topic;
+        return routeCache.route(topic).thenCompose(route -> {
+            ServerConnection serverConnection = routeCache.connection(broker);
+            return new Call(RequestCode.RECALL_MESSAGE, what, timeoutMs)
+                    .field("producerGroup", producerGroup)
+                    .field("topic", topic)
+                    .field("recallHandle", handle)
+                    .to(serverConnection, response -> result(what, response));
+        });
+    }
+
+    private static RecallResult result(String what, RemotingFrame response) {
+        return switch (response.code()) {
+            case ResponseCode.SUCCESS -> RecallResult.CANCELLED;
+            case ResponseCode.ILLEGAL_OPERATION -> RecallResult.DELIVERED;
+            case ResponseCode.QUERY_NOT_FOUND, ResponseCode.TOPIC_NOT_EXIST -> RecallResult.UNKNOWN;
+            case ResponseCode.NO_PERMISSION ->
+                throw new UnsupportedException("cannot " + what + ": the server says " + response.remark());
+            default -> throw WireErrors.rejected(what, response);
+        };
+    }
+
+    /** A handle is Base64 of: version, topic, broker, time, key; one space between them. */
+    private static String broker(String handle) {
+        try {
+            String[] fields = new String(Base64.getUrlDecoder().decode(handle.getBytes(UTF_8)), UTF_8).split(" ", HANDLE_FIELDS);
+            if (fields.length == HANDLE_FIELDS) {
+                return fields[BROKER];
+            }
+        } catch (IllegalArgumentException notBase64) {
+            throw new InvalidRequestException("handle: '" + handle + "' (expected: one of a receipt)", notBase64);
+        }
+        throw new InvalidRequestException("handle: '" + handle + "' (expected: one of a receipt)");
+    }
+}

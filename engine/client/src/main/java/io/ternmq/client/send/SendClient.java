@@ -1,0 +1,147 @@
+package io.ternmq.client.send;
+
+import io.ternmq.InvalidRequestException;
+import io.ternmq.Partition;
+import io.ternmq.SendReceipt;
+import io.ternmq.TernMQException;
+import io.ternmq.client.message.Bodies;
+import io.ternmq.client.message.PropertiesText;
+import io.ternmq.client.wire.ServerConnection;
+import io.ternmq.engine.OutgoingMessage;
+import io.ternmq.protocol.message.MessageRecordLayout;
+import io.ternmq.protocol.message.PropertyNames;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.agrona.concurrent.EpochClock;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Sends messages, without retries. Thread-safe. */
+public final class SendClient {
+
+    private static final Logger LOG = LoggerFactory.getLogger(SendClient.class);
+
+    private final SendContext context;
+    private final Bodies bodies;
+    private final EpochClock clock;
+    private final TopicCreationGate topicCreationGate;
+
+    public SendClient(SendContext context, Bodies bodies, EpochClock clock) {
+        this.context = context;
+        this.bodies = bodies;
+        this.clock = clock;
+        this.topicCreationGate = new TopicCreationGate(context.routes());
+    }
+
+    /** Sends a message. Sends to one partition that are queued together share a request. */
+    public CompletableFuture<SendReceipt> send(Partition partition, OutgoingMessage message) {
+        return send(partition, message, Map.of());
+    }
+
+    /** Sends a message with additional system properties. */
+    public CompletableFuture<SendReceipt> send(
+            Partition partition, OutgoingMessage message, Map<String, String> reserved) {
+        try {
+            boolean mayBeBatched = reserved.isEmpty()
+                    && !message.message().isDelayed()
+                    && message.message().priority() == 0;
+            SingleSend send = new SingleSend(context, encode(partition, message, reserved), mayBeBatched);
+            ServerConnection serverConnection = connection(partition);
+            topicCreationGate.submit(partition.topic(), () -> serverConnection.submit(send), send.result());
+            return send.result();
+        } catch (TernMQException rejected) {
+            return CompletableFuture.failedFuture(rejected);
+        }
+    }
+
+    /** Sends an already encoded message, without batching. */
+    public CompletableFuture<RawSendResult> send(WireMessage encoded) {
+        try {
+            RawSend send = new RawSend(context, encoded);
+            ServerConnection serverConnection = connection(encoded.partition());
+            topicCreationGate.submit(encoded.partition().topic(), () -> serverConnection.submit(send), send.result());
+            return send.result();
+        } catch (TernMQException rejected) {
+            return CompletableFuture.failedFuture(rejected);
+        }
+    }
+
+    /**
+     * Sends a batch atomically.
+     *
+     * @param messages at least one, none delayed
+     */
+    public CompletableFuture<List<SendReceipt>> send(Partition partition, List<OutgoingMessage> messages) {
+        try {
+            List<WireMessage> drafts = new ArrayList<>(messages.size());
+            for (OutgoingMessage message : messages) {
+                rejectDelayed(message, "a batch");
+                drafts.add(encodeUncompressed(partition, message));
+            }
+            AtomicBatchSend batch = new AtomicBatchSend(context, drafts);
+            if (batch.bytes() > MessageRecordLayout.BODY_BYTES_MAX) {
+                throw new InvalidRequestException("batch: " + batch.bytes() + " bytes (expected: at most "
+                        + MessageRecordLayout.BODY_BYTES_MAX + ")");
+            }
+            ServerConnection serverConnection = connection(partition);
+            topicCreationGate.submit(partition.topic(), () -> serverConnection.submit(batch), batch.result());
+            return batch.result();
+        } catch (TernMQException rejected) {
+            return CompletableFuture.failedFuture(rejected);
+        }
+    }
+
+    /** Sends a message without waiting for a response. */
+    public void sendOneWay(Partition partition, OutgoingMessage message) {
+        WireMessage encoded = encode(partition, message, Map.of());
+        try {
+            connection(partition).submit(new OneWaySend(context, encoded));
+        } catch (TernMQException unreachable) {
+            LOG.debug("Dropped a one-way message", unreachable);
+        }
+    }
+
+    /**
+     * Sends a half message, which must not be delayed.
+     *
+     * @param group the producer group that resolves the transaction
+     */
+    public CompletableFuture<PreparedMessage> prepare(Partition partition, OutgoingMessage message, String group) {
+        try {
+            rejectDelayed(message, "a transaction");
+            Map<String, String> reserved =
+                    Map.of(PropertyNames.TRANSACTION_PREPARED, "true", PropertyNames.PRODUCER_GROUP, group);
+            SendContext ofGroup = new SendContext(group, context.timeoutMs(), context.routes());
+            HalfSend send = new HalfSend(ofGroup, encode(partition, message, reserved));
+            connection(partition).submit(send);
+            return send.result();
+        } catch (TernMQException rejected) {
+            return CompletableFuture.failedFuture(rejected);
+        }
+    }
+
+    private ServerConnection connection(Partition partition) {
+        return context.routes().connection(partition.broker());
+    }
+
+    private WireMessage encode(Partition partition, OutgoingMessage message, Map<String, String> reserved) {
+        PropertiesText properties = new PropertiesText().add(message);
+        reserved.forEach(properties::put);
+        Bodies.Encoded body = bodies.encode(message.body());
+        return new WireMessage(partition, message.id(), properties.toBytes(), body.bytes(), 0, body.sysFlag(), clock.time());
+    }
+
+    /** Encodes without compression, because all messages of a batch share one flag. */
+    private WireMessage encodeUncompressed(Partition partition, OutgoingMessage message) {
+        byte[] properties = new PropertiesText().add(message).toBytes();
+        return new WireMessage(partition, message.id(), properties, message.body(), 0, 0, clock.time());
+    }
+
+    private static void rejectDelayed(OutgoingMessage message, String where) {
+        if (message.message().isDelayed()) {
+            throw new InvalidRequestException("delay: set for a message of " + where + " (expected: none)");
+        }
+    }
+}

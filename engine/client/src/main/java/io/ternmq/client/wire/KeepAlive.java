@@ -1,0 +1,52 @@
+package io.ternmq.client.wire;
+
+import io.ternmq.protocol.remoting.RemotingFrame;
+import io.ternmq.protocol.remoting.RequestCode;
+import java.nio.charset.StandardCharsets;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Pings a server that has been idle while requests are in flight. A host that loses power or network does not close
+ * its connections, so a long poll would otherwise wait for its full timeout. Confined to one event loop.
+ */
+final class KeepAlive {
+
+    /** The idle time before a ping while a normal request is in flight. */
+    static final long IDLE_MS_MAX = 1_000;
+
+    /** The idle time before a ping while only long polls are in flight. */
+    static final long LONG_POLL_IDLE_MS_MAX = 5_000;
+
+    /** The ping timeout. The server's event loops respond to it, so load or a slow disk does not delay it. */
+    static final long PING_TIMEOUT_MS = 1_500;
+
+    private static final byte[] NO_SUBSCRIPTION = "{}".getBytes(StandardCharsets.UTF_8);
+
+    private final ServerConnection serverConnection;
+    private long sinceMs;
+    private boolean pingSent;
+
+    KeepAlive(ServerConnection serverConnection) {
+        this.serverConnection = serverConnection;
+    }
+
+    /** Restarts the idle timer, after a read or when the first request goes in flight. */
+    void reset(long nowMs) {
+        sinceMs = nowMs;
+        pingSent = false;
+    }
+
+    /**
+     * Called periodically while requests are in flight. A ping that times out closes the connection, like any other
+     * request.
+     */
+    void check(long nowMs, boolean onlyLongPolls) {
+        if (!pingSent && nowMs - sinceMs >= (onlyLongPolls ? LONG_POLL_IDLE_MS_MAX : IDLE_MS_MAX)) {
+            pingSent = true;
+            CompletableFuture<Integer> unused = new Call(
+                            RequestCode.CHECK_CLIENT_CONFIG, "ping the server", PING_TIMEOUT_MS)
+                    .body(NO_SUBSCRIPTION)
+                    .to(serverConnection, RemotingFrame::code);
+        }
+    }
+}

@@ -1,0 +1,610 @@
+package io.ternmq.client.wire;
+
+import io.netty.bootstrap.Bootstrap;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.EventLoop;
+import io.netty.channel.socket.DuplexChannel;
+import io.netty.handler.ssl.SslHandler;
+import io.netty.util.concurrent.ScheduledFuture;
+import io.ternmq.BusyException;
+import io.ternmq.ClosedException;
+import io.ternmq.TernMQException;
+import io.ternmq.protocol.remoting.HostPort;
+import io.ternmq.protocol.remoting.RemotingFrame;
+import io.ternmq.protocol.remoting.ResponseCode;
+import java.util.ArrayDeque;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import org.agrona.concurrent.ManyToOneConcurrentLinkedQueue;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The connection to one server. It connects on first use and reconnects after a loss. The event loop writes all queued
+ * requests together and batches them where possible, so under load many share a frame and a system call, while a lone
+ * request is sent immediately. A request submitted during the reconnect back-off fails if that attempt fails.
+ *
+ * <p>{@link #submit} and {@link #close} may be called from any thread; the rest is confined to the event loop.
+ */
+public final class ServerConnection {
+
+    private static final Logger LOG = LoggerFactory.getLogger(ServerConnection.class);
+    private static final int ROUND_REQUESTS_MAX = 4_096;
+    private static final int WRITE_BYTES = 64 * 1024;
+    /** With this many batches in flight, further ones linger until they are large enough. */
+    private static final int BATCHES_IN_FLIGHT_MAX = 4;
+    /** The same limit for batches whose callers do not wait. */
+    private static final int LINGERING_BATCHES_IN_FLIGHT_MAX = 1;
+
+    private static final int BATCH_FLUSH_REQUESTS = 256;
+    private static final int BATCH_FLUSH_BYTES = 64 * 1024;
+    private static final long TICK_MS = 20;
+    /** The connection is closed if it stays unwritable for this long. */
+    private static final long STALL_MS_MAX = 30_000;
+
+    /** How long to wait for the server to close its side. */
+    private static final long HALF_CLOSE_MS_MAX = 1_000;
+
+    private static final long NOT_STALLED = -1;
+
+    private final ConnectionContext context;
+    private final HostPort address;
+    private final EventLoop loop;
+    private final Queue<Request> outbox = new ManyToOneConcurrentLinkedQueue<>();
+    private final AtomicBoolean drainScheduled = new AtomicBoolean();
+    private final AtomicInteger heldRequests = new AtomicInteger();
+    private final AtomicLong heldBytes = new AtomicLong();
+    private final InFlightRequests inFlightRequests = new InFlightRequests();
+    /** The responses of the current read cycle. */
+    private final Queue<CompletedRequest> responses = new ArrayDeque<>();
+
+    private final RequestWriter writer;
+    private final Map<Object, RequestBatcher> batches = new LinkedHashMap<>();
+    private int batchedRequests;
+    private long batchedBytes;
+    private int batchesInFlight;
+    private int lingeringBatchesInFlight;
+    private final CompletableFuture<Void> ended = new CompletableFuture<>();
+    private volatile boolean closed;
+    private boolean ending;
+    private @Nullable Channel channel;
+    private boolean connecting;
+    private long backOffMs;
+    private long notBeforeMs;
+    private @Nullable ScheduledFuture<?> ticking;
+    private long reads;
+    private long stalledSinceMs = NOT_STALLED;
+    private final KeepAlive keepAlive = new KeepAlive(this);
+    private volatile boolean unresponsive;
+
+    private volatile boolean broken;
+
+    ServerConnection(ConnectionContext context, HostPort address, EventLoop loop) {
+        this.context = context;
+        this.address = address;
+        this.loop = loop;
+        this.writer = new RequestWriter(context.allocator(), context.newSigner());
+    }
+
+    public HostPort address() {
+        return address;
+    }
+
+    /** Returns whether the connection was closed as unresponsive and nothing has been received since. Any thread. */
+    boolean isUnresponsive() {
+        return unresponsive;
+    }
+
+    /** Submits a request, which completes or fails later or immediately. */
+    public void submit(Request request) {
+        if (closed) {
+            request.fail(closedFailure(request));
+        } else if (!reserve(request.heldBytes())) {
+            request.fail(
+                    new BusyException("cannot " + request.description() + ": " + heldRequests + " requests with " + heldBytes
+                            + " bytes are in flight to " + address + " (expected: at most "
+                            + context.limits().requestsMax() + " with "
+                            + context.limits().requestBytesMax() + " bytes)"));
+        } else {
+            outbox.add(request);
+            if (drainScheduled.compareAndSet(false, true)) {
+                context.execute(loop, this::drain, () -> failOutbox(this::closedFailure));
+            }
+        }
+    }
+
+    /** Reserves in-flight capacity. A single request may exceed the byte limit. */
+    private boolean reserve(int bytes) {
+        if (heldRequests.incrementAndGet() > context.limits().requestsMax()) {
+            heldRequests.decrementAndGet();
+            return false;
+        }
+        long before = heldBytes.getAndAdd(bytes);
+        if (before > 0 && before + bytes > context.limits().requestBytesMax()) {
+            heldBytes.addAndGet(-bytes);
+            heldRequests.decrementAndGet();
+            return false;
+        }
+        return true;
+    }
+
+    private void drain() {
+        drainScheduled.set(false);
+        Channel open = channel;
+        if (open != null) {
+            writeOutbox(open);
+        } else if (hasPendingWrites()) {
+            connectSoon();
+        }
+        finishIfIdle();
+    }
+
+    private boolean hasPendingWrites() {
+        return !outbox.isEmpty() || !batches.isEmpty();
+    }
+
+    private void writeOutbox(Channel open) {
+        long nowMs = context.nowMs();
+        int count = 0;
+        Request request;
+        while (count < ROUND_REQUESTS_MAX && open.isWritable() && (request = outbox.poll()) != null) {
+            count++;
+            Object key = request.batchKey();
+            if (key == null) {
+                writePrecedingBatch(open, request, nowMs);
+                write(open, request, nowMs);
+            } else {
+                addToBatch(open, key, request, nowMs);
+            }
+        }
+        writeBatches(open, nowMs);
+        flush(open);
+        if (open.isWritable() && !outbox.isEmpty()) {
+            drainSoon();
+        }
+    }
+
+    private void drainSoon() {
+        if (drainScheduled.compareAndSet(false, true)) {
+            loop.execute(this::drain);
+        }
+    }
+
+    /** Resumes writing when the channel becomes writable. */
+    void writabilityChanged(Channel changed) {
+        if (changed == channel && changed.isWritable()) {
+            stalledSinceMs = NOT_STALLED;
+            drainSoon();
+        }
+    }
+
+    private void writePrecedingBatch(Channel open, Request request, long nowMs) {
+        Object key = request.orderedAfterKey();
+        RequestBatcher before = key == null ? null : batches.remove(key);
+        if (before != null) {
+            writeBatch(open, before, nowMs);
+        }
+    }
+
+    /** Writes the batches that may not linger any longer. */
+    private void writeBatches(Channel open, long nowMs) {
+        boolean isEnough = batchedRequests >= BATCH_FLUSH_REQUESTS || batchedBytes >= BATCH_FLUSH_BYTES || closed;
+        boolean mayWrite = isEnough || batchesInFlight < BATCHES_IN_FLIGHT_MAX;
+        boolean mayWriteLingering = isEnough || lingeringBatchesInFlight < LINGERING_BATCHES_IN_FLIGHT_MAX;
+        Iterator<RequestBatcher> pending = batches.values().iterator();
+        while (pending.hasNext() && open.isWritable()) {
+            RequestBatcher batch = pending.next();
+            if (batch.mayLinger() ? mayWriteLingering : mayWrite) {
+                pending.remove();
+                writeBatch(open, batch, nowMs);
+            }
+        }
+    }
+
+    private void writeBatch(Channel open, RequestBatcher batch, long nowMs) {
+        Request request = batch.close();
+        batchedRequests -= request.count();
+        batchedBytes -= request.heldBytes();
+        request.sourceBatch(batch);
+        countInFlight(batch, 1);
+        write(open, request, nowMs);
+    }
+
+    private void countInFlight(RequestBatcher batch, int by) {
+        if (batch.mayLinger()) {
+            lingeringBatchesInFlight += by;
+        } else {
+            batchesInFlight += by;
+        }
+    }
+
+    private void addToBatch(Channel open, Object key, Request request, long nowMs) {
+        batchedRequests++;
+        batchedBytes += request.heldBytes();
+        RequestBatcher batch = batches.get(key);
+        if (batch != null) {
+            if (batch.add(request)) {
+                return;
+            }
+            writeBatch(open, batch, nowMs);
+        }
+        batches.put(key, request.newBatch());
+    }
+
+    private void write(Channel open, Request request, long nowMs) {
+        int opaque = inFlightRequests.nextOpaque();
+        request.readsBefore(reads);
+        writer.next(opaque, request.isOneWay());
+        request.write(writer);
+        if (request.isOneWay()) {
+            release(request);
+            request.onResponse(null);
+        } else {
+            if (inFlightRequests.isEmpty()) {
+                keepAlive.reset(nowMs);
+            }
+            inFlightRequests.add(request, opaque, nowMs);
+        }
+        if (writer.bufferedBytes() >= WRITE_BYTES) {
+            writeBuffered(open);
+        }
+    }
+
+    private void writeBuffered(Channel open) {
+        ByteBuf bytes = writer.detach();
+        if (bytes != null) {
+            ChannelFuture unused = open.write(bytes, open.voidPromise());
+        }
+    }
+
+    private void flush(Channel open) {
+        writeBuffered(open);
+        open.flush();
+        if (open.isWritable()) {
+            stalledSinceMs = NOT_STALLED;
+        } else if (stalledSinceMs == NOT_STALLED) {
+            stalledSinceMs = context.nowMs();
+        }
+        if (ticking == null && hasInFlight()) {
+            ticking = loop.scheduleAtFixedRate(this::tick, TICK_MS, TICK_MS, TimeUnit.MILLISECONDS);
+        }
+    }
+
+    /** Writes lingering batches if the in-flight limits now allow it. */
+    private void flushBatches() {
+        Channel open = channel;
+        if (open != null && !batches.isEmpty()) {
+            writeBatches(open, context.nowMs());
+            flush(open);
+        }
+    }
+
+    private boolean hasInFlight() {
+        return !inFlightRequests.isEmpty() || stalledSinceMs != NOT_STALLED;
+    }
+
+    private void tick() {
+        long nowMs = context.nowMs();
+        inFlightRequests.expire(nowMs, this::expired);
+        Channel open = channel;
+        if (open != null && stalledSinceMs != NOT_STALLED && nowMs - stalledSinceMs >= STALL_MS_MAX) {
+            closeUnresponsive(open);
+        } else if (open != null && !inFlightRequests.isEmpty()) {
+            keepAlive.check(nowMs, inFlightRequests.hasOnlyLongPolls());
+        }
+        ScheduledFuture<?> ticks = ticking;
+        if (!hasInFlight() && ticks != null) {
+            ticks.cancel(false);
+            ticking = null;
+        }
+        flushBatches();
+        finishIfIdle();
+    }
+
+    private void expired(Request late) {
+        fail(late, WireErrors.noResponse(late, address, "did not respond within " + late.timeoutMs() + " ms", null));
+        Channel open = channel;
+        if (open != null && late.readsBefore() == reads) {
+            closeUnresponsive(open);
+        }
+    }
+
+    /** Closes an unresponsive connection. TCP would take about 15 minutes to detect a dead host. */
+    private void closeUnresponsive(Channel open) {
+        LOG.debug("Closing the {}: the server is unresponsive", this);
+        unresponsive = true;
+        ChannelFuture unused = open.close();
+    }
+
+    /**
+     * Called after each read cycle, even for a partial response. Writes lingering batches first, then wakes the
+     * callers.
+     */
+    void onReadComplete() {
+        reads++;
+        unresponsive = false;
+        keepAlive.reset(context.nowMs());
+        if (!responses.isEmpty()) {
+            flushBatches();
+            context.wakeups().batch(this::dispatchResponses);
+            finishIfIdle();
+        }
+    }
+
+    private void dispatchResponses() {
+        CompletedRequest response;
+        while ((response = responses.poll()) != null) {
+            try {
+                response.request().onResponse(response.frame());
+            } catch (RuntimeException unreadable) {
+                response.request().fail(malformedResponse(response.request(), unreadable));
+            } finally {
+                response.frame().release();
+            }
+        }
+    }
+
+    private TernMQException malformedResponse(Request request, RuntimeException cause) {
+        return WireErrors.noResponse(request, address, "sent a malformed response", cause);
+    }
+
+    private void connectSoon() {
+        if (connecting) {
+            return;
+        }
+        connecting = true;
+        long waitMs = notBeforeMs - context.nowMs();
+        if (waitMs > 0) {
+            ScheduledFuture<?> unused = loop.schedule(this::connect, waitMs, TimeUnit.MILLISECONDS);
+        } else {
+            connect();
+        }
+    }
+
+    private void connect() {
+        if (closed && !hasPendingWrites()) {
+            return;
+        }
+        Bootstrap bootstrap = context.bootstrap(loop, new ConnectionHandler(this), address);
+        ChannelFuture attempt = bootstrap.connect(address.host(), address.port());
+        attempt.addListener(done -> {
+            if (!done.isSuccess()) {
+                connectFailed(done.cause());
+            }
+        });
+    }
+
+    /**
+     * Returns whether the connection was lost or the last connect failed, with no success since. False before first
+     * use. Any thread.
+     */
+    public boolean isBroken() {
+        return broken;
+    }
+
+    void connectFailed(@Nullable Throwable cause) {
+        broken = true;
+        connecting = false;
+        backOffMs = Math.min(
+                context.limits().backOffMsMax(), Math.max(context.limits().backOffMsMin(), 2 * backOffMs));
+        notBeforeMs = context.nowMs() + backOffMs;
+        failOutbox(request -> WireErrors.unreachable(request, address, cause));
+        finishIfIdle();
+    }
+
+    /** Called once the connection is established, including any TLS handshake. */
+    void connected(Channel open) {
+        connecting = false;
+        broken = false;
+        backOffMs = 0;
+        channel = open;
+        if (!closed) {
+            context.listeners().forEach(listener -> listener.opened(this));
+        }
+        drain();
+    }
+
+    void disconnected(Channel gone, @Nullable Throwable cause) {
+        if (connecting && channel == null) {
+            connectFailed(cause);
+            return;
+        }
+        if (channel != gone) {
+            return;
+        }
+        channel = null;
+        broken = true;
+        stalledSinceMs = NOT_STALLED;
+        dispatchResponses();
+        writer.release();
+        inFlightRequests.drainIf(
+                any -> true,
+                request -> fail(request, WireErrors.noResponse(request, address, "closed the connection", cause)));
+        if (closed) {
+            failOutbox(this::closedFailure);
+            finishIfIdle();
+        } else {
+            notBeforeMs = context.nowMs() + context.limits().backOffMsMin();
+            context.listeners().forEach(listener -> listener.lost(this));
+            drain();
+        }
+    }
+
+    void received(RemotingFrame frame) {
+        if (frame.isResponse()) {
+            queueResponse(frame);
+            return;
+        }
+        try {
+            respondToPush(frame);
+        } finally {
+            frame.release();
+        }
+    }
+
+    private void queueResponse(RemotingFrame frame) {
+        Request request = inFlightRequests.remove(frame.opaque());
+        if (request == null) { // the request has already timed out or been cancelled
+            frame.release();
+        } else {
+            release(request);
+            responses.add(new CompletedRequest(request, frame));
+        }
+    }
+
+    private record CompletedRequest(Request request, RemotingFrame frame) {}
+
+    private void respondToPush(RemotingFrame frame) {
+        PushResponse response = handlePush(frame);
+        Channel open = channel;
+        if (!frame.isOneway() && open != null) {
+            ChannelFuture unused = open.writeAndFlush(context.encodeResponse(frame, response), open.voidPromise());
+        }
+    }
+
+    /** A bad request from the server must not close the connection and fail everything in flight. */
+    private PushResponse handlePush(RemotingFrame push) {
+        try {
+            return context.pushes().handle(this, push);
+        } catch (RuntimeException unreadable) {
+            LOG.warn("Failed to handle request {} from {}", push.code(), address, unreadable);
+            return PushResponse.rejected(ResponseCode.SYSTEM_ERROR, "the request cannot be handled: " + unreadable);
+        }
+    }
+
+    /**
+     * Closes gracefully: idempotent requests fail, while sends are awaited, even if the connection is still being
+     * established. The future completes when nothing is in flight.
+     */
+    CompletableFuture<Void> close() {
+        closed = true;
+        context.execute(loop, this::closeOnLoop, () -> ended.complete(null));
+        return ended;
+    }
+
+    /** Fails all remaining requests after the graceful close has timed out. */
+    void abort() {
+        context.execute(
+                loop,
+                () -> {
+                    inFlightRequests.drainIf(
+                            any -> true,
+                            request -> fail(
+                                    request,
+                                    WireErrors.noResponse(
+                                            request, address, "did not respond before the queue was closed", null)));
+                    failOutbox(this::closedFailure);
+                },
+                () -> {});
+    }
+
+    private void closeOnLoop() {
+        if (channel == null) {
+            failIdempotent();
+        }
+        drain();
+        inFlightRequests.drainIf(Request::isIdempotent, request -> fail(request, closedFailure(request)));
+        finishIfIdle();
+    }
+
+    private void finishIfIdle() {
+        if (!closed || ending || !inFlightRequests.isEmpty() || hasPendingWrites()) {
+            return;
+        }
+        ending = true;
+        ScheduledFuture<?> ticks = ticking;
+        if (ticks != null) {
+            ticks.cancel(false);
+        }
+        Channel open = channel;
+        if (open == null) {
+            ended.complete(null);
+        } else {
+            halfClose(open);
+        }
+    }
+
+    /**
+     * Half-closes and lets the server close. A full close could cause a TCP reset that discards data the server has
+     * not read yet.
+     */
+    private void halfClose(Channel open) {
+        ChannelFuture unusedEnd = open.closeFuture().addListener(gone -> ended.complete(null));
+        ChannelFuture unusedWrite = open.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(last -> {
+            ChannelFuture unused =
+                    open instanceof DuplexChannel plain && open.pipeline().get(SslHandler.class) == null
+                            ? plain.shutdownOutput()
+                            : open.close();
+        });
+        ScheduledFuture<?> unusedLimit = loop.schedule(
+                () -> {
+                    ChannelFuture unused = open.close();
+                },
+                HALF_CLOSE_MS_MAX,
+                TimeUnit.MILLISECONDS);
+    }
+
+    private TernMQException closedFailure(Request request) {
+        return new ClosedException("cannot " + request.description() + ": the queue is closed");
+    }
+
+    /** Fails the queued idempotent requests, whose responses are no longer needed. */
+    private void failIdempotent() {
+        Queue<Request> rest = new ArrayDeque<>();
+        Request request;
+        while ((request = outbox.poll()) != null) {
+            if (request.isIdempotent() && !request.isOneWay()) {
+                fail(request, closedFailure(request));
+            } else {
+                rest.add(request);
+            }
+        }
+        rest.forEach(outbox::add);
+    }
+
+    private void failOutbox(Function<Request, TernMQException> failure) {
+        Request request;
+        while ((request = outbox.poll()) != null) {
+            fail(request, failure.apply(request));
+        }
+        for (RequestBatcher batch : batches.values()) {
+            Request pending = batch.close();
+            fail(pending, failure.apply(pending));
+        }
+        batches.clear();
+        batchedRequests = 0;
+        batchedBytes = 0;
+    }
+
+    private void fail(Request request, TernMQException failure) {
+        release(request);
+        request.fail(failure);
+    }
+
+    private void release(Request request) {
+        RequestBatcher batch = request.sourceBatch();
+        if (batch != null) {
+            request.sourceBatch(null);
+            countInFlight(batch, -1);
+        }
+        heldRequests.addAndGet(-request.count());
+        heldBytes.addAndGet(-request.heldBytes());
+    }
+
+    @Override
+    public String toString() {
+        return "connection to " + address;
+    }
+}

@@ -1,0 +1,118 @@
+package io.ternmq.client.send;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.ternmq.Message;
+import io.ternmq.Partition;
+import io.ternmq.client.message.Bodies;
+import io.ternmq.client.route.NameServers;
+import io.ternmq.client.route.RouteCache;
+import io.ternmq.client.wire.ConnectionLimits;
+import io.ternmq.client.wire.ConnectionSettings;
+import io.ternmq.client.wire.Connections;
+import io.ternmq.client.wire.LocalBroker;
+import io.ternmq.client.wire.LocalServer;
+import io.ternmq.engine.OutgoingMessage;
+import io.ternmq.protocol.remoting.HostPort;
+import io.ternmq.protocol.remoting.RequestCode;
+import java.io.IOException;
+import java.net.ServerSocket;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+class SendClientTest {
+
+    private final LocalServer server = new LocalServer(asked -> null);
+    private final Connections connections = new Connections(
+            new ConnectionSettings(1, ConnectionLimits.DEFAULT, Optional.empty(), Optional.empty()), System::nanoTime);
+    private final RouteCache routeCache =
+            new RouteCache(new NameServers(connections, List.of(server.address())), connections, System::nanoTime, 5_000);
+    private final SendClient sendClient =
+            new SendClient(new SendContext("producers", 2_000, routeCache), new Bodies(4_096), System::currentTimeMillis);
+
+    @AfterEach
+    void close() {
+        connections.close();
+        server.close();
+    }
+
+    @Test
+    void nothingOvertakesWhatGathersForItsPartition() {
+        server.behave(LocalBroker.routes(Map.of("a", server.address()), asked -> null));
+        Partition partition = routeCache.writable("orders").join().get(0);
+        for (int i = 0; i < 4; i++) {
+            int underWay = i + 1;
+            CompletableFuture<?> unused = sendClient.send(partition, message("first"));
+            await().until(() ->
+                    LocalBroker.asked(server, RequestCode.SEND_MESSAGE_V2).size() == underWay);
+        }
+        CompletableFuture<?> unusedOne = sendClient.send(partition, message("one"));
+        CompletableFuture<?> unusedTwo = sendClient.send(partition, List.of(message("two"), message("three")));
+        await().until(() -> server.asked().size() == 7);
+        assertThat(server.asked())
+                .extracting(LocalServer.Asked::code)
+                .endsWith(RequestCode.SEND_MESSAGE_V2, RequestCode.SEND_BATCH_MESSAGE);
+    }
+
+    /** As of a broker that has moved: whatever is sent there finds out. */
+    @ParameterizedTest
+    @MethodSource("ways")
+    void aRouteThatLedNowhereIsAskedForAnew(BiConsumer<SendClient, Partition> way) throws IOException {
+        server.behave(LocalBroker.routes(Map.of("a", nobody()), asked -> null));
+        way.accept(sendClient, routeCache.writable("orders").join().get(0));
+        await().until(() -> {
+            List<Partition> unused = routeCache.writable("orders").join();
+            return LocalBroker.asked(server, RequestCode.GET_ROUTEINFO_BY_TOPIC).size() > 1;
+        });
+    }
+
+    /** As of a node that led its cluster and has lost its power. */
+    @Test
+    void aRouteToWhoDoesNotAnswerIsAskedForAnew() {
+        server.behave(LocalBroker.routes(Map.of("a", server.address()), asked -> null));
+        Partition partition = routeCache.writable("orders").join().get(0);
+        var impatient =
+                new SendClient(new SendContext("producers", 50, routeCache), new Bodies(4_096), System::currentTimeMillis);
+
+        assertThat(impatient.send(partition, message("one"))).failsWithin(Duration.ofSeconds(5));
+
+        assertThat(routeCache.writable("orders").join()).isNotEmpty();
+        assertThat(LocalBroker.asked(server, RequestCode.GET_ROUTEINFO_BY_TOPIC))
+                .hasSize(2);
+    }
+
+    /** A port that was free a moment ago. */
+    private static HostPort nobody() throws IOException {
+        try (ServerSocket socket = new ServerSocket(0)) {
+            return new HostPort("127.0.0.1", socket.getLocalPort());
+        }
+    }
+
+    static List<Named<BiConsumer<SendClient, Partition>>> ways() {
+        return List.of(
+                Named.of("one", (sendClient, partition) -> {
+                    CompletableFuture<?> unused = sendClient.send(partition, message("one"));
+                }),
+                Named.of("a batch", (sendClient, partition) -> {
+                    CompletableFuture<?> unused = sendClient.send(partition, List.of(message("one"), message("two")));
+                }),
+                Named.of("a half message", (sendClient, partition) -> {
+                    CompletableFuture<?> unused = sendClient.prepare(partition, message("one"), "shop");
+                }),
+                Named.of("one-way", (sendClient, partition) -> sendClient.sendOneWay(partition, message("one"))));
+    }
+
+    private static OutgoingMessage message(String id) {
+        return new OutgoingMessage(id, Message.to("orders"), new byte[] {1});
+    }
+}

@@ -1,0 +1,38 @@
+package io.ternmq.embedded;
+
+import io.ternmq.BusyException;
+import io.ternmq.ClosedException;
+import io.ternmq.InvalidRequestException;
+import io.ternmq.OutcomeUnknownException;
+import io.ternmq.TernMQException;
+import io.ternmq.UnavailableException;
+import io.ternmq.broker.command.ErrorCode;
+
+/** Maps the shard's error codes to API exceptions. */
+final class ApiExceptions {
+
+    private ApiExceptions() {}
+
+    static TernMQException of(ErrorCode errorCode, String detail) {
+        return switch (errorCode) {
+            case UNKNOWN_TOPIC,
+                    UNKNOWN_MESSAGE,
+                    UNKNOWN_NAME,
+                    UNKNOWN_GROUP,
+                    DECIDED_OTHERWISE,
+                    ILLEGAL,
+                    KEY_MISSING,
+                    TOO_LARGE,
+                    BAD_MESSAGE,
+                    NOT_RECALLABLE,
+                    WRONG_KIND,
+                    NOT_PERMITTED,
+                    UNAUTHENTICATED -> new InvalidRequestException(detail);
+            case UNKNOWN_TRANSACTION, OUTCOME_UNKNOWN ->
+                new OutcomeUnknownException(detail); // the transaction was already ended, outcome unknown
+            case BUSY -> new BusyException(detail);
+            case DISK_FULL, READ_ONLY, FAILED -> new UnavailableException(detail);
+            case STOPPED -> new ClosedException(detail);
+        };
+    }
+}

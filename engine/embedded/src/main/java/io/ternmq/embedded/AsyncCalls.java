@@ -1,0 +1,26 @@
+package io.ternmq.embedded;
+
+import io.ternmq.InvalidRequestException;
+import io.ternmq.broker.command.RejectedException;
+import io.ternmq.protocol.message.MalformedMessageException;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/** Reports synchronous failures of asynchronous calls through their futures. */
+final class AsyncCalls {
+
+    private AsyncCalls() {}
+
+    /** Returns the call's future, or a failed future if the call throws. */
+    static <T> CompletableFuture<T> of(Supplier<CompletableFuture<T>> call) {
+        try {
+            return call.get();
+        } catch (MalformedMessageException e) {
+            return CompletableFuture.failedFuture(new InvalidRequestException(String.valueOf(e.getMessage()), e));
+        } catch (RejectedException e) {
+            return CompletableFuture.failedFuture(ApiExceptions.of(e.errorCode(), e.detail()));
+        } catch (RuntimeException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+}

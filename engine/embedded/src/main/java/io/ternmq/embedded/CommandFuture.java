@@ -1,0 +1,42 @@
+package io.ternmq.embedded;
+
+import io.ternmq.OutcomeUnknownException;
+import io.ternmq.broker.command.Outcome;
+import io.ternmq.broker.command.ErrorCode;
+import io.ternmq.broker.command.RejectedException;
+import io.ternmq.broker.request.Callback;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * The result of a command as a future. It completes on the shard thread, so only this module's own stages may be
+ * attached directly.
+ *
+ * @param <T> the result type
+ */
+final class CommandFuture<T> extends CompletableFuture<T> implements Outcome<T>, Callback<T> {
+
+    @Override
+    public void onCommitted(T result) {
+        complete(result);
+    }
+
+    @Override
+    public void onRejected(ErrorCode errorCode, String detail) {
+        completeExceptionally(ApiExceptions.of(errorCode, detail));
+    }
+
+    @Override
+    public void onSuccess(T result) {
+        complete(result);
+    }
+
+    @Override
+    public void onRejected(RejectedException rejection) {
+        onRejected(rejection.errorCode(), rejection.detail());
+    }
+
+    @Override
+    public void onUnknown(String detail) {
+        completeExceptionally(new OutcomeUnknownException(detail));
+    }
+}

@@ -1,0 +1,104 @@
+package io.ternmq.embedded;
+
+import io.ternmq.Message;
+import io.ternmq.Partition;
+import io.ternmq.broker.send.ProduceRequest;
+import io.ternmq.embedded.message.OutgoingProperties;
+import io.ternmq.engine.OutgoingMessage;
+import io.ternmq.protocol.message.MessageFields;
+import io.ternmq.protocol.message.PropertiesWriter;
+import io.ternmq.protocol.message.PropertyNames;
+import io.ternmq.runtime.message.EpochMillis;
+import java.util.List;
+import java.util.Map;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/** Adapts the application's messages to the broker's produce request. Confined to the sending thread. */
+final class EmbeddedProduceRequest implements ProduceRequest {
+    // one per sending thread
+    private static final ThreadLocal<PropertiesWriter> WRITERS = ThreadLocal.withInitial(PropertiesWriter::new);
+
+    private final Partition partition;
+    private final List<OutgoingMessage> messages;
+    private final Map<String, String> added;
+    private final String producerGroup;
+    private final long nowMs;
+    private final UnsafeBuffer body = new UnsafeBuffer(0, 0);
+    private int next;
+
+    /**
+     * @param added extra system properties
+     * @param producerGroup the group that receives transaction checks
+     * @param nowMs the creation time of the messages
+     */
+    EmbeddedProduceRequest(
+            Partition partition,
+            List<OutgoingMessage> messages,
+            Map<String, String> added,
+            String producerGroup,
+            long nowMs) {
+        this.partition = partition;
+        this.messages = messages;
+        this.added = added;
+        this.producerGroup = producerGroup;
+        this.nowMs = nowMs;
+    }
+
+    @Override
+    public String topic() {
+        return partition.topic();
+    }
+
+    @Override
+    public int queueId() {
+        return partition.id();
+    }
+
+    @Override
+    public int count() {
+        return messages.size();
+    }
+
+    @Override
+    public long contentBytes() {
+        long bytes = 0;
+        for (OutgoingMessage message : messages) {
+            bytes += message.body().length;
+        }
+        return bytes;
+    }
+
+    @Override
+    public String producerGroup() {
+        return producerGroup;
+    }
+
+    @Override
+    public ProduceRequest retain() {
+        return new EmbeddedProduceRequest(partition, messages, added, producerGroup, nowMs);
+    }
+
+    @Override
+    public void next(MessageFields fields) {
+        OutgoingMessage message = messages.get(next++);
+        PropertiesWriter properties = WRITERS.get().clear();
+        int unused = properties.put(PropertyNames.UNIQUE_KEY, message.id());
+        OutgoingProperties.forEachProperty(message.message(), properties::put);
+        added.forEach(properties::put);
+        putDelay(message.message(), properties);
+        body.wrap(message.body());
+        fields.bornTimestamp(nowMs)
+                .body(body, 0, body.capacity())
+                .properties(properties.buffer(), 0, properties.length());
+    }
+
+    private static void putDelay(Message message, PropertiesWriter properties) {
+        if (message.isDelayed()) {
+            message.delay()
+                    .ifPresent(delay -> properties.put(PropertyNames.TIMER_DELAY_MS, Long.toString(delay.toMillis())));
+            message.deliverAt()
+                    .ifPresent(time ->
+                            properties.put(PropertyNames.TIMER_DELIVER_MS, Long.toString(EpochMillis.ms(time))));
+        }
+    }
+}

@@ -1,0 +1,115 @@
+package io.ternmq.embedded;
+
+import io.ternmq.BusyException;
+import io.ternmq.ClosedException;
+import io.ternmq.broker.Shard;
+import io.ternmq.broker.command.Command;
+import io.ternmq.broker.command.Outcome;
+import io.ternmq.runtime.CallbackThread;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
+
+/**
+ * Submits commands to the shard with back-pressure. When the shard or the callback thread is overloaded, application
+ * threads block briefly and are then rejected; engine threads are rejected immediately. Thread-safe.
+ */
+final class EmbeddedShardAccess implements AutoCloseable {
+
+    private static final long POLL_NANOS = TimeUnit.MICROSECONDS.toNanos(50);
+
+    /** Maximum number of polls for mailbox capacity: two seconds, unless the sleeps overrun. */
+    private static final int POLLS_MAX = 40_000;
+
+    /** The retry delay for commands that must not be lost. */
+    private static final Duration RETRY_DELAY = Duration.ofMillis(50);
+
+    private final Shard shard;
+    private final EmbeddedTime time;
+    private final CallbackThread callbacks;
+    private volatile boolean closed;
+
+    EmbeddedShardAccess(Shard shard, EmbeddedTime time, CallbackThread callbacks) {
+        this.shard = shard;
+        this.time = time;
+        this.callbacks = callbacks;
+    }
+
+    Shard shard() {
+        return shard;
+    }
+
+    <T> CompletableFuture<T> request(Function<Outcome<T>, Command> command) {
+        CommandFuture<T> result = new CommandFuture<>();
+        submit(command.apply(result), result);
+        return result;
+    }
+
+    /** @param none the result of {@code waiting} if a manual clock never ends the wait */
+    <T> void limit(CompletableFuture<T> waiting, T none, Duration wait) {
+        time.limit(waiting, none, wait);
+    }
+
+    /** Submits a fire-and-forget command, retrying until the mailbox has capacity. */
+    void submitEventually(Command command) {
+        if (!shard.submit(command) && !closed) {
+            time.schedule(RETRY_DELAY, () -> submitEventually(command));
+        }
+    }
+
+    /** @param failing fails if the command cannot be submitted */
+    void submit(Command command, CompletableFuture<?> failing) {
+        if (!submit(command)) {
+            failing.completeExceptionally(
+                    closed
+                            ? new ClosedException("the queue is closed")
+                            : new BusyException("the shard is overloaded (expected: capacity in its mailbox, and future callbacks that " + "keep up)"));
+        }
+    }
+
+    /** Returns whether the command was submitted; false if the engine is closed or had no capacity for two seconds. */
+    boolean submit(Command command) {
+        return (!callbacks.isFull() && shard.submit(command)) || submitBlocking(command);
+    }
+
+    boolean isClosed() {
+        return closed;
+    }
+
+    /** Runs an application's future callback on the callback thread. */
+    void callBack(Runnable callback) {
+        if (shard.holdsWriterLock()) {
+            callbacks.enqueue(callback); // the thread is woken once, at the end of the batch
+        } else {
+            callbacks.execute(callback);
+        }
+    }
+
+    /** Returns whether waiting for the shard on this thread could deadlock. */
+    boolean mustNotWait() {
+        return EngineThread.isCurrent() || shard.holdsWriterLock();
+    }
+
+    private boolean submitBlocking(Command command) {
+        if (mustNotWait()) {
+            return shard.submit(command);
+        }
+        for (int polls = 0; polls < POLLS_MAX && !closed; polls++) {
+            LockSupport.parkNanos(POLL_NANOS);
+            if (!callbacks.isFull() && shard.submit(command)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+        try (callbacks) {
+            shard.close();
+        }
+    }
+}

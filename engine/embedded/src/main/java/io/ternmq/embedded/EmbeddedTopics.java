@@ -1,0 +1,124 @@
+package io.ternmq.embedded;
+
+import io.ternmq.InvalidRequestException;
+import io.ternmq.Partition;
+import io.ternmq.broker.catalog.GroupConfig;
+import io.ternmq.broker.catalog.Names;
+import io.ternmq.broker.catalog.Permission;
+import io.ternmq.broker.catalog.Topic;
+import io.ternmq.broker.catalog.TopicConfig;
+import io.ternmq.broker.command.StateCommands;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/** Looks up topics and groups, creating them on first use. Thread-safe. */
+final class EmbeddedTopics {
+
+    /** The name of the only broker. */
+    static final String BROKER = "embedded";
+
+    private static final int CACHED_MAX = 10_000;
+
+    private final EmbeddedShardAccess access;
+    private final int partitions;
+    private final Executor creationExecutor;
+    private final ConcurrentHashMap<Topic, CompletableFuture<List<Partition>>> writable = new ConcurrentHashMap<>();
+
+    /**
+     * @param partitions the partition count of auto-created topics
+     * @param creationExecutor runs continuations after a creation, since they may be application code
+     */
+    EmbeddedTopics(EmbeddedShardAccess access, int partitions, Executor creationExecutor) {
+        this.access = access;
+        this.partitions = partitions;
+        this.creationExecutor = creationExecutor;
+    }
+
+    @Nullable
+    Topic find(String name) {
+        return access.shard().catalog().topic(name);
+    }
+
+    /** @throws InvalidRequestException if the partition does not exist */
+    Topic get(Partition partition) {
+        Topic topic = find(partition.topic());
+        if (topic == null || !topic.hasQueue(partition.id())) {
+            throw new InvalidRequestException("partition: " + partition + " (expected: one that exists)");
+        }
+        return topic;
+    }
+
+    CompletableFuture<List<Partition>> writable(String name) {
+        Topic topic = find(name);
+        return topic == null ? getOrCreate(name).thenCompose(this::writable) : writable(topic);
+    }
+
+    private CompletableFuture<List<Partition>> writable(Topic topic) {
+        CompletableFuture<List<Partition>> existing = writable.get(topic);
+        if (existing != null) {
+            return existing;
+        }
+        if (Names.isWrittenByBroker(topic.name())
+                || !Permission.isWritable(topic.config().permission())) {
+            return CompletableFuture.failedFuture(
+                    new InvalidRequestException("topic: '" + topic.name() + "' (expected: a writable topic)"));
+        }
+        if (writable.size() >= CACHED_MAX) {
+            writable.clear();
+        }
+        CompletableFuture<List<Partition>> found = CompletableFuture.completedFuture(
+                partitions(topic, topic.config().writeQueues()));
+        writable.put(topic, found);
+        return found;
+    }
+
+    List<Partition> readable(String name) {
+        Topic topic = find(name);
+        return topic == null || !Permission.isReadable(topic.config().permission())
+                ? List.of()
+                : partitions(topic, topic.queueCount());
+    }
+
+    static List<Partition> partitions(Topic topic, int count) {
+        return IntStream.range(0, count)
+                .mapToObj(id -> new Partition(topic.name(), BROKER, id))
+                .toList();
+    }
+
+    /** Returns the topic, creating it if necessary. */
+    CompletableFuture<Topic> getOrCreate(String name) {
+        Topic existing = find(name);
+        if (existing != null) {
+            return CompletableFuture.completedFuture(existing);
+        }
+        try {
+            if (Names.isWrittenByBroker(name)) {
+                throw new IllegalArgumentException("topic: '" + name + "' (expected: a topic that is not internal)");
+            }
+            TopicConfig config = TopicConfig.of(name, partitions);
+            return access.<Topic>request(outcome -> StateCommands.putTopicIfAbsent(config, outcome))
+                    .whenCompleteAsync((topic, failure) -> {}, creationExecutor);
+        } catch (IllegalArgumentException e) {
+            return CompletableFuture.failedFuture(new InvalidRequestException(String.valueOf(e.getMessage()), e));
+        }
+    }
+
+    /** Returns the group, creating it if necessary. */
+    CompletableFuture<GroupConfig> getOrCreateGroup(String name) {
+        GroupConfig existing = access.shard().catalog().group(name);
+        if (existing != null) {
+            return CompletableFuture.completedFuture(existing);
+        }
+        try {
+            GroupConfig config = GroupConfig.of(name);
+            return access.<GroupConfig>request(outcome -> StateCommands.putGroupIfAbsent(config, outcome))
+                    .whenCompleteAsync((group, failure) -> {}, creationExecutor);
+        } catch (IllegalArgumentException e) {
+            return CompletableFuture.failedFuture(new InvalidRequestException(String.valueOf(e.getMessage()), e));
+        }
+    }
+}

@@ -1,0 +1,54 @@
+package io.ternmq.embedded;
+
+import io.ternmq.UnavailableException;
+import io.ternmq.broker.command.RejectedException;
+import io.ternmq.broker.receive.ResponseCollector;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Collects messages for a future that the application waits on. Completing the future externally abandons the request.
+ *
+ * @param <S> the sink that receives records
+ * @param <T> how the request ended
+ * @param <M> the converted message type
+ * @param <F> the future's result type
+ */
+abstract class FutureResponseBuilder<S, T, M, F> implements ResponseCollector<S, T> {
+
+    private final CompletableFuture<F> result;
+    private List<M> messages = new ArrayList<>();
+
+    FutureResponseBuilder(CompletableFuture<F> result) {
+        this.result = result;
+    }
+
+    final CompletableFuture<F> result() {
+        return result;
+    }
+
+    final List<M> messages() {
+        return messages;
+    }
+
+    @Override
+    public final boolean isAbandoned() {
+        return result.isDone();
+    }
+
+    @Override
+    public final void discard() {
+        messages = new ArrayList<>();
+    }
+
+    @Override
+    public final void onRejected(RejectedException rejection) {
+        result.completeExceptionally(ApiExceptions.of(rejection.errorCode(), rejection.detail()));
+    }
+
+    @Override
+    public final void onUnknown(String detail) {
+        result.completeExceptionally(new UnavailableException(detail));
+    }
+}

@@ -1,0 +1,46 @@
+package io.ternmq.jdbc;
+
+import io.ternmq.InvalidRequestException;
+
+/**
+ * Identifies a delayed message. The text form is {@code seq[/transaction] partition dueMs id}.
+ *
+ * @param seq         the key of its row in {@code tern_waiting}
+ * @param transaction the id of the PostgreSQL transaction that it joined; otherwise 0
+ * @param partition   the number of its partition
+ * @param dueMs       its original due time, by the database's clock
+ * @param id          the message id
+ */
+record JdbcRecallHandle(long seq, long transaction, int partition, long dueMs, String id) {
+
+    private static final int WORDS = 4;
+
+    /** Returns the handle of a message that has no row and no partition yet. */
+    static JdbcRecallHandle reserved(long dueMs, String id) {
+        return new JdbcRecallHandle(0, 0, -1, dueMs, id);
+    }
+
+    boolean isReserved() {
+        return partition == -1;
+    }
+
+    static JdbcRecallHandle parse(String text) {
+        String[] words = text.split(" ", WORDS);
+        String[] row = words[0].split("/", 2);
+        try {
+            return new JdbcRecallHandle(
+                    Long.parseLong(row[0]),
+                    row.length > 1 ? Long.parseLong(row[1]) : 0,
+                    Integer.parseInt(words[1]),
+                    Long.parseLong(words[2]),
+                    words[3]);
+        } catch (NumberFormatException | ArrayIndexOutOfBoundsException e) {
+            throw new InvalidRequestException("handle: '" + text + "' (expected: one of a receipt)", e);
+        }
+    }
+
+    @Override
+    public String toString() {
+        return seq + (transaction == 0 ? "" : "/" + transaction) + " " + partition + " " + dueMs + " " + id;
+    }
+}

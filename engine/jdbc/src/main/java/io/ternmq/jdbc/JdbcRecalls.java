@@ -1,0 +1,205 @@
+package io.ternmq.jdbc;
+
+import io.ternmq.BusyException;
+import io.ternmq.RecallResult;
+import io.ternmq.engine.Engine.Scheduled;
+import io.ternmq.jdbc.read.LogTableReader;
+import io.ternmq.jdbc.sql.Dialect;
+import io.ternmq.jdbc.sql.Session;
+import io.ternmq.jdbc.sql.SqlFailures;
+import io.ternmq.jdbc.topic.JdbcPartition;
+import io.ternmq.jdbc.topic.JdbcTopic;
+import io.ternmq.jdbc.topic.JdbcTopics;
+import io.ternmq.runtime.message.Awaiting;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
+
+/** Cancels delayed messages by deleting their rows. Thread-safe. */
+final class JdbcRecalls {
+
+    /** A message can be in the log this long before it is due. */
+    private static final long EARLY_MS = 1_000;
+
+    /** A row that an open transaction holds is polled, so that no connection of the engine waits for the lock. */
+    private static final Duration RETRY_PAUSE = Duration.ofMillis(100);
+
+    private static final int ATTEMPTS_MAX = 50;
+
+    /** How far the estimate of the database's clock may move between the reservation of a message and its send. */
+    private static final long CLOCK_DRIFT_MS = 5_000;
+
+    private final Session session;
+    private final Dialect dialect;
+    private final DelayedMessages delayed;
+    private final LogTableReader log;
+    private final JdbcTopics jdbcTopics;
+    private final BiFunction<Duration, Runnable, Scheduled> schedule;
+
+    private enum Row {
+        ABSENT,
+        PRESENT,
+        /** Inserted, deleted or being moved by an open transaction. */
+        LOCKED
+    }
+
+    /** @param session used for nothing else, since a transaction may lock a row between the probe and the delete */
+    JdbcRecalls(
+            Session session,
+            Dialect dialect,
+            DelayedMessages delayed,
+            LogTableReader log,
+            JdbcTopics jdbcTopics,
+            BiFunction<Duration, Runnable, Scheduled> schedule) {
+        this.session = session;
+        this.dialect = dialect;
+        this.delayed = delayed;
+        this.log = log;
+        this.jdbcTopics = jdbcTopics;
+        this.schedule = schedule;
+    }
+
+    CompletableFuture<RecallResult> recall(String topic, String handle) {
+        return locate(JdbcRecallHandle.parse(handle)).thenCompose(located -> recall(topic, located, 1));
+    }
+
+    /** Finds the row of a reserved handle through the index on the due time. */
+    private CompletableFuture<JdbcRecallHandle> locate(JdbcRecallHandle handle) {
+        if (!handle.isReserved()) {
+            return CompletableFuture.completedFuture(handle);
+        }
+        return session.submit("finding message " + handle.id(), connection -> {
+            try (PreparedStatement statement = connection.prepareStatement(
+                    dialect.sql("SELECT seq FROM tern_waiting WHERE due BETWEEN ? AND ? AND id = ?"))) {
+                statement.setLong(1, handle.dueMs() - CLOCK_DRIFT_MS);
+                statement.setLong(2, handle.dueMs() + CLOCK_DRIFT_MS);
+                statement.setString(3, handle.id());
+                try (ResultSet row = statement.executeQuery()) {
+                    return row.next() ? new JdbcRecallHandle(row.getLong(1), 0, -1, handle.dueMs(), handle.id()) : handle;
+                }
+            }
+        });
+    }
+
+    private CompletableFuture<RecallResult> recall(String topic, JdbcRecallHandle handle, int attempt) {
+        return session.submit("cancelling message " + handle.id(), connection -> {
+                    boolean isVisible = isSendVisible(connection, handle);
+                    Row row = probe(connection, handle);
+                    if (row == Row.PRESENT) {
+                        return delete(connection, handle) ? Row.PRESENT : Row.ABSENT;
+                    }
+                    return isVisible ? row : Row.LOCKED;
+                })
+                .thenCompose(row -> switch (row) {
+                    case PRESENT -> CompletableFuture.completedFuture(RecallResult.CANCELLED);
+                    case ABSENT -> outcome(topic, handle);
+                    case LOCKED -> retry(topic, handle, attempt);
+                });
+    }
+
+    private CompletableFuture<RecallResult> retry(String topic, JdbcRecallHandle handle, int attempt) {
+        if (attempt == ATTEMPTS_MAX) {
+            throw new BusyException("message " + handle.id() + ": an open transaction has sent or cancelled it"
+                    + " (expected: that transaction to end first, or a recall that joins it)");
+        }
+        CompletableFuture<Boolean> paused = new CompletableFuture<>();
+        Scheduled unused = schedule.apply(RETRY_PAUSE, () -> paused.complete(true));
+        return paused.thenCompose(over -> recall(topic, handle, attempt + 1));
+    }
+
+    /** Cancels within the transaction of {@code connection}, on the caller's thread. */
+    CompletableFuture<RecallResult> recall(Connection connection, String topic, String text) {
+        JdbcRecallHandle handle = Awaiting.get(locate(JdbcRecallHandle.parse(text)));
+        try {
+            boolean isVisible = isSendVisible(connection, handle);
+            if (mayExist(handle) && delete(connection, handle)) {
+                return CompletableFuture.completedFuture(RecallResult.CANCELLED);
+            }
+            // Under REPEATABLE READ, PostgreSQL hides a row that was committed after the caller's snapshot.
+            if (!isVisible || probe(handle) == Row.PRESENT) {
+                throw new BusyException("message " + handle.id() + ": sent by a transaction that this one cannot see"
+                        + " (expected: a recall in a transaction that begins after the send has committed)");
+            }
+        } catch (SQLException e) {
+            throw SqlFailures.of("cancelling within a transaction", e);
+        }
+        return outcome(topic, handle);
+    }
+
+    /** Under REPEATABLE READ, InnoDB locks the gap of a missing key, which would block other senders until the commit. */
+    private boolean mayExist(JdbcRecallHandle handle) {
+        return !dialect.family().equals("mysql") || probe(handle) != Row.ABSENT;
+    }
+
+    private Row probe(JdbcRecallHandle handle) {
+        return Awaiting.get(session.submit("finding message " + handle.id(), connection -> probe(connection, handle)));
+    }
+
+    /** PostgreSQL hides an uncommitted row even from locking reads, so it would look like one that was cancelled. */
+    private static boolean isSendVisible(Connection connection, JdbcRecallHandle handle) throws SQLException {
+        if (handle.transaction() == 0) {
+            return true;
+        }
+        try (PreparedStatement statement = connection.prepareStatement(
+                "SELECT txid_visible_in_snapshot(?, txid_current_snapshot()) OR txid_current_if_assigned() = ?")) {
+            statement.setLong(1, handle.transaction());
+            statement.setLong(2, handle.transaction());
+            try (ResultSet row = statement.executeQuery()) {
+                return row.next() && row.getBoolean(1);
+            }
+        }
+    }
+
+    private Row probe(Connection connection, JdbcRecallHandle handle) throws SQLException {
+        try (PreparedStatement statement = connection.prepareStatement(
+                dialect.sql("SELECT seq FROM tern_waiting WHERE seq = ? FOR UPDATE NOWAIT"))) {
+            statement.setLong(1, handle.seq());
+            try (ResultSet row = statement.executeQuery()) {
+                return row.next() ? Row.PRESENT : Row.ABSENT;
+            }
+        } catch (SQLException e) {
+            if (SqlFailures.isLocked(e)) {
+                return Row.LOCKED;
+            }
+            throw e;
+        }
+    }
+
+    private boolean delete(Connection connection, JdbcRecallHandle handle) throws SQLException {
+        try (PreparedStatement statement = connection.prepareStatement(
+                dialect.sql("DELETE FROM tern_waiting WHERE seq = ? AND id = ? AND half IS NULL"))) {
+            statement.setLong(1, handle.seq());
+            statement.setString(2, handle.id());
+            return statement.executeUpdate() == 1;
+        }
+    }
+
+    /** Runs on a connection of the engine: the snapshot of a caller's transaction may be older than the delivery. */
+    private CompletableFuture<RecallResult> outcome(String topic, JdbcRecallHandle handle) {
+        return jdbcTopics.find(topic)
+                .thenCompose(found -> session.submit(
+                        "finding message " + handle.id(), connection -> outcome(connection, found, handle)));
+    }
+
+    private RecallResult outcome(Connection connection, Optional<JdbcTopic> topic, JdbcRecallHandle handle)
+            throws SQLException {
+        Optional<Long> sinceMs = delayed.deliveredSince(connection, handle);
+        if (sinceMs.isEmpty()) {
+            return RecallResult.CANCELLED;
+        }
+        List<JdbcPartition> parts = topic.map(JdbcTopic::parts).orElseGet(List::of);
+        for (JdbcPartition jdbcPartition : parts) {
+            boolean isCandidate = handle.isReserved() || jdbcPartition.partition().id() == handle.partition();
+            if (isCandidate && log.findSince(connection, jdbcPartition, handle.id(), sinceMs.get() - EARLY_MS) != null) {
+                return RecallResult.DELIVERED;
+            }
+        }
+        return RecallResult.UNKNOWN;
+    }
+}

@@ -1,0 +1,183 @@
+package io.ternmq.jdbc;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.ternmq.BusyException;
+import io.ternmq.ClosedException;
+import io.ternmq.InvalidRequestException;
+import io.ternmq.OutcomeUnknownException;
+import io.ternmq.Partition;
+import io.ternmq.RequestFailedException;
+import io.ternmq.engine.Engine.Scheduled;
+import io.ternmq.engine.RequestState;
+import io.ternmq.engine.StoredMessage;
+import io.ternmq.jdbc.message.MessageRow;
+import io.ternmq.jdbc.message.RowOrigin;
+import io.ternmq.jdbc.read.LogTableReader;
+import io.ternmq.jdbc.read.LogPoller;
+import io.ternmq.jdbc.read.FetchRange;
+import io.ternmq.jdbc.send.Appender;
+import io.ternmq.jdbc.sql.NewMessage;
+import io.ternmq.jdbc.sql.Session;
+import io.ternmq.jdbc.topic.JdbcNames;
+import io.ternmq.jdbc.topic.JdbcPartition;
+import io.ternmq.jdbc.topic.JdbcTopic;
+import io.ternmq.jdbc.topic.JdbcTopics;
+import io.ternmq.protocol.message.PropertyNames;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Request-reply: tracks the requests that await a response. Responses are messages in a dedicated topic; each process
+ * reads one partition of it while it has pending requests. Thread-safe.
+ */
+final class JdbcRequestReply implements LogPoller.Subscriber, AutoCloseable {
+
+    private static final int WAITING_MAX = 100_000;
+    private static final int READ_COUNT = 256;
+
+    /** The property of a response whose body is the reason of a failure. */
+    private static final String FAILED = "TERN_REQUEST_FAILED";
+
+    private final JdbcTopics jdbcTopics;
+    private final Session reading;
+    private final LogTableReader log;
+    private final LogPoller tail;
+    private final Appender appender;
+    private final BiFunction<Duration, Runnable, Scheduled> schedule;
+    private final int seed;
+    private final Map<String, CompletableFuture<StoredMessage>> waiting = new ConcurrentHashMap<>();
+    private volatile long next = -1;
+    private volatile @Nullable JdbcPartition replies;
+
+    /** @param seed spreads processes over the reply partitions */
+    JdbcRequestReply(
+            JdbcTopics jdbcTopics,
+            Session reading,
+            LogTableReader log,
+            LogPoller tail,
+            Appender appender,
+            BiFunction<Duration, Runnable, Scheduled> schedule,
+            int seed) {
+        this.jdbcTopics = jdbcTopics;
+        this.reading = reading;
+        this.log = log;
+        this.tail = tail;
+        this.appender = appender;
+        this.schedule = schedule;
+        this.seed = seed;
+    }
+
+    /** Completes with this process's reply partition once its read position is set. */
+    CompletableFuture<Integer> ready() {
+        return jdbcTopics.getOrCreate(JdbcNames.REPLIES).thenCompose(jdbcTopic -> {
+            JdbcPartition mine = replyPartition(jdbcTopic);
+            return reading.submit("finding the end of the reply partition", connection -> {
+                if (waiting.isEmpty() || next < 0) {
+                    next = log.range(connection, mine).end();
+                }
+                replies = mine;
+                return mine.partition().id();
+            });
+        });
+    }
+
+    private JdbcPartition replyPartition(JdbcTopic jdbcTopic) {
+        return jdbcTopic.parts().get(Math.floorMod(seed, jdbcTopic.parts().size()));
+    }
+
+    CompletableFuture<StoredMessage> waitFor(String id, Duration timeout) {
+        CompletableFuture<StoredMessage> response = new CompletableFuture<>();
+        if (waiting.size() >= WAITING_MAX) {
+            response.completeExceptionally(
+                    new BusyException("requests: " + WAITING_MAX + " are awaiting responses (expected: fewer)"));
+            return response;
+        }
+        waiting.put(id, response);
+        tail.add(this);
+        Scheduled end = schedule.apply(
+                timeout,
+                () -> response.completeExceptionally(new OutcomeUnknownException("no response within " + timeout)));
+        return response.whenComplete((message, failure) -> {
+            end.cancel();
+            waiting.remove(id);
+        });
+    }
+
+    void fail(String id, Throwable failure) {
+        CompletableFuture<StoredMessage> response = waiting.get(id);
+        if (response != null) {
+            response.completeExceptionally(failure);
+        }
+    }
+
+    CompletableFuture<Void> reply(StoredMessage request, byte[] body, long nowMs) {
+        return send(request, "{}", body, nowMs);
+    }
+
+    CompletableFuture<Void> replyFailure(StoredMessage request, String reason, long nowMs) {
+        return send(request, "{\"" + FAILED + "\":\"true\"}", reason.getBytes(UTF_8), nowMs);
+    }
+
+    /** Versions that send no timeout also do not understand failure responses. */
+    static RequestState state(StoredMessage message, Instant now) {
+        Map<String, String> properties = ((RowOrigin) message.origin()).all();
+        String timeoutMs = properties.get(PropertyNames.TTL);
+        return properties.containsKey(PropertyNames.REPLY_TO_CLIENT)
+                ? RequestState.of(message, timeoutMs, timeoutMs != null, now)
+                : RequestState.NOT_A_REQUEST;
+    }
+
+    private CompletableFuture<Void> send(StoredMessage request, String properties, byte[] body, long nowMs) {
+        Map<String, String> requestProperties = ((RowOrigin) request.origin()).all();
+        String id = requestProperties.getOrDefault(PropertyNames.CORRELATION_ID, "");
+        String replyTo = requestProperties.getOrDefault(PropertyNames.REPLY_TO_CLIENT, "");
+        if (id.isEmpty() || replyTo.isEmpty()) {
+            throw new InvalidRequestException(
+                    "message " + request.id() + ": not a request (expected: a message that was sent as a request)");
+        }
+        NewMessage response = new NewMessage(id, nowMs, properties, body);
+        return jdbcTopics.getOrCreate(JdbcNames.REPLIES)
+                .thenCompose(jdbcTopic -> appender.append(
+                        new Partition(JdbcNames.REPLIES, JdbcTopics.BROKER, Integer.parseInt(replyTo)), List.of(response)))
+                .thenAccept(appendPosition -> {});
+    }
+
+    @Override
+    public @Nullable FetchRange nextRange() {
+        JdbcPartition known = replies;
+        if (waiting.isEmpty() || known == null) {
+            tail.remove(this);
+            return null;
+        }
+        JdbcTopic jdbcTopic = jdbcTopics.cached(JdbcNames.REPLIES);
+        return new FetchRange(jdbcTopic == null ? known : replyPartition(jdbcTopic), next, READ_COUNT);
+    }
+
+    @Override
+    public void onRows(FetchRange fetchRange, List<MessageRow> rows) {
+        next = rows.get(rows.size() - 1).pos() + 1;
+        for (MessageRow row : rows) {
+            CompletableFuture<StoredMessage> answer = waiting.get(row.id());
+            if (answer != null) {
+                StoredMessage response = row.message(fetchRange.part(), 1, 0);
+                if (response.properties().containsKey(FAILED)) {
+                    answer.completeExceptionally(new RequestFailedException(new String(response.body(), UTF_8)));
+                } else {
+                    answer.complete(response);
+                }
+            }
+        }
+    }
+
+    @Override
+    public void close() {
+        waiting.values().forEach(response -> response.completeExceptionally(new ClosedException("the queue is closed")));
+    }
+}

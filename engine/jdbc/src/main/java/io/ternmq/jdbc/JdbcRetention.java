@@ -1,0 +1,185 @@
+package io.ternmq.jdbc;
+
+import io.ternmq.TernMQException;
+import io.ternmq.jdbc.sql.Dialect;
+import io.ternmq.jdbc.sql.Session;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletionException;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Deletes old messages a table at a time: after each sixth of the retention time all partitions continue in the next log table, and the oldest
+ * table is emptied once its last message has expired. One process does this at a time.
+ */
+final class JdbcRetention {
+
+    private static final Logger LOG = LoggerFactory.getLogger(JdbcRetention.class);
+
+    private static final int TABLES_PER_RETENTION = 6;
+
+    /** The duration of the exclusive lease on this task. */
+    private static final long LEASE_MS = 60_000;
+
+    /** Deleting stops well before another process can take over. */
+    private static final long TURN_NANOS = Duration.ofSeconds(40).toNanos();
+
+    /** Deduplication rows are kept this long for acknowledged messages, in case a process was paused. */
+    private static final long DEDUP_RETENTION_MS = Duration.ofHours(1).toMillis();
+
+    /**
+     * During a long-running transaction, deleted rows still slow down scans. So the pause between cleanups is this
+     * multiple of the last cleanup's duration.
+     */
+    private static final long CLEANUP_COST_FACTOR = 50;
+
+    private static final long DEAD_PROCESS_MS = Duration.ofDays(1).toMillis();
+
+    private final Dialect dialect;
+    private final String process;
+    private final long retentionMs;
+    private final LogTable table;
+    private final LongSupplier nanoTime;
+
+    /** The earliest next cleanup; confined to the thread that holds the connection. */
+    private long nextCleanupNanos;
+
+    /** Whether the last pass left rows to delete. */
+    private boolean isUnfinished;
+
+    private record LogRow(long number, long beganMs) {}
+
+    /**
+     * @param process the id of this process
+     * @param truncates whether to empty tables by TRUNCATE instead of DELETE
+     */
+    JdbcRetention(Dialect dialect, String process, Duration retention, boolean truncates, LongSupplier nanoTime) {
+        this.dialect = dialect;
+        this.process = process;
+        this.retentionMs = retention.toMillis();
+        this.table = new LogTable(dialect, truncates, nanoTime);
+        this.nanoTime = nanoTime;
+        this.nextCleanupNanos = nanoTime.getAsLong();
+    }
+
+    /**
+     * Applies retention unless another process holds the lease.
+     *
+     * @param querying an always-connected session for the lease check, since there is usually nothing to do
+     * @param background the session on whose thread this method is called
+     */
+    void enforce(Session querying, Session background) {
+        try {
+            if (querying.submit("acquiring the retention lease", this::acquireLease).join()) {
+                long beganNanos = nanoTime.getAsLong();
+                do {
+                    boolean unused = background.call("deleting old messages", this::enforce);
+                } while (isUnfinished && !background.isClosed() && nanoTime.getAsLong() - beganNanos < TURN_NANOS);
+            }
+        } catch (TernMQException | CompletionException e) {
+            LOG.info("Failed to delete old messages, retrying later: {}", e.getMessage());
+        }
+    }
+
+    private boolean acquireLease(Connection connection) throws SQLException {
+        return update(
+                        connection,
+                        "UPDATE tern_chore SET owner = ?, until = $now + " + LEASE_MS
+                                + " WHERE name = 'keep' AND until <= $now",
+                        process)
+                == 1;
+    }
+
+    boolean enforce(Connection connection) throws SQLException {
+        isUnfinished = false;
+        List<LogRow> logs = new ArrayList<>();
+        long nowMs = 0;
+        try (PreparedStatement statement = connection.prepareStatement(
+                        dialect.sql("SELECT number, began, $now FROM tern_logs ORDER BY number"));
+                ResultSet rows = statement.executeQuery()) {
+            while (rows.next()) {
+                logs.add(new LogRow(rows.getLong(1), rows.getLong(2)));
+                nowMs = rows.getLong(3);
+            }
+        }
+        LogRow newest = logs.get(logs.size() - 1);
+        if (nowMs - newest.beganMs() >= retentionMs / TABLES_PER_RETENTION && logs.size() < Dialect.LOG_TABLES) {
+            newest = new LogRow(newest.number() + 1, nowMs);
+            update(
+                    connection,
+                    dialect.insertIgnore("INSERT INTO tern_logs (number, began) VALUES (?, ?)"),
+                    newest.number(),
+                    newest.beganMs());
+            logs.add(newest);
+        }
+        for (LogRow each : logs.subList(0, logs.size() - 1)) { // includes partitions that were concurrently created in an old log
+            int unused = dialect.rollOver(connection, each.number(), newest.number());
+        }
+        if (logs.size() > 1 && nowMs - logs.get(1).beganMs() > retentionMs) {
+            empty(connection, logs.get(0).number());
+        }
+        if (nanoTime.getAsLong() - nextCleanupNanos >= 0) {
+            long beganNanos = nanoTime.getAsLong();
+            cleanUp(connection);
+            long endNanos = nanoTime.getAsLong();
+            nextCleanupNanos = endNanos + CLEANUP_COST_FACTOR * (endNanos - beganNanos);
+        }
+        return true;
+    }
+
+    private void empty(Connection connection, long number) throws SQLException {
+        String entry = number + ":[0-9]+ ?";
+        update(
+                connection,
+                "UPDATE tern_part SET earlier = regexp_replace(earlier, ?, '') WHERE earlier LIKE ?",
+                "^" + entry,
+                number + ":%");
+        isUnfinished = !table.empty(connection, number);
+        if (isUnfinished) {
+            return;
+        }
+        update(connection, "DELETE FROM tern_logs WHERE number = ?", number);
+        LOG.info("Deleted the messages of log {}, which are older than {}", number, Duration.ofMillis(retentionMs));
+    }
+
+    private void cleanUp(Connection connection) throws SQLException {
+        update(connection, "DELETE FROM tern_process WHERE until < $now - ?", DEAD_PROCESS_MS);
+        if (dialect.appendsCheckpoints()) {
+            update(connection, "DELETE FROM tern_beat WHERE until < $now - ?", DEAD_PROCESS_MS);
+        }
+        dialect.deleteUnlocked(
+                connection,
+                "tern_once",
+                Dialect.ONCE_KEY,
+                "since < $now - " + DEDUP_RETENTION_MS + " AND EXISTS (SELECT 1 FROM tern_claim c"
+                        + " WHERE c.grp = tern_once.grp AND c.part = tern_once.part AND c.done > tern_once.pos)");
+        dialect.deleteUnlocked( // markers that belong to no group
+                connection, "tern_once", Dialect.ONCE_KEY, "grp <= 0 AND since < $now - " + 2 * retentionMs);
+        update(
+                connection,
+                "DELETE FROM tern_answered WHERE EXISTS (SELECT 1 FROM tern_claim c"
+                        + " WHERE c.grp = tern_answered.grp AND c.part = tern_answered.part AND c.done > tern_answered.pos)");
+        dialect.deleteUnlocked(
+                connection,
+                "tern_waiting",
+                List.of("seq"),
+                "due < $now - " + DEDUP_RETENTION_MS
+                        + " AND NOT EXISTS (SELECT 1 FROM tern_part p WHERE p.id = tern_waiting.part)");
+    }
+
+    private int update(Connection connection, String text, Object... values) throws SQLException {
+        try (PreparedStatement statement = connection.prepareStatement(dialect.sql(text))) {
+            for (int i = 0; i < values.length; i++) {
+                statement.setObject(i + 1, values[i]);
+            }
+            return statement.executeUpdate();
+        }
+    }
+}

@@ -1,0 +1,161 @@
+package io.ternmq.jdbc;
+
+import io.ternmq.TernMQException;
+import io.ternmq.engine.Engine.Scheduled;
+import io.ternmq.engine.ReadResponse;
+import io.ternmq.engine.ReadRequest;
+import io.ternmq.engine.StoredMessage;
+import io.ternmq.jdbc.message.MessageRow;
+import io.ternmq.jdbc.message.RowFilters;
+import io.ternmq.jdbc.read.LogTableReader;
+import io.ternmq.jdbc.read.LogPoller;
+import io.ternmq.jdbc.read.FetchRange;
+import io.ternmq.jdbc.sql.Session;
+import io.ternmq.jdbc.topic.JdbcPartition;
+import io.ternmq.jdbc.topic.JdbcTopics;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiFunction;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** Reads by offset, with long polling. Thread-safe. */
+final class OffsetReads implements AutoCloseable {
+
+    private static final int READ_COUNT_MAX = 1_024;
+
+    /** The minimum number of rows per query, since a filter may discard most of them. */
+    private static final int SCAN_COUNT = 256;
+
+    private final Session session;
+    private final LogTableReader log;
+    private final LogPoller tail;
+    private final JdbcTopics jdbcTopics;
+    private final BiFunction<Duration, Runnable, Scheduled> schedule;
+    private final Set<PendingRead> waiting = ConcurrentHashMap.newKeySet();
+
+    OffsetReads(
+            Session session,
+            LogTableReader log,
+            LogPoller tail,
+            JdbcTopics jdbcTopics,
+            BiFunction<Duration, Runnable, Scheduled> schedule) {
+        this.session = session;
+        this.log = log;
+        this.tail = tail;
+        this.jdbcTopics = jdbcTopics;
+        this.schedule = schedule;
+    }
+
+    /** @param group the id of the reading group; 0 for none */
+    CompletableFuture<ReadResponse> read(ReadRequest request, int group) {
+        PendingRead read = new PendingRead(request, RowFilters.by(request.filter()), group);
+        return session.submit("reading " + request.partition(), read::readNow).thenCompose(found -> {
+            if (found || request.waitAtMost().isZero()) {
+                return CompletableFuture.completedFuture(read.response());
+            }
+            return read.await();
+        });
+    }
+
+    private final class PendingRead implements LogPoller.Subscriber {
+        private final ReadRequest request;
+        private final Predicate<MessageRow> wanted;
+        private final int group;
+        private final List<StoredMessage> messages = new ArrayList<>();
+        private final CompletableFuture<ReadResponse> result = new CompletableFuture<>();
+        private long next;
+
+        PendingRead(ReadRequest request, Predicate<MessageRow> wanted, int group) {
+            this.request = request;
+            this.wanted = wanted;
+            this.group = group;
+            this.next = request.offset();
+        }
+
+        private JdbcPartition part() {
+            return jdbcTopics.part(request.partition());
+        }
+
+        private FetchRange next() {
+            int count = Math.min(READ_COUNT_MAX, Math.max(SCAN_COUNT, request.countMax()));
+            return new FetchRange(part(), next, count);
+        }
+
+        /** Returns whether any message was found. */
+        boolean readNow(Connection connection) throws SQLException {
+            jdbcTopics.refresh(connection, request.partition().topic());
+            while (messages.isEmpty()) {
+                FetchRange fetchRange = next();
+                List<MessageRow> rows = log.read(connection, fetchRange);
+                if (rows.isEmpty()) {
+                    return false;
+                }
+                collect(fetchRange.part(), rows);
+            }
+            return true;
+        }
+
+        private synchronized void collect(JdbcPartition jdbcPartition, List<MessageRow> rows) {
+            for (MessageRow row : rows) {
+                if (messages.size() == request.countMax()) {
+                    return;
+                }
+                next = row.pos() + 1;
+                if (wanted.test(row)) {
+                    messages.add(row.message(jdbcPartition, 1, group));
+                }
+            }
+        }
+
+        synchronized ReadResponse response() {
+            return new ReadResponse(List.copyOf(messages), next);
+        }
+
+        CompletableFuture<ReadResponse> await() {
+            Scheduled end = schedule.apply(request.waitAtMost(), () -> result.complete(response()));
+            waiting.add(this);
+            tail.add(this);
+            return result.whenComplete((response, failure) -> {
+                end.cancel();
+                waiting.remove(this);
+                tail.remove(this);
+            });
+        }
+
+        @Override
+        public @Nullable FetchRange nextRange() {
+            try {
+                return result.isDone() ? null : next();
+            } catch (TernMQException e) { // the topic was deleted
+                result.completeExceptionally(e);
+                return null;
+            }
+        }
+
+        @Override
+        public void onRows(FetchRange fetchRange, List<MessageRow> rows) {
+            collect(fetchRange.part(), rows);
+            if (!messages.isEmpty()) {
+                result.complete(response());
+            }
+        }
+
+        @Override
+        public void onFailure(TernMQException cause) {
+            result.completeExceptionally(cause);
+        }
+    }
+
+    /** Completes all pending reads with no messages. */
+    @Override
+    public void close() {
+        waiting.forEach(each -> each.result.complete(each.response()));
+    }
+}

@@ -1,0 +1,86 @@
+package io.ternmq.jdbc.consume;
+
+import io.ternmq.InvalidRequestException;
+import io.ternmq.engine.StoredMessage;
+import io.ternmq.jdbc.message.MessageRows;
+import io.ternmq.jdbc.message.RowOrigin;
+import io.ternmq.jdbc.send.Appender;
+import io.ternmq.jdbc.send.WaitingMessages;
+import io.ternmq.jdbc.sql.DatabaseClock;
+import io.ternmq.jdbc.sql.NewMessage;
+import io.ternmq.jdbc.topic.Group;
+import io.ternmq.jdbc.topic.JdbcNames;
+import io.ternmq.jdbc.topic.JdbcTopics;
+import io.ternmq.protocol.message.PropertyNames;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/** Routes failed messages to the retry or dead-letter topic. Thread-safe. */
+final class FailureRouter {
+
+    /** The same limit as on a server. */
+    private static final int REASON_CHARS_MAX = 300;
+
+    private final JdbcTopics jdbcTopics;
+    private final Appender appender;
+    private final WaitingMessages waiting;
+    private final DatabaseClock clock;
+
+    FailureRouter(JdbcTopics jdbcTopics, Appender appender, WaitingMessages waiting, DatabaseClock clock) {
+        this.jdbcTopics = jdbcTopics;
+        this.appender = appender;
+        this.waiting = waiting;
+        this.clock = clock;
+    }
+
+    /** @param attemptsMax the consumer's limit; applies only if it exceeds the group's */
+    boolean isExhausted(StoredMessage message, Group group, int attemptsMax) {
+        return message.attempt() >= Math.max(attemptsMax, group.attempts());
+    }
+
+    /** @param reason why the handler failed; empty if unknown */
+    CompletableFuture<Void> deadLetter(StoredMessage message, Group group, String reason) {
+        return jdbcTopics.getOrCreate(JdbcNames.DEAD_LETTER_PREFIX + group.name())
+                .thenCompose(jdbcTopic -> appender.append(
+                        jdbcTopic.partitions().get(0),
+                        List.of(copy(message, Map.of(PropertyNames.RECONSUME_TIME, "0"), reason))))
+                .thenAccept(appendPosition -> {});
+    }
+
+    /** The reason is omitted if it would make the properties too long. */
+    private NewMessage copy(StoredMessage message, Map<String, String> own, String reason) {
+        if (reason.isBlank()) {
+            return MessageRows.copyOf(message, own);
+        }
+        Map<String, String> explained = new HashMap<>(own);
+        int length = Math.min(REASON_CHARS_MAX, reason.codePointCount(0, reason.length()));
+        explained.put(PropertyNames.FAILURE, reason.substring(0, reason.offsetByCodePoints(0, length)));
+        explained.put(PropertyNames.FAILURE_MS, Long.toString(clock.nowMs()));
+        try {
+            return MessageRows.copyOf(message, explained);
+        } catch (InvalidRequestException tooLong) {
+            return MessageRows.copyOf(message, own);
+        }
+    }
+
+    /** Schedules redelivery through the group's retry topic. */
+    CompletableFuture<Void> sendBack(StoredMessage message, Group group, Duration delay, String reason) {
+        RowOrigin rowOrigin = (RowOrigin) message.origin();
+        Map<String, String> own = Map.of(
+                PropertyNames.RECONSUME_TIME,
+                Integer.toString(message.attempt()),
+                PropertyNames.ORIGIN_MESSAGE_ID,
+                rowOrigin.first());
+        return jdbcTopics.getOrCreate(JdbcNames.RETRY_PREFIX + group.name())
+                .thenCompose(jdbcTopic -> waiting.put(
+                        jdbcTopic.parts().get(0).id(),
+                        clock.nowMs() + delay.toMillis(),
+                        Optional.empty(),
+                        copy(message, own, reason)))
+                .thenAccept(seq -> {});
+    }
+}

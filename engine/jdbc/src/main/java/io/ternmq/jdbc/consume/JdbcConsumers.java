@@ -1,0 +1,150 @@
+package io.ternmq.jdbc.consume;
+
+import io.ternmq.Partition;
+import io.ternmq.engine.Engine;
+import io.ternmq.engine.Engine.Scheduled;
+import io.ternmq.engine.GroupMember;
+import io.ternmq.engine.MemberOptions;
+import io.ternmq.jdbc.message.MessageRow;
+import io.ternmq.jdbc.message.RowFilters;
+import io.ternmq.jdbc.read.LogTableReader;
+import io.ternmq.jdbc.read.LogPoller;
+import io.ternmq.jdbc.send.Appender;
+import io.ternmq.jdbc.send.WaitingMessages;
+import io.ternmq.jdbc.sql.DatabaseClock;
+import io.ternmq.jdbc.sql.Dialect;
+import io.ternmq.jdbc.sql.Session;
+import io.ternmq.jdbc.topic.JdbcTopics;
+import io.ternmq.runtime.read.LatestStart;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiFunction;
+import java.util.function.Predicate;
+
+/** The entry point for consumption: creates group members and reports group progress. Thread-safe. */
+public final class JdbcConsumers implements AutoCloseable {
+
+    private final JdbcTopics jdbcTopics;
+    private final PartitionAssignor partitionAssignor;
+    private final FailureRouter failed;
+    private final String process;
+    private final AtomicInteger memberNumber = new AtomicInteger();
+
+    /**
+     * The engine's components.
+     *
+     * @param reading the session for reads and single-message lookups
+     * @param checkpointing the session for checkpoints and heartbeats
+     * @param appender stores dead letters
+     * @param waiting stores messages that are sent back for retry
+     * @param clock the database clock
+     * @param localClock the local clock
+     */
+    public record Dependencies(
+            Session reading,
+            Session checkpointing,
+            Dialect dialect,
+            JdbcTopics topics,
+            LogTableReader log,
+            LogPoller tail,
+            Appender appender,
+            WaitingMessages waiting,
+            DatabaseClock clock,
+            InstantSource localClock,
+            BiFunction<Duration, Runnable, Scheduled> schedule) {}
+
+    /**
+     * Starts the heartbeat.
+     *
+     * @param process a unique id of this process; never reused
+     * @param heartbeat the heartbeat interval
+     */
+    public JdbcConsumers(Dependencies dependencies, String process, Duration heartbeat) {
+        this.jdbcTopics = dependencies.topics();
+        this.process = process;
+        this.failed = new FailureRouter(dependencies.topics(), dependencies.appender(), dependencies.waiting(), dependencies.clock());
+        ConsumeTime time = new ConsumeTime(dependencies.clock(), dependencies.localClock(), dependencies.schedule(), heartbeat);
+        this.partitionAssignor = new PartitionAssignor(
+                dependencies.checkpointing(),
+                dependencies.dialect(),
+                dependencies.topics(),
+                dependencies.log(),
+                new Processes(dependencies.dialect(), dependencies.clock(), process, time.lease()),
+                heartbeat,
+                checkpointRequest -> new GroupTopic.Context(
+                        dependencies.topics(),
+                        dependencies.tail(),
+                        dependencies.reading(),
+                        dependencies.log(),
+                        new LateAcks(dependencies.dialect()),
+                        time,
+                        checkpointRequest));
+        this.partitionAssignor.start();
+    }
+
+    /**
+     * Joins a group.
+     *
+     * @param engine provides the end offsets for a group that starts at the latest message
+     * @param events notified when members join or leave
+     */
+    public CompletableFuture<GroupMember> join(Engine engine, MemberOptions terms, Runnable events) {
+        Map<String, Predicate<MessageRow>> wanted = new HashMap<>();
+        terms.topics().forEach((topic, filter) -> wanted.put(topic, RowFilters.by(filter)));
+        String name = process + '-' + memberNumber.incrementAndGet();
+        List<CompletableFuture<?>> creations = new ArrayList<>();
+        if (terms.mode() == MemberOptions.Mode.LEASED) {
+            terms.topics().keySet().forEach(topic -> creations.add(jdbcTopics.getOrCreate(topic)));
+        }
+        return jdbcTopics.getOrCreateGroup(terms.group())
+                .thenCompose(group -> CompletableFuture.allOf(creations.toArray(CompletableFuture<?>[]::new))
+                        .thenCompose(created -> LatestStart.skipExisting(engine, terms, Duration.ZERO))
+                        .thenCompose(begun -> partitionAssignor.join(group, terms.mode(), name, terms.topics(), events))
+                        .thenApply(assigned -> new JdbcMember(name, group, terms, partitionAssignor, failed, assigned, wanted)));
+    }
+
+    /** Returns a group's committed offset; empty if it has never consumed the partition. */
+    public CompletableFuture<OptionalLong> committed(String group, Partition partition) {
+        return partitionAssignor.committed(group, partition);
+    }
+
+    /** Commits the offsets that a group consumes next. */
+    public CompletableFuture<Void> commit(String group, Map<Partition, Long> offsets) {
+        return partitionAssignor.commit(group, offsets);
+    }
+
+    /** Returns a group's committed offset for each partition that it has consumed. */
+    public CompletableFuture<Map<Partition, Long>> committed(String group) {
+        return partitionAssignor.committed(group);
+    }
+
+    /**
+     * Returns a group's position, including out-of-order acknowledgements, for each partition that it has consumed.
+     */
+    public CompletableFuture<Map<Partition, GroupPosition>> positions(String group) {
+        return partitionAssignor.positions(group);
+    }
+
+    /** Returns the sorted names of a group's members in all processes. */
+    public CompletableFuture<List<String>> members(String group) {
+        return partitionAssignor.members(group);
+    }
+
+    /** Resets a group's offsets and clears deduplication, so that messages are processed again. */
+    public CompletableFuture<Void> reset(String group, Map<Partition, Long> offsets) {
+        return partitionAssignor.reset(group, offsets);
+    }
+
+    /** Releases all partitions and deregisters this process. */
+    @Override
+    public void close() {
+        partitionAssignor.close();
+    }
+}

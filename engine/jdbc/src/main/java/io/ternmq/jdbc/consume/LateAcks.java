@@ -1,0 +1,83 @@
+package io.ternmq.jdbc.consume;
+
+import io.ternmq.jdbc.sql.Dialect;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * Stores acks, nacks and lease extensions for messages whose partition has moved to another process, so that the new
+ * owner can apply them. Immutable; runs on the thread that holds the connection.
+ */
+final class LateAcks {
+
+    /** The {@code untilMs} value of an acknowledged message. */
+    static final long ACKED = Long.MAX_VALUE;
+
+    private final Dialect dialect;
+
+    LateAcks(Dialect dialect) {
+        this.dialect = dialect;
+    }
+
+    /**
+     * A late outcome.
+     *
+     * @param untilMs the message is invisible until then, or {@link #ACKED}
+     * @param attempt the delivery count
+     */
+    record LateAck(long untilMs, int attempt) {}
+
+    /** Replaces any earlier outcome. */
+    void put(Connection connection, int group, int part, long pos, LateAck ack) throws SQLException {
+        String delete = dialect.sql("DELETE FROM tern_answered WHERE grp = ? AND part = ? AND pos = ?");
+        try (PreparedStatement statement = connection.prepareStatement(delete)) {
+            statement.setInt(1, group);
+            statement.setInt(2, part);
+            statement.setLong(3, pos);
+            statement.executeUpdate();
+        }
+        String insert =
+                dialect.insertIgnore("INSERT INTO tern_answered (grp, part, pos, until, attempt) VALUES (?, ?, ?, ?, ?)");
+        try (PreparedStatement statement = connection.prepareStatement(insert)) {
+            statement.setInt(1, group);
+            statement.setInt(2, part);
+            statement.setLong(3, pos);
+            statement.setLong(4, ack.untilMs());
+            statement.setInt(5, ack.attempt());
+            statement.executeUpdate();
+        }
+    }
+
+    Map<Long, LateAck> find(Connection connection, int group, int part, long from, long to) throws SQLException {
+        Map<Long, LateAck> acks = new HashMap<>();
+        String select = dialect.sql(
+                "SELECT pos, until, attempt FROM tern_answered WHERE grp = ? AND part = ? AND pos >= ? AND pos <= ?");
+        try (PreparedStatement statement = connection.prepareStatement(select)) {
+            statement.setInt(1, group);
+            statement.setInt(2, part);
+            statement.setLong(3, from);
+            statement.setLong(4, to);
+            try (ResultSet rows = statement.executeQuery()) {
+                while (rows.next()) {
+                    acks.put(rows.getLong(1), new LateAck(rows.getLong(2), rows.getInt(3)));
+                }
+            }
+        }
+        return acks;
+    }
+
+    /** Deletes the outcomes of messages before the given offset. */
+    void purge(Connection connection, int group, int part, long before) throws SQLException {
+        String delete = dialect.sql("DELETE FROM tern_answered WHERE grp = ? AND part = ? AND pos < ?");
+        try (PreparedStatement statement = connection.prepareStatement(delete)) {
+            statement.setInt(1, group);
+            statement.setInt(2, part);
+            statement.setLong(3, before);
+            statement.executeUpdate();
+        }
+    }
+}

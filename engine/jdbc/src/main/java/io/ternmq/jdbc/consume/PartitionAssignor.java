@@ -1,0 +1,487 @@
+package io.ternmq.jdbc.consume;
+
+import io.ternmq.Filter;
+import io.ternmq.InvalidRequestException;
+import io.ternmq.Partition;
+import io.ternmq.engine.MemberOptions;
+import io.ternmq.engine.OffsetRange;
+import io.ternmq.jdbc.read.LogTableReader;
+import io.ternmq.jdbc.sql.ClaimCheckpoint;
+import io.ternmq.jdbc.sql.Dialect;
+import io.ternmq.jdbc.sql.Session;
+import io.ternmq.jdbc.topic.Group;
+import io.ternmq.jdbc.topic.JdbcPartition;
+import io.ternmq.jdbc.topic.JdbcTopics;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Assigns partitions to this process for its groups. Every process computes the same shares, claims free partitions up
+ * to its share, and revokes any above it. Non-private methods are thread-safe; private ones run on the session thread.
+ */
+public final class PartitionAssignor {
+
+    private static final Logger LOG = LoggerFactory.getLogger(PartitionAssignor.class);
+
+    /** A process below its share retries after this delay, by when another process will have released partitions. */
+    private static final Duration REBALANCE_RETRY = Duration.ofSeconds(1);
+
+    /** How long handlers may keep working on the messages of a revoked partition. */
+    private static final long REVOKE_TIMEOUT_MS = 5_000;
+
+    private static final Duration REVOKE_POLL = Duration.ofMillis(50);
+    private static final int CHECKPOINT_BATCH_MAX = 256;
+    /** Bounds the shutdown time while the database is unreachable. */
+    private static final long LEAVING_SECONDS_MAX = 5;
+
+    private final Session session;
+    private final Dialect dialect;
+    private final JdbcTopics jdbcTopics;
+    private final LogTableReader log;
+    private final Processes processes;
+    private final ClaimRows rows;
+    private final GroupTopic.Context context;
+    private final Duration heartbeatInterval;
+    private final Map<String, GroupTopic> consumed = new ConcurrentHashMap<>();
+    private final Map<String, Member> members = new ConcurrentHashMap<>();
+    private final Map<String, Long> revokedAtMs = new HashMap<>();
+    private final CheckpointPace pace = new CheckpointPace();
+    private final AtomicBoolean isCheckpointPending = new AtomicBoolean();
+    private volatile boolean closed;
+
+    private record Member(Processes.Registration joined, Runnable events) {}
+
+    /**
+     * @param session has a dedicated connection
+     * @param contextFactory creates the context shared by consumers, given a callback that requests a checkpoint
+     */
+    PartitionAssignor(
+            Session session,
+            Dialect dialect,
+            JdbcTopics jdbcTopics,
+            LogTableReader log,
+            Processes processes,
+            Duration heartbeatInterval,
+            Function<Runnable, GroupTopic.Context> contextFactory) {
+        this.session = session;
+        this.dialect = dialect;
+        this.jdbcTopics = jdbcTopics;
+        this.log = log;
+        this.processes = processes;
+        this.rows = new ClaimRows(dialect);
+        this.heartbeatInterval = heartbeatInterval;
+        this.context = contextFactory.apply(this::requestCheckpoint);
+    }
+
+    /** Starts the periodic heartbeat and checkpoint. */
+    void start() {
+        context.time().later(heartbeatInterval, this::heartbeatLoop);
+        context.time().later(pace.pause(), this::checkpointLoop);
+    }
+
+    private void heartbeatLoop() {
+        if (!closed) {
+            CompletableFuture<Boolean> unused = heartbeat().exceptionally(failure -> {
+                LOG.warn("Failed to write the heartbeat to the database, retrying: {}", failure.toString());
+                return false;
+            });
+            context.time().later(heartbeatInterval, this::heartbeatLoop);
+        }
+    }
+
+    private void checkpointLoop() {
+        if (!closed) {
+            requestCheckpoint();
+            context.time().later(pace.pause(), this::checkpointLoop);
+        }
+    }
+
+    private static String key(String group, String topic) {
+        return group + ' ' + topic;
+    }
+
+    /**
+     * Adds a member to a group.
+     *
+     * @param of the member's filter for each topic
+     * @return its state by topic, once partitions are claimed
+     * @throws io.ternmq.InvalidRequestException if another local member has a different filter; for a member in
+     *     another process, the future fails with this exception
+     */
+    CompletableFuture<Map<String, GroupTopic>> join(
+            Group group, MemberOptions.Mode mode, String name, Map<String, Filter> of, Runnable events) {
+        Map<String, String> filters = new HashMap<>();
+        of.forEach((topic, filter) -> filters.put(topic, FilterText.of(filter)));
+        Processes.Registration member = new Processes.Registration(group.name(), mode, name, filters);
+        return session.submit("listing the members of group '" + group.name() + "'", connection -> {
+                    processes.refresh(connection);
+                    return requireSameFilters(member);
+                })
+                .thenCompose(same -> join(group, member, of, events));
+    }
+
+    private boolean requireSameFilters(Processes.Registration member) {
+        if (member.mode() == MemberOptions.Mode.LEASED) {
+            processes.requireSameFilters(member);
+        }
+        return true;
+    }
+
+    private CompletableFuture<Map<String, GroupTopic>> join(
+            Group group, Processes.Registration member, Map<String, Filter> of, Runnable events) {
+        Map<String, GroupTopic> groupTopic = new HashMap<>();
+        synchronized (consumed) {
+            if (member.mode() == MemberOptions.Mode.LEASED) {
+                of.forEach((topic, filter) -> {
+                    GroupTopic known = consumed.get(key(group.name(), topic));
+                    GroupTopic each = known == null ? new GroupTopic(group, topic, filter, context) : known;
+                    each.requireSameFilter(filter);
+                    groupTopic.put(topic, each);
+                });
+            }
+            members.put(member.name(), new Member(member, events));
+            groupTopic.forEach((topic, each) -> {
+                consumed.put(key(group.name(), topic), each);
+                each.joined();
+            });
+        }
+        return heartbeat().thenApply(ignored -> {
+            try {
+                requireSameFilters(member); // two members that join concurrently see each other here, and both are rejected
+            } catch (InvalidRequestException rejected) {
+                leave(member.name(), groupTopic);
+                throw rejected;
+            }
+            notifyOthers(member.name());
+            return groupTopic;
+        });
+    }
+
+    /** Removes a member. Its in-flight messages stay invisible until their leases expire. */
+    void leave(String name, Map<String, GroupTopic> of) {
+        members.remove(name);
+        List<GroupTopic> abandoned = new ArrayList<>();
+        synchronized (consumed) {
+            for (GroupTopic each : of.values()) {
+                if (each.left()) {
+                    consumed.remove(key(each.group().name(), each.topic()));
+                    abandoned.add(each);
+                }
+            }
+        }
+        CompletableFuture<Boolean> unused = session.submit("leaving a group", connection -> {
+                    for (GroupTopic each : abandoned) {
+                        releaseAll(connection, each);
+                    }
+                    processes.heartbeat(connection, joined());
+                    return true;
+                })
+                .exceptionally(failure -> {
+                    LOG.warn("Failed to release partitions; other processes take them over after the heartbeat timeout", failure);
+                    return false;
+                });
+        notifyOthers(name);
+    }
+
+    private void releaseAll(Connection connection, GroupTopic abandoned) throws SQLException {
+        for (int part : abandoned.epochs().keySet()) {
+            release(connection, abandoned, part);
+        }
+        abandoned.revoked().keySet().forEach(abandoned::lost);
+        abandoned.close();
+    }
+
+    /** Returns the sorted member names of a group. */
+    List<String> membersOf(String group) {
+        Set<String> names = processes.othersIn(group);
+        members.values().stream()
+                .map(Member::joined)
+                .filter(each -> each.group().equals(group))
+                .forEach(each -> names.add(each.name()));
+        return List.copyOf(names);
+    }
+
+    /** Like {@link #membersOf}, but refreshes the list of processes first. */
+    CompletableFuture<List<String>> members(String group) {
+        return session.submit("listing the members of '" + group + "'", connection -> {
+            processes.refresh(connection);
+            return membersOf(group);
+        });
+    }
+
+    private void notifyOthers(String name) {
+        members.forEach((other, member) -> {
+            if (!other.equals(name)) {
+                member.events().run();
+            }
+        });
+    }
+
+    private List<Processes.Registration> joined() {
+        return members.values().stream().map(Member::joined).toList();
+    }
+
+    // ---- partition ownership
+
+    CompletableFuture<Boolean> heartbeat() {
+        return session.submit("writing the heartbeat", this::heartbeat);
+    }
+
+    private boolean heartbeat(Connection connection) throws SQLException {
+        Map<String, Set<String>> before = others();
+        processes.heartbeat(connection, joined());
+        jdbcTopics.refresh(connection);
+        boolean isBelowShare = false;
+        for (GroupTopic each : consumed.values()) {
+            isBelowShare |= balance(connection, each);
+            each.serve(); // delivery is paused while heartbeats fail
+        }
+        if (isBelowShare && !closed) {
+            context.time().later(REBALANCE_RETRY, () -> {
+                CompletableFuture<Boolean> unused = heartbeat();
+            });
+        }
+        if (!before.equals(others())) {
+            members.values().forEach(member -> member.events().run());
+        }
+        return true;
+    }
+
+    private Map<String, Set<String>> others() {
+        Map<String, Set<String>> others = new HashMap<>();
+        joined().forEach(each -> others.put(each.group(), new TreeSet<>(processes.othersIn(each.group()))));
+        return others;
+    }
+
+    /** Returns whether this process is still below its share. */
+    private boolean balance(Connection connection, GroupTopic groupTopic) throws SQLException {
+        List<JdbcPartition> all = groupTopic.all();
+        Map<Integer, ClaimRows.Claim> claims = rows.of(connection, groupTopic.group().id());
+        groupTopic.epochs().forEach((part, epoch) -> {
+            ClaimRows.Claim claim = claims.get(part);
+            if (claim == null || claim.epoch() != epoch) {
+                groupTopic.lost(part); // reset, deleted, or taken over while this process was paused
+            }
+        });
+        List<String> sharing = processes.sharing(groupTopic.group().name(), groupTopic.topic());
+        int index = Math.max(0, sharing.indexOf(processes.id()));
+        int count = Math.max(1, sharing.size());
+        int share = all.size() / count + (index < all.size() % count ? 1 : 0);
+        List<Integer> owned = List.copyOf(groupTopic.epochs().keySet());
+        for (int i = share; i < owned.size(); i++) {
+            revoke(groupTopic, owned.get(i));
+        }
+        int left = share - owned.size();
+        for (int i = 0; i < all.size() && left > 0; i++) {
+            JdbcPartition jdbcPartition = all.get((index * all.size() / count + i) % all.size());
+            ClaimRows.Claim claim = claims.get(jdbcPartition.id());
+            boolean isFree = claim == null
+                    || claim.owner().isEmpty()
+                    || claim.owner().get().equals(processes.id())
+                    || !processes.ids().contains(claim.owner().get());
+            if (isFree && !groupTopic.owns(jdbcPartition.id()) && claim(connection, groupTopic, jdbcPartition)) {
+                left--;
+            }
+        }
+        return left > 0;
+    }
+
+    private boolean claim(Connection connection, GroupTopic groupTopic, JdbcPartition jdbcPartition) throws SQLException {
+        ClaimRows.Claimed claimed = rows.claim(connection, groupTopic.group().id(), jdbcPartition.id(), jdbcPartition.begin(), processes.id());
+        if (claimed == null) {
+            return false;
+        }
+        OffsetRange range = log.range(connection, jdbcPartition);
+        if (claimed.checkpoint().committed() > range.end()) {
+            LOG.warn(
+                    "Group '{}' was at {} of {}, which ends at {}: the database has lost commits, as in a failover",
+                    groupTopic.group().name(),
+                    claimed.checkpoint().committed(),
+                    jdbcPartition.partition(),
+                    range.end());
+        }
+        PartitionCursor partitionCursor = new PartitionCursor(claimed.checkpoint(), range.begin(), range.end(), claimed.checkpointMs());
+        groupTopic.claimed(jdbcPartition, partitionCursor);
+        checkpoint(connection, groupTopic);
+        return true;
+    }
+
+    private void revoke(GroupTopic groupTopic, int part) {
+        groupTopic.revoke(part);
+        revokedAtMs.put(
+                key(groupTopic.group().name(), groupTopic.topic()) + ' ' + part,
+                context.time().nowMs());
+        context.time().later(REVOKE_POLL, () -> releaseRevoked(groupTopic));
+    }
+
+    private void releaseRevoked(GroupTopic groupTopic) {
+        CompletableFuture<Boolean> unused = session.submit("revoking partitions", connection -> {
+                    long nowMs = context.time().nowMs();
+                    boolean isLeft = false;
+                    for (Map.Entry<Integer, Boolean> revoked : groupTopic.revoked().entrySet()) {
+                        String key = key(groupTopic.group().name(), groupTopic.topic()) + ' ' + revoked.getKey();
+                        long sinceMs = revokedAtMs.getOrDefault(key, 0L);
+                        if (revoked.getValue() && nowMs - sinceMs < REVOKE_TIMEOUT_MS) {
+                            isLeft = true;
+                        } else {
+                            revokedAtMs.remove(key);
+                            release(connection, groupTopic, revoked.getKey());
+                        }
+                    }
+                    return isLeft;
+                })
+                .handle((isLeft, failure) -> {
+                    if (failure != null || isLeft) {
+                        context.time().later(REVOKE_POLL, () -> releaseRevoked(groupTopic));
+                    }
+                    return true;
+                });
+    }
+
+    /** In-flight messages are checkpointed with their leases, so that the next owner does not redeliver them early. */
+    private void release(Connection connection, GroupTopic groupTopic, int part) throws SQLException {
+        ClaimCheckpoint last = groupTopic.finalCheckpoint(part);
+        if (last != null) {
+            groupTopic.lost(part); // from here on, its messages are acknowledged through the database
+            if (dialect.checkpoint(connection, List.of(last))[0]) {
+                rows.release(connection, last.group(), part, last.epoch());
+            }
+        }
+    }
+
+    // ---- group progress
+
+    private void requestCheckpoint() {
+        if (!isCheckpointPending.getAndSet(true)) {
+            CompletableFuture<Boolean> unused = checkpointAll().exceptionally(failure -> {
+                isCheckpointPending.set(false);
+                LOG.warn("Failed to checkpoint consumer progress, retrying: {}", failure.toString());
+                return false;
+            });
+        }
+    }
+
+    /** Completes once the current progress is stored in the database. */
+    CompletableFuture<Boolean> checkpointAll() {
+        return session.submit("checkpointing consumer progress", connection -> {
+            isCheckpointPending.set(false);
+            pace.begin(context.time().nowMs());
+            for (GroupTopic each : consumed.values()) {
+                checkpoint(connection, each);
+            }
+            pace.end(context.time().nowMs());
+            return true;
+        });
+    }
+
+    private void checkpoint(Connection connection, GroupTopic groupTopic) throws SQLException {
+        List<PartitionCursor.PendingCheckpoint> changed = groupTopic.pendingCheckpoints(pace.aheadMs());
+        for (int from = 0; from < changed.size(); from += CHECKPOINT_BATCH_MAX) {
+            List<PartitionCursor.PendingCheckpoint> some = changed.subList(from, Math.min(changed.size(), from + CHECKPOINT_BATCH_MAX));
+            boolean[] isOurs;
+            try {
+                isOurs = dialect.checkpoint(
+                        connection, some.stream().map(PartitionCursor.PendingCheckpoint::checkpoint).toList());
+            } catch (SQLException | RuntimeException e) {
+                groupTopic.onCheckpointFailed(changed);
+                throw e;
+            }
+            for (int i = 0; i < isOurs.length; i++) {
+                groupTopic.onCheckpointed(some.get(i), isOurs[i]);
+            }
+        }
+        if (!changed.isEmpty()) {
+            groupTopic.serve();
+        }
+    }
+
+    /** Returns a group's committed offset; empty if it has never consumed the partition. */
+    CompletableFuture<OptionalLong> committed(String group, Partition partition) {
+        return committed(group).thenApply(done -> {
+            Long offset = done.get(partition);
+            return offset == null ? OptionalLong.empty() : OptionalLong.of(offset);
+        });
+    }
+
+    /** Returns a group's committed offsets by partition. */
+    CompletableFuture<Map<Partition, Long>> committed(String group) {
+        return checkpointAll().thenCompose(ignored -> jdbcTopics.findGroup(group))
+                .thenCompose(found -> found.isEmpty()
+                        ? CompletableFuture.completedFuture(Map.of())
+                        : session.submit(
+                                "reading the committed offsets of '" + group + "'",
+                                connection -> rows.committedOffsets(connection, found.get().id())));
+    }
+
+    CompletableFuture<Map<Partition, GroupPosition>> positions(String group) {
+        return checkpointAll().thenCompose(ignored -> jdbcTopics.findGroup(group))
+                .thenCompose(found -> found.isEmpty()
+                        ? CompletableFuture.completedFuture(Map.of())
+                        : session.submit(
+                                "reading the progress of '" + group + "'",
+                                connection ->
+                                        rows.positions(connection, found.get().id())));
+    }
+
+    /** Sets the offsets that a group consumes next, creating the group if needed. */
+    CompletableFuture<Void> commit(String group, Map<Partition, Long> offsets) {
+        return set(group, offsets, false);
+    }
+
+    /** Like {@link #commit}, but also clears deduplication from those offsets on. */
+    CompletableFuture<Void> reset(String group, Map<Partition, Long> offsets) {
+        return set(group, offsets, true);
+    }
+
+    private CompletableFuture<Void> set(String group, Map<Partition, Long> offsets, boolean isReset) {
+        return jdbcTopics.getOrCreateGroup(group)
+                .thenCompose(found -> session.submit("committing the offsets of '" + group + "'", connection -> {
+                    for (Map.Entry<Partition, Long> each : offsets.entrySet()) {
+                        int part = jdbcTopics.part(each.getKey()).id();
+                        rows.set(connection, found.id(), part, each.getValue());
+                        if (isReset) {
+                            rows.clearDeduplication(connection, found.id(), part, each.getValue());
+                        }
+                    }
+                    boolean isConsumedHere = consumed.values().stream()
+                            .anyMatch(each -> each.group().id() == found.id());
+                    return !isConsumedHere || heartbeat(connection);
+                }))
+                .thenAccept(done -> {});
+    }
+
+    /** Releases all partitions. */
+    void close() {
+        closed = true;
+        CompletableFuture<Boolean> leaving = session.submit("leaving", connection -> {
+            for (GroupTopic each : consumed.values()) {
+                releaseAll(connection, each);
+            }
+            processes.leave(connection);
+            return true;
+        });
+        try {
+            boolean unused =
+                    leaving.orTimeout(LEAVING_SECONDS_MAX, TimeUnit.SECONDS).join();
+        } catch (CompletionException e) {
+            LOG.warn("Failed to release partitions; other processes take them over after the heartbeat timeout: {}", e.toString());
+        }
+        consumed.values().forEach(GroupTopic::close);
+    }
+}

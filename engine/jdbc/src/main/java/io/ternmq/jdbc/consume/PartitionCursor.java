@@ -1,0 +1,418 @@
+package io.ternmq.jdbc.consume;
+
+import io.ternmq.jdbc.message.MessageRow;
+import io.ternmq.jdbc.sql.ClaimCheckpoint;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A group's consumption state in a partition that this process owns. Pure state; the caller supplies the time and the
+ * locking.
+ * <pre>
+ *   … acked ┃ unacked window: in flight, awaiting retry, acked out of order ┃ prefetched ┃ in the log …
+ *           committed                                                       next         limit
+ * </pre>
+ * The delivery limit is checkpointed; nothing at or beyond it is delivered.
+ */
+final class PartitionCursor {
+
+    /** The maximum number of unacknowledged messages; at this count the partition delivers no new ones. */
+    static final int UNACKED_MAX = 4_096;
+
+    /** The delivery limit covers at most this many prefetched messages. */
+    private static final int FETCHED_MAX = 256;
+
+    /**
+     * After a crash, every message below the delivery limit waits for a lease to expire. So the limit covers only
+     * prefetched messages, unless the rate is so high that storing it before every delivery would cost too much.
+     */
+    private static final int BUSY_PER_SECOND = 20;
+
+    private static final long SECOND_MS = 1_000;
+    private static final int AHEAD_MAX = 16_384;
+
+    private final int group;
+    private final int part;
+    private final long epoch;
+    private final TreeMap<Long, UnackedMessage> unacked = new TreeMap<>();
+    private final Deque<MessageRow> prefetched = new ArrayDeque<>();
+    private long prefetchedBytes;
+    private long committed;
+    private long next;
+    private long limit;
+    private long checkpointedNext;
+    private long hiddenMs;
+    private long leases;
+
+    /** The delivery rate is measured from this time and offset on. */
+    private long rateSinceMs;
+
+    private long rateSinceNext;
+    private long lastPerSecond;
+
+    /** A lower bound on the due time of all unacknowledged messages, so that an ack need not scan them. */
+    private long dueMs = Long.MAX_VALUE;
+
+    private boolean isChanged;
+
+    /** A checkpoint that is not yet stored in the database. */
+    record PendingCheckpoint(PartitionCursor progress, ClaimCheckpoint checkpoint, long next) {}
+
+    /**
+     * A delivered message.
+     *
+     * @param attempt the delivery count
+     * @param lease the id with which it is acknowledged
+     */
+    record Delivery(MessageRow row, int attempt, long lease) {}
+
+    /**
+     * Resumes from a checkpoint.
+     *
+     * @param claim the stored checkpoint
+     * @param begin the partition's first offset
+     * @param end the partition's end offset, exclusive
+     * @param checkpointMs when the checkpoint was written
+     */
+    PartitionCursor(ClaimCheckpoint claim, long begin, long end, long checkpointMs) {
+        this.group = claim.group();
+        this.part = claim.part();
+        this.epoch = claim.epoch();
+        UnackedText text = UnackedText.read(claim.unacked(), claim.committed());
+        // After a failover that lost commits, the stored offset may be beyond the end.
+        this.next = Math.max(begin, Math.min(Math.max(text.next(), Math.min(claim.limit(), end)), end));
+        for (UnackedMessage each : text.open()) {
+            add(each, begin, end);
+        }
+        for (long pos = text.next(); pos < next; pos++) {
+            add(new UnackedMessage(pos, 0, checkpointMs + text.hiddenMs()), begin, end);
+        }
+        this.limit = next;
+        this.checkpointedNext = next;
+        this.rateSinceNext = next;
+        updateCommitted();
+        this.isChanged = true;
+    }
+
+    private void add(UnackedMessage message, long begin, long end) {
+        if (message.pos >= begin && message.pos < end) {
+            message.isForeign = true;
+            unacked.put(message.pos, message);
+            dueMs = Math.min(dueMs, message.dueMs);
+        }
+    }
+
+    private void updateCommitted() {
+        committed = unacked.isEmpty() ? next : unacked.firstKey();
+    }
+
+    int part() {
+        return part;
+    }
+
+    long done() {
+        return committed;
+    }
+
+    long epoch() {
+        return epoch;
+    }
+
+    /** Returns the next offset to prefetch, or -1 if enough is buffered. */
+    long prefetchOffset(int aheadMax) {
+        return prefetched.size() >= aheadMax || unacked.size() >= UNACKED_MAX ? -1 : next + prefetched.size();
+    }
+
+    long prefetchedBytes() {
+        return prefetchedBytes;
+    }
+
+    /**
+     * Adds prefetched rows, unless the read position has changed meanwhile. The first row may be beyond {@code from}
+     * if earlier messages were deleted.
+     */
+    void read(long from, List<MessageRow> rows) {
+        if (from != next + prefetched.size()) {
+            return;
+        }
+        if (rows.get(0).pos() != from && prefetched.isEmpty()) {
+            rateSinceNext += rows.get(0).pos() - next;
+            next = rows.get(0).pos();
+            limit = Math.max(limit, next);
+            updateCommitted();
+        } else if (rows.get(0).pos() != from) {
+            return;
+        }
+        for (MessageRow row : rows) {
+            prefetched.add(row);
+            prefetchedBytes += row.body().length;
+        }
+        isChanged = true;
+    }
+
+    /** Returns whether the delivery limit blocks prefetched messages, so that a checkpoint is needed now. */
+    boolean isAtLimit() {
+        return next >= limit && !prefetched.isEmpty();
+    }
+
+    /** Returns whether more than half of the last checkpoint's delivery allowance is used. */
+    boolean isNearLimit() {
+        return next > checkpointedNext && limit - next < next - checkpointedNext && (isBusy() || !prefetched.isEmpty());
+    }
+
+    /**
+     * Delivers messages.
+     *
+     * @param invisibleMs the lease duration
+     * @param wanted the filter; other messages count as acknowledged
+     * @param ordered whether to deliver from one ordering group only, and never ahead of an earlier message of that
+     *     group
+     */
+    List<Delivery> receive(int countMax, long nowMs, long invisibleMs, Predicate<MessageRow> wanted, boolean ordered) {
+        if (!prefetched.isEmpty()) { // the checkpoint that permits their delivery must cover this lease duration
+            hiddenMs = Math.max(hiddenMs, invisibleMs);
+        }
+        return ordered
+                ? receiveOrdered(countMax, nowMs, invisibleMs, wanted)
+                : receiveUnordered(countMax, nowMs, invisibleMs, wanted);
+    }
+
+    private List<Delivery> receiveUnordered(int countMax, long nowMs, long invisibleMs, Predicate<MessageRow> wanted) {
+        List<Delivery> deliveries = new ArrayList<>();
+        if (dueMs <= nowMs) {
+            for (UnackedMessage each : unacked.values()) {
+                if (deliveries.size() < countMax && isFree(each, nowMs)) {
+                    deliveries.add(deliver(each, nowMs, invisibleMs));
+                }
+            }
+            findDue();
+        }
+        while (deliveries.size() < countMax && canAdvance()) {
+            UnackedMessage fresh = advance(wanted);
+            if (fresh != null) {
+                deliveries.add(deliver(fresh, nowMs, invisibleMs));
+            }
+        }
+        updateCommitted();
+        return deliveries;
+    }
+
+    private static boolean isFree(UnackedMessage message, long nowMs) {
+        return message.dueMs <= nowMs && message.row != null && !message.isForeign;
+    }
+
+    private boolean canAdvance() {
+        return next < limit && unacked.size() < UNACKED_MAX && !prefetched.isEmpty();
+    }
+
+    private void findDue() {
+        dueMs = Long.MAX_VALUE;
+        for (UnackedMessage each : unacked.values()) {
+            dueMs = Math.min(dueMs, each.dueMs);
+        }
+    }
+
+    private List<Delivery> receiveOrdered(int countMax, long nowMs, long invisibleMs, Predicate<MessageRow> wanted) {
+        List<Delivery> deliveries = new ArrayList<>();
+        Set<String> blocked = new HashSet<>();
+        String chosen = null;
+        for (UnackedMessage each : unacked.values()) {
+            if (deliveries.size() == countMax) {
+                return deliveries;
+            }
+            if (each.row == null) { // its ordering group is unknown, so any group might be blocked
+                return deliveries;
+            }
+            String key = each.orderingGroup();
+            if (!isFree(each, nowMs)) {
+                if (key.equals(chosen)) {
+                    return deliveries;
+                }
+                blocked.add(key);
+            } else if (chosen == null ? !blocked.contains(key) : key.equals(chosen)) {
+                chosen = key;
+                deliveries.add(deliver(each, nowMs, invisibleMs));
+            }
+        }
+        while (deliveries.size() < countMax && canAdvance()) {
+            UnackedMessage fresh = advance(wanted);
+            if (fresh == null) {
+                continue;
+            }
+            String key = fresh.orderingGroup();
+            if (chosen == null ? !blocked.contains(key) : key.equals(chosen)) {
+                chosen = key;
+                deliveries.add(deliver(fresh, nowMs, invisibleMs));
+            } else {
+                dueMs = 0;
+            }
+        }
+        updateCommitted();
+        return deliveries;
+    }
+
+    /** Consumes the next prefetched row; returns null if it is filtered out. */
+    private @Nullable UnackedMessage advance(Predicate<MessageRow> wanted) {
+        MessageRow row = prefetched.remove();
+        prefetchedBytes -= row.body().length;
+        next = row.pos() + 1;
+        isChanged = true;
+        if (!wanted.test(row)) {
+            return null;
+        }
+        UnackedMessage fresh = new UnackedMessage(row.pos(), 0, 0);
+        fresh.row = row;
+        unacked.put(fresh.pos, fresh);
+        return fresh;
+    }
+
+    private Delivery deliver(UnackedMessage message, long nowMs, long invisibleMs) {
+        MessageRow row = message.row;
+        if (row == null) {
+            throw new IllegalStateException(
+                    "message " + message.pos + ": not loaded (expected: loaded before delivery)");
+        }
+        message.attempts++;
+        message.dueMs = nowMs + invisibleMs;
+        message.lease = ++leases;
+        dueMs = Math.min(dueMs, message.dueMs);
+        hiddenMs = Math.max(hiddenMs, invisibleMs);
+        isChanged = true;
+        return new Delivery(row, message.attempts, message.lease);
+    }
+
+    /** Returns the message if the given lease is still current, otherwise null. */
+    @Nullable
+    UnackedMessage held(long pos, long lease) {
+        UnackedMessage message = unacked.get(pos);
+        return message != null && message.lease == lease ? message : null;
+    }
+
+    /** Acknowledges a message. */
+    void done(long pos) {
+        unacked.remove(pos);
+        updateCommitted();
+        isChanged = true;
+    }
+
+    /** Ends the lease and makes the message available again at the given time. */
+    void release(UnackedMessage message, long newDueMs, int attempts) {
+        message.lease = 0;
+        message.dueMs = newDueMs;
+        dueMs = Math.min(dueMs, newDueMs);
+        message.attempts = attempts;
+        isChanged = true;
+    }
+
+    void extend(UnackedMessage message, long newDueMs) {
+        message.dueMs = newDueMs;
+        dueMs = Math.min(dueMs, newDueMs);
+        isChanged = true;
+    }
+
+    /**
+     * Returns the messages that must be looked up before delivery, because they were inherited from another process or
+     * evicted during a long retry delay.
+     */
+    List<UnackedMessage> missing(long nowMs, int countMax, boolean ordered) {
+        List<UnackedMessage> missing = new ArrayList<>();
+        if (!ordered && dueMs > nowMs) {
+            return missing;
+        }
+        for (UnackedMessage each : unacked.values()) {
+            boolean isNeeded = each.row == null || each.isForeign;
+            if (isNeeded && (each.dueMs <= nowMs || (ordered && each.row == null)) && missing.size() < countMax) {
+                missing.add(each);
+            }
+        }
+        return missing;
+    }
+
+    @Nullable
+    UnackedMessage open(long pos) {
+        return unacked.get(pos);
+    }
+
+    /** Returns a lower bound on the next due time, or {@link Long#MAX_VALUE} if there is none. */
+    long nextDueMs(long nowMs) {
+        if (dueMs <= nowMs) {
+            findDue();
+        }
+        return dueMs;
+    }
+
+    /** Returns whether the window of unacknowledged messages is full. */
+    boolean isFull() {
+        return unacked.size() >= UNACKED_MAX;
+    }
+
+    /** Returns whether any message has an unexpired lease. */
+    boolean hasInFlight(long nowMs) {
+        return unacked.values().stream().anyMatch(each -> each.lease != 0 && each.dueMs > nowMs);
+    }
+
+    boolean hasForeign() {
+        return unacked.values().stream().anyMatch(each -> each.isForeign);
+    }
+
+    /**
+     * Returns the next checkpoint, or null if nothing has changed.
+     *
+     * @param aheadMs in a busy partition, the delivery limit covers the messages expected within this time
+     */
+    @Nullable
+    PendingCheckpoint nextCheckpoint(long nowMs, long aheadMs) {
+        long elapsedMs = nowMs - rateSinceMs;
+        if (elapsedMs >= SECOND_MS || elapsedMs < 0) {
+            lastPerSecond = (next - rateSinceNext) * SECOND_MS / Math.max(SECOND_MS, elapsedMs);
+            rateSinceMs = nowMs;
+            rateSinceNext = next;
+        }
+        long expected = isBusy() ? Math.min(AHEAD_MAX, perSecond() * aheadMs / SECOND_MS) : 0;
+        long newLimit = next + Math.max(expected, Math.min(FETCHED_MAX, prefetched.size()));
+        if (!isChanged && newLimit == limit) {
+            return null;
+        }
+        isChanged = false;
+        limit = Math.min(limit, newLimit); // a lower limit applies before it is stored, a higher one after
+        return checkpoint(newLimit);
+    }
+
+    private long perSecond() {
+        return Math.max(lastPerSecond, next - rateSinceNext);
+    }
+
+    private boolean isBusy() {
+        return perSecond() >= BUSY_PER_SECOND;
+    }
+
+    /** Returns the checkpoint to store when delivery has stopped. */
+    PendingCheckpoint finalCheckpoint() {
+        return checkpoint(next);
+    }
+
+    private PendingCheckpoint checkpoint(long newLimit) {
+        String text = UnackedText.write(next, hiddenMs, unacked.values());
+        return new PendingCheckpoint(this, new ClaimCheckpoint(group, part, epoch, committed, newLimit, text), next);
+    }
+
+    void onCheckpointed(PendingCheckpoint pending) {
+        limit = Math.max(limit, pending.checkpoint().limit());
+        checkpointedNext = pending.next();
+        if (unacked.isEmpty() && limit == next && prefetched.isEmpty()) {
+            hiddenMs = 0;
+        }
+    }
+
+    /** The checkpoint failed, so the next one must repeat it. */
+    void onCheckpointFailed() {
+        isChanged = true;
+    }
+}

@@ -1,0 +1,89 @@
+package io.ternmq.jdbc.message;
+
+import io.ternmq.InvalidRequestException;
+import io.ternmq.Message;
+import io.ternmq.UnsupportedException;
+import io.ternmq.engine.OutgoingMessage;
+import io.ternmq.engine.StoredMessage;
+import io.ternmq.jdbc.sql.NewMessage;
+import io.ternmq.protocol.message.PropertyNames;
+import io.ternmq.protocol.message.ReservedProperties;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/** Converts messages to rows. */
+public final class MessageRows {
+
+    /** The same limit as on a server. */
+    private static final int BODY_BYTES_MAX = 4 << 20;
+
+    private static final int PROPERTIES_CHARS_MAX = 32_767;
+
+    private MessageRows() {}
+
+    /**
+     * Returns the row for an outgoing message.
+     *
+     * @throws InvalidRequestException if it is too large or uses a reserved property
+     * @throws UnsupportedException if it has a priority or a custom id
+     */
+    public static NewMessage of(OutgoingMessage outgoing, long nowMs) {
+        return of(outgoing, nowMs, Map.of());
+    }
+
+    /** Like {@link #of(OutgoingMessage, long)}, with additional system properties. */
+    public static NewMessage of(OutgoingMessage outgoing, long nowMs, Map<String, String> systemProperties) {
+        Message message = outgoing.message();
+        Map<String, String> properties = new LinkedHashMap<>();
+        if (!message.keys().isEmpty()) {
+            properties.put(PropertyNames.KEYS, String.join(" ", message.keys()));
+        }
+        message.tag().ifPresent(tag -> properties.put(PropertyNames.TAGS, tag));
+        message.orderingGroup().ifPresent(group -> properties.put(PropertyNames.SHARDING_KEY, group));
+        message.lane().ifPresent(lane -> properties.put(PropertyNames.LANE, lane));
+        message.id().ifPresent(id -> {
+            throw new UnsupportedException(
+                    "id: '" + id + "' (expected: none, a queue in a database generates the message ids)");
+        });
+        if (message.priority() > 0) {
+            throw new UnsupportedException(
+                    "priority: " + message.priority() + " (expected: 0, queues in a database do not support priorities)");
+        }
+        message.properties().forEach((name, value) -> {
+            if (ReservedProperties.contains(name)) {
+                throw new InvalidRequestException(
+                        "property: '" + name + "' (expected: a name that the queue does not use)");
+            }
+            properties.put(name, value);
+        });
+        properties.putAll(systemProperties);
+        return create(outgoing.id(), nowMs, properties, outgoing.body());
+    }
+
+    /**
+     * Returns the row for copying a stored message to another topic.
+     *
+     * @param systemProperties system properties to add or overwrite
+     */
+    public static NewMessage copyOf(StoredMessage stored, Map<String, String> systemProperties) {
+        Map<String, String> properties = new LinkedHashMap<>(((RowOrigin) stored.origin()).all());
+        properties.remove(PropertyNames.FAILURE); // belongs to an earlier attempt
+        properties.remove(PropertyNames.FAILURE_MS);
+        properties.putIfAbsent(PropertyNames.RETRY_TOPIC, stored.partition().topic());
+        properties.putAll(systemProperties);
+        return create(stored.id(), stored.sentAt().toEpochMilli(), properties, stored.body());
+    }
+
+    private static NewMessage create(String id, long nowMs, Map<String, String> properties, byte[] body) {
+        if (body.length > BODY_BYTES_MAX) {
+            throw new InvalidRequestException(
+                    "body: " + body.length + " bytes (expected: at most " + BODY_BYTES_MAX + ")");
+        }
+        String text = PropertiesJson.write(properties);
+        if (text.length() > PROPERTIES_CHARS_MAX) {
+            throw new InvalidRequestException("properties: " + text.length() + " characters as JSON (expected: at most "
+                    + PROPERTIES_CHARS_MAX + ")");
+        }
+        return new NewMessage(id, nowMs, text, body);
+    }
+}

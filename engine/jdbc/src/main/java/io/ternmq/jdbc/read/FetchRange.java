@@ -1,0 +1,11 @@
+package io.ternmq.jdbc.read;
+
+import io.ternmq.jdbc.topic.JdbcPartition;
+
+/**
+ * A range of messages to read from a partition.
+ *
+ * @param from the first offset
+ * @param count the maximum number of messages
+ */
+public record FetchRange(JdbcPartition part, long from, int count) {}

@@ -1,0 +1,244 @@
+package io.ternmq.jdbc.read;
+
+import io.ternmq.TernMQException;
+import io.ternmq.engine.Engine.Scheduled;
+import io.ternmq.jdbc.message.MessageRow;
+import io.ternmq.jdbc.sql.Session;
+import io.ternmq.jdbc.topic.JdbcPartition;
+import io.ternmq.jdbc.topic.JdbcTopics;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiFunction;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Polls for new messages for all subscribers in this process with one statement: immediately while rows keep coming,
+ * then backing off to 5, 10, 20 ms and so on. Public methods are thread-safe; the rest runs on the session thread.
+ */
+public final class LogPoller {
+
+    private static final Logger LOG = LoggerFactory.getLogger(LogPoller.class);
+
+    private static final Duration FIRST_PAUSE = Duration.ofMillis(5);
+    private static final Duration FAILURE_PAUSE = Duration.ofSeconds(1);
+    private static final int RANGES_MAX = 32;
+
+    /** An offset that is missing for this long is not an uncommitted row: it was deleted. */
+    private static final long MISSING_NANOS = Duration.ofSeconds(2).toNanos();
+
+    private final Session session;
+    private final LogTableReader log;
+    private final JdbcTopics jdbcTopics;
+    private final BiFunction<Duration, Runnable, Scheduled> schedule;
+    private final LongSupplier nanoTime;
+    private final Duration pauseMax;
+    private final Set<Subscriber> subscribers = ConcurrentHashMap.newKeySet();
+    private final Map<Subscriber, Long> missingSince = new HashMap<>();
+    private Duration pause = FIRST_PAUSE;
+    private @Nullable Scheduled next;
+    private boolean isSubmitted;
+
+    /** A reader of one partition. Called on the session thread; must not block. */
+    public interface Subscriber {
+
+        /** Returns the range to fetch next, or null for none. */
+        @Nullable
+        FetchRange nextRange();
+
+        /**
+         * Receives the fetched rows.
+         *
+         * @param range the requested range
+         * @param rows not empty; the first may be beyond the requested offset if earlier messages were deleted
+         */
+        void onRows(FetchRange range, List<MessageRow> rows);
+
+        /** Called when a poll fails; polling continues. */
+        default void onFailure(TernMQException cause) {}
+    }
+
+    /**
+     * @param session has a dedicated connection
+     * @param pauseMax the maximum interval between empty polls
+     */
+    public LogPoller(
+            Session session,
+            LogTableReader log,
+            JdbcTopics jdbcTopics,
+            BiFunction<Duration, Runnable, Scheduled> schedule,
+            LongSupplier nanoTime,
+            Duration pauseMax) {
+        this.session = session;
+        this.log = log;
+        this.jdbcTopics = jdbcTopics;
+        this.schedule = schedule;
+        this.nanoTime = nanoTime;
+        this.pauseMax = pauseMax;
+    }
+
+    public void add(Subscriber subscriber) {
+        subscribers.add(subscriber);
+        wake();
+    }
+
+    public void remove(Subscriber subscriber) {
+        subscribers.remove(subscriber);
+    }
+
+    /** Polls as soon as possible, because a subscriber's range has changed or a message was stored. */
+    public synchronized void wake() {
+        pause = FIRST_PAUSE;
+        if (isSubmitted || subscribers.isEmpty()) {
+            return;
+        }
+        if (next != null) {
+            next.cancel();
+            next = null;
+        }
+        submitPoll();
+    }
+
+    private synchronized void submitPoll() {
+        isSubmitted = true;
+        try {
+            session.execute(this::poll);
+        } catch (TernMQException closedOrBusy) {
+            isSubmitted = false;
+            later(FAILURE_PAUSE);
+        }
+    }
+
+    private void poll() {
+        synchronized (this) {
+            isSubmitted = false; // a wake-up from now on submits another poll
+        }
+        try {
+            pollAll();
+        } catch (RuntimeException | Error e) { // the session reports it
+            later(FAILURE_PAUSE);
+            throw e;
+        }
+    }
+
+    private void pollAll() {
+        List<Subscriber> active = new ArrayList<>();
+        List<FetchRange> ranges = new ArrayList<>();
+        for (Subscriber each : subscribers) {
+            FetchRange range = each.nextRange();
+            if (range != null) {
+                active.add(each);
+                ranges.add(range);
+            }
+        }
+        if (ranges.isEmpty()) {
+            return;
+        }
+        try {
+            boolean found = false;
+            for (int from = 0; from < ranges.size(); from += RANGES_MAX) {
+                int to = Math.min(ranges.size(), from + RANGES_MAX);
+                found |= poll(active.subList(from, to), ranges.subList(from, to));
+            }
+            scheduleNext(found);
+        } catch (TernMQException e) {
+            active.forEach(each -> each.onFailure(e));
+            later(FAILURE_PAUSE);
+        }
+    }
+
+    private boolean poll(List<Subscriber> active, List<FetchRange> ranges) {
+        LogTableReader.FetchResult result = session.call("reading", connection -> log.fetch(connection, ranges));
+        boolean found = false;
+        for (int i = 0; i < ranges.size(); i++) {
+            found |= deliver(active.get(i), ranges.get(i), result.rows().get(i));
+        }
+        followLog(ranges, result.log());
+        return found;
+    }
+
+    private boolean deliver(Subscriber subscriber, FetchRange range, List<MessageRow> rows) {
+        if (rows.isEmpty()) {
+            return false;
+        }
+        long first = rows.get(0).pos();
+        boolean isMissing = first > Math.max(range.from(), range.part().begin());
+        if (isMissing && !isLost(subscriber, range, first)) {
+            return false;
+        }
+        missingSince.remove(subscriber);
+        subscriber.onRows(range, rows);
+        return true;
+    }
+
+    /** A committed row becomes visible within moments; a deleted one never does. */
+    private boolean isLost(Subscriber subscriber, FetchRange range, long first) {
+        Long since = missingSince.putIfAbsent(subscriber, nanoTime.getAsLong());
+        missingSince.keySet().retainAll(subscribers);
+        if (since == null || nanoTime.getAsLong() - since < MISSING_NANOS) {
+            return false;
+        }
+        LOG.warn(
+                "Messages {} to {} of {} are missing in the database",
+                range.from(),
+                first - 1,
+                range.part().partition());
+        return true;
+    }
+
+    /** Partitions roll over to a new log table a few times a week, and old tables are emptied. */
+    private void followLog(List<FetchRange> ranges, long newest) {
+        for (FetchRange range : ranges) {
+            JdbcPartition jdbcPartition = range.part();
+            boolean isBehind = jdbcPartition.log() < newest;
+            boolean isPastSpan = range.from() >= jdbcPartition.begin() && !missingSince.isEmpty();
+            if (isBehind || isPastSpan) {
+                session.call("refreshing topic '" + jdbcPartition.partition().topic() + "'", connection -> {
+                    jdbcTopics.refresh(connection, jdbcPartition.partition().topic());
+                    return true;
+                });
+            }
+        }
+    }
+
+    private void scheduleNext(boolean found) {
+        if (found) {
+            synchronized (this) {
+                pause = FIRST_PAUSE;
+                if (!isSubmitted) {
+                    submitPoll();
+                }
+            }
+        } else {
+            Duration now;
+            synchronized (this) {
+                now = pause;
+                pause = pause.multipliedBy(2).compareTo(pauseMax) < 0 ? pause.multipliedBy(2) : pauseMax;
+            }
+            later(now);
+        }
+    }
+
+    private synchronized void later(Duration after) {
+        if (next != null) {
+            next.cancel();
+        }
+        if (!isSubmitted) {
+            next = schedule.apply(after, () -> {
+                synchronized (this) {
+                    next = null;
+                    if (!isSubmitted) {
+                        submitPoll();
+                    }
+                }
+            });
+        }
+    }
+}

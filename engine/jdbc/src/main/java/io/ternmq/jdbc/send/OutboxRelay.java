@@ -1,0 +1,252 @@
+package io.ternmq.jdbc.send;
+
+import io.ternmq.TernMQException;
+import io.ternmq.engine.Engine.Scheduled;
+import io.ternmq.jdbc.sql.DatabaseClock;
+import io.ternmq.jdbc.sql.Dialect;
+import io.ternmq.jdbc.sql.DueMessage;
+import io.ternmq.jdbc.sql.Session;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.BiFunction;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Moves due messages from {@code tern_waiting} to the log. Every process polls periodically, and sooner after its own
+ * sends; only one moves at a time, which preserves order. Public methods are thread-safe; the rest runs on the session
+ * thread.
+ */
+public final class OutboxRelay {
+
+    private static final Logger LOG = LoggerFactory.getLogger(OutboxRelay.class);
+
+    private static final Duration FIRST_PAUSE = Duration.ofMillis(5);
+    private static final Duration FAILURE_PAUSE = Duration.ofSeconds(1);
+    private static final int COUNT_MAX = 512;
+    private static final long RETRY_MS = 20;
+
+    /**
+     * A row that commits late lies before the relay's position, among dead rows that are slow to scan. So each poll
+     * starts one second back, and a full scan runs at an interval proportional to its own cost.
+     */
+    private static final long LOOKBACK_MS = 1_000;
+
+    private static final long FULL_SCAN_COST_FACTOR = 50;
+    private static final long FULL_SCAN_NANOS_MIN = Duration.ofSeconds(1).toNanos();
+
+    private final Session session;
+    private final Dialect dialect;
+    private final DatabaseClock clock;
+    private final Appender.Listener listener;
+    private final BiFunction<Duration, Runnable, Scheduled> schedule;
+    private final LongSupplier nanoTime;
+    private final Duration pauseMax;
+    private final LockedRows locked = new LockedRows();
+    private long movedDueMs;
+    private long nextFullScanNanos;
+    private Duration pause = FIRST_PAUSE;
+    private @Nullable Scheduled next;
+    private long nextNanos;
+    private boolean isSubmitted;
+    private boolean isFailing;
+
+    /**
+     * @param listener notified of moved messages
+     * @param pauseMax the maximum poll interval
+     */
+    public OutboxRelay(
+            Session session,
+            Dialect dialect,
+            DatabaseClock clock,
+            Appender.Listener listener,
+            BiFunction<Duration, Runnable, Scheduled> schedule,
+            LongSupplier nanoTime,
+            Duration pauseMax) {
+        this.session = session;
+        this.dialect = dialect;
+        this.clock = clock;
+        this.listener = listener;
+        this.schedule = schedule;
+        this.nanoTime = nanoTime;
+        this.pauseMax = pauseMax;
+        this.nextFullScanNanos = nanoTime.getAsLong();
+    }
+
+    /** Starts polling. */
+    public void start() {
+        expect();
+    }
+
+    /** Polls soon and frequently for a while, because a message was sent that is due immediately. */
+    public synchronized void expect() {
+        pause = FIRST_PAUSE;
+        if (next == null || nextNanos - nanoTime.getAsLong() > pause.toNanos()) {
+            later(pause);
+        }
+    }
+
+    /**
+     * Schedules a poll for the due time of a message that this process has stored.
+     *
+     * @param dueMs by the database clock
+     */
+    public synchronized void expect(long dueMs) {
+        // Never later than the regular poll: during a pass nothing is scheduled, so this becomes the next pass.
+        Duration after = Duration.ofMillis(Math.min(pauseMax.toMillis(), Math.max(0, dueMs - clock.nowMs())));
+        if (next == null || nextNanos - nanoTime.getAsLong() > after.toNanos()) {
+            later(after);
+        }
+    }
+
+    private synchronized void later(Duration after) {
+        if (next != null) {
+            next.cancel();
+        }
+        nextNanos = nanoTime.getAsLong() + after.toNanos();
+        next = schedule.apply(after, this::submitPoll);
+    }
+
+    private synchronized void submitPoll() {
+        next = null;
+        if (!isSubmitted) {
+            isSubmitted = true;
+            try {
+                session.execute(this::poll);
+            } catch (TernMQException closedOrBusy) {
+                isSubmitted = false;
+                later(FAILURE_PAUSE);
+            }
+        }
+    }
+
+    private void poll() {
+        synchronized (this) {
+            isSubmitted = false;
+        }
+        Duration nextPass = FAILURE_PAUSE;
+        try {
+            long soonestMs = session.call("moving due messages", this::move);
+            Duration after;
+            synchronized (this) {
+                after = pause;
+                pause = pause.multipliedBy(2).compareTo(pauseMax) < 0 ? pause.multipliedBy(2) : pauseMax;
+            }
+            Duration untilDue = Duration.ofMillis(Math.max(0, soonestMs - clock.nowMs()));
+            nextPass = untilDue.compareTo(after) < 0 ? untilDue : after;
+            isFailing = false;
+        } catch (TernMQException e) {
+            if (!isFailing && !session.isClosed()) {
+                LOG.warn("Failed to move due messages to the log, retrying: {}", e.toString());
+            }
+            isFailing = true;
+        } finally {
+            scheduleAtMost(nextPass);
+        }
+    }
+
+    /** Keeps an earlier poll that was requested meanwhile. */
+    private synchronized void scheduleAtMost(Duration after) {
+        if (next == null || nextNanos - nanoTime.getAsLong() > after.toNanos()) {
+            later(after);
+        }
+    }
+
+    private record Due(DueMessage message, long dueMs, long log) {}
+
+    /** Returns the due time of the next known message, or {@link Long#MAX_VALUE} if there is none. */
+    private long move(Connection connection) throws SQLException {
+        long beganNanos = nanoTime.getAsLong();
+        boolean isFullScan = beganNanos - nextFullScanNanos >= 0;
+        List<Due> page = readPage(connection, isFullScan ? 0 : movedDueMs - LOOKBACK_MS, 0);
+        if (isFullScan) {
+            long cost = nanoTime.getAsLong() - beganNanos;
+            nextFullScanNanos = nanoTime.getAsLong() + Math.max(FULL_SCAN_NANOS_MIN, FULL_SCAN_COST_FACTOR * cost);
+        }
+        while (true) {
+            long nowMs = clock.nowMs();
+            Map<Long, List<Due>> byLog = new TreeMap<>();
+            long soonestMs = Long.MAX_VALUE;
+            for (Due each : page) {
+                if (each.dueMs() <= nowMs) {
+                    byLog.computeIfAbsent(each.log(), any -> new ArrayList<>()).add(each);
+                } else {
+                    soonestMs = Math.min(soonestMs, each.dueMs());
+                }
+            }
+            int moved = 0;
+            for (Map.Entry<Long, List<Due>> each : byLog.entrySet()) {
+                int count = move(connection, each.getKey(), each.getValue());
+                if (count < 0) {
+                    return nowMs + RETRY_MS;
+                }
+                moved += count;
+            }
+            if (page.size() < COUNT_MAX || soonestMs != Long.MAX_VALUE) {
+                return soonestMs;
+            }
+            if (moved > 0) {
+                return nowMs;
+            }
+            Due last = page.get(COUNT_MAX - 1); // a whole page is being cancelled
+            page = readPage(connection, last.dueMs(), last.message().seq());
+        }
+    }
+
+    /** Returns the number of messages moved, or -1 if they must be retried before any later ones. */
+    private int move(Connection connection, long log, List<Due> due) throws SQLException {
+        List<DueMessage> messages = due.stream().map(Due::message).toList();
+        int moved = dialect.move(connection, log, messages);
+        if (moved < 0) {
+            Optional<Set<Long>> movable = dialect.movable(connection, messages);
+            if (movable.isEmpty() || !locked.maySkip(messages, movable.get(), clock.nowMs())) {
+                return -1;
+            }
+            List<DueMessage> rest = messages.stream()
+                    .filter(each -> movable.get().contains(each.seq()))
+                    .toList();
+            moved = rest.isEmpty() ? 0 : dialect.move(connection, log, rest);
+        }
+        if (moved >= 0) {
+            movedDueMs = Math.max(movedDueMs, due.get(due.size() - 1).dueMs());
+            Set<Integer> parts = new TreeSet<>();
+            due.forEach(each -> parts.add(each.message().part()));
+            listener.stored(parts);
+        }
+        return moved;
+    }
+
+    /** Reads the next page in the order of (due, seq), after the given position. */
+    private List<Due> readPage(Connection connection, long fromMs, long afterSeq) throws SQLException {
+        List<Due> page = new ArrayList<>();
+        String select =
+                dialect.sql("SELECT w.seq, w.part, w.due, p.log FROM tern_waiting w JOIN tern_part p ON p.id = w.part"
+                        + " WHERE w.half IS NULL AND w.due >= ? AND w.due <= ? AND (w.due > ? OR w.seq > ?)"
+                        + " ORDER BY w.due, w.seq LIMIT " + COUNT_MAX);
+        try (PreparedStatement statement = connection.prepareStatement(select)) {
+            statement.setLong(1, fromMs);
+            statement.setLong(2, clock.nowMs() + pauseMax.toMillis());
+            statement.setLong(3, fromMs);
+            statement.setLong(4, afterSeq);
+            try (ResultSet rows = statement.executeQuery()) {
+                while (rows.next()) {
+                    page.add(
+                            new Due(new DueMessage(rows.getLong(1), rows.getInt(2)), rows.getLong(3), rows.getLong(4)));
+                }
+            }
+        }
+        return page;
+    }
+}

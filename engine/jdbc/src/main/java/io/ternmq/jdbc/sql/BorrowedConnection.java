@@ -1,0 +1,104 @@
+package io.ternmq.jdbc.sql;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** A connection that is configured for the engine. Closing it restores its settings first, for the next user of a pool. Not thread-safe. */
+public final class BorrowedConnection implements AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(BorrowedConnection.class);
+
+    /** Detects a database that has died without closing its sockets. */
+    private static final int NETWORK_TIMEOUT_MS = 30_000;
+
+    private final Connection connection;
+    private final Deque<Step> restoring = new ArrayDeque<>();
+
+    @FunctionalInterface
+    private interface Step {
+        void run() throws SQLException;
+    }
+
+    /** Opens configured connections. Thread-safe. */
+    @FunctionalInterface
+    public interface Source {
+
+        /** Opens a connection, which the caller must close. Blocks as long as the driver or the pool does. */
+        BorrowedConnection open() throws SQLException;
+    }
+
+    private BorrowedConnection(Connection connection) {
+        this.connection = connection;
+    }
+
+    /** Takes ownership of a connection and puts it in auto-commit mode. The connection is closed if this fails. */
+    public static BorrowedConnection of(Connection connection) throws SQLException {
+        BorrowedConnection borrowedConnection = new BorrowedConnection(connection);
+        return borrowedConnection.change(() -> {
+            int timeoutMs = connection.getNetworkTimeout();
+            connection.setNetworkTimeout(Runnable::run, NETWORK_TIMEOUT_MS);
+            borrowedConnection.restoring.push(() -> connection.setNetworkTimeout(Runnable::run, timeoutMs));
+            if (!connection.getAutoCommit()) {
+                connection.setAutoCommit(true);
+                borrowedConnection.restoring.push(() -> connection.setAutoCommit(false));
+            }
+        });
+    }
+
+    /**
+     * Keeps PostgreSQL's driver from naming prepared statements, which do not survive a pooler in transaction mode.
+     * Closes the connection on failure.
+     */
+    public BorrowedConnection withUnnamedStatements() throws SQLException {
+        return change(() -> {
+            PostgresDriver driver = PostgresDriver.of(connection);
+            if (driver != null) {
+                int threshold = driver.prepareThreshold();
+                driver.setPrepareThreshold(0);
+                restoring.push(() -> driver.setPrepareThreshold(threshold));
+            }
+        });
+    }
+
+    /** Sets READ COMMITTED and applies the dialect's settings. Closes the connection on failure. */
+    public BorrowedConnection with(Dialect dialect) throws SQLException {
+        return change(() -> {
+            int isolation = connection.getTransactionIsolation();
+            if (isolation != Connection.TRANSACTION_READ_COMMITTED) {
+                connection.setTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED);
+                restoring.push(() -> connection.setTransactionIsolation(isolation));
+            }
+            dialect.begin(connection);
+            restoring.push(() -> dialect.end(connection));
+        });
+    }
+
+    private BorrowedConnection change(Step step) throws SQLException {
+        try {
+            step.run();
+            return this;
+        } catch (SQLException | RuntimeException e) {
+            close();
+            throw e;
+        }
+    }
+
+    public Connection connection() {
+        return connection;
+    }
+
+    @Override
+    public void close() {
+        try (connection) {
+            while (!restoring.isEmpty()) {
+                restoring.pop().run();
+            }
+        } catch (SQLException | RuntimeException e) {
+            LOG.debug("A connection could not be restored or closed: {}", e.toString());
+        }
+    }
+}

@@ -1,8 +1,0 @@
-package io.ternmq.jdbc.sql;
-
-/**
- * A message and its destination.
- *
- * @param part the partition's id in the database
- */
-public record PartMessage(int part, NewMessage message) {}

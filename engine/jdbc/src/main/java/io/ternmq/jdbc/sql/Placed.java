@@ -1,9 +1,0 @@
-package io.ternmq.jdbc.sql;
-
-/**
- * Where consecutive messages of one partition were stored.
- *
- * @param first the offset of the first message
- * @param storedMs the store time, by the database clock
- */
-public record Placed(long first, long storedMs) {}

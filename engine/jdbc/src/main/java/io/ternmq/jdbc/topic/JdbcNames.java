@@ -1,0 +1,49 @@
+package io.ternmq.jdbc.topic;
+
+import io.ternmq.InvalidRequestException;
+
+/** The naming rules for topics and groups, the same as on a server, and the reserved names. */
+public final class JdbcNames {
+
+    /** Prefix of a group's retry topic, used by members that share partitions. */
+    public static final String RETRY_PREFIX = "%RETRY%";
+
+    /** Prefix of a group's dead-letter topic. */
+    public static final String DEAD_LETTER_PREFIX = "%DLQ%";
+
+    /** The topic for responses to requests. */
+    public static final String REPLIES = "%REPLY%";
+
+    private static final int TOPIC_CHARS_MAX = 127;
+    private static final int DERIVED_CHARS_MAX = 255;
+
+    private JdbcNames() {}
+
+    static void checkTopic(String topic) {
+        boolean derived = topic.startsWith(RETRY_PREFIX) || topic.startsWith(DEAD_LETTER_PREFIX);
+        check("topic", topic, derived ? DERIVED_CHARS_MAX : TOPIC_CHARS_MAX);
+    }
+
+    static void checkGroup(String group) {
+        check("group", group, DERIVED_CHARS_MAX - RETRY_PREFIX.length());
+    }
+
+    /** Returns whether the topic is hidden from topic listings. */
+    static boolean isHidden(String topic) {
+        return topic.startsWith("%"); // retries, dead letters and replies
+    }
+
+    private static void check(String what, String name, int charsMax) {
+        if (name.isEmpty() || name.length() > charsMax) {
+            throw new InvalidRequestException(
+                    what + ": a name of " + name.length() + " characters (expected: 1.." + charsMax + ")");
+        }
+        if (!name.chars().allMatch(JdbcNames::isAllowed)) {
+            throw new InvalidRequestException(what + ": '" + name + "' (expected: letters, digits and %|-_ only)");
+        }
+    }
+
+    private static boolean isAllowed(int c) {
+        return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || "%|-_".indexOf(c) >= 0;
+    }
+}

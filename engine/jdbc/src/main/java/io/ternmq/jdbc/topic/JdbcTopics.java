@@ -1,0 +1,352 @@
+package io.ternmq.jdbc.topic;
+
+import io.ternmq.InvalidRequestException;
+import io.ternmq.Partition;
+import io.ternmq.jdbc.sql.Dialect;
+import io.ternmq.jdbc.sql.Session;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The catalog of topics and groups. Entries in use are cached, and topics are refreshed at each heartbeat.
+ * Thread-safe.
+ */
+public final class JdbcTopics {
+
+    /** The broker name in all partitions of a database queue. */
+    public static final String BROKER = "database";
+
+    /** Retries after the first delivery. */
+    private static final int RETRIES = 16;
+
+    private static final int PARTITIONS_MAX = 1_024;
+    private static final int CACHED_MAX = 10_000;
+
+    private static final String SELECT = "SELECT t.id, t.name, t.partitions, p.id, p.no, p.log, p.first, p.earlier"
+            + " FROM tern_topic t JOIN tern_part p ON p.topic = t.id WHERE ";
+
+    private final Session session;
+    private final Dialect dialect;
+    private final int partitions;
+    private final Map<String, JdbcTopic> known = new ConcurrentHashMap<>();
+    private final Map<String, CompletableFuture<List<Partition>>> writable = new ConcurrentHashMap<>();
+    private final Map<String, Group> groups = new ConcurrentHashMap<>();
+
+    /** @param partitions the partition count of auto-created topics */
+    public JdbcTopics(Session session, Dialect dialect, int partitions) {
+        this.session = session;
+        this.dialect = dialect;
+        this.partitions = partitions;
+    }
+
+    /** Returns a topic's writable partitions in order, creating the topic if needed. */
+    public CompletableFuture<List<Partition>> writable(String name) {
+        CompletableFuture<List<Partition>> cached = writable.get(name);
+        if (cached != null) {
+            return cached;
+        }
+        return getOrCreate(name).thenApply(JdbcTopics::writable);
+    }
+
+    private static List<Partition> writable(JdbcTopic jdbcTopic) {
+        return List.copyOf(jdbcTopic.partitions()
+                .subList(0, Math.min(jdbcTopic.writable(), jdbcTopic.parts().size())));
+    }
+
+    /** Returns the cached topic, or null if it does not exist or is not cached. */
+    public @Nullable JdbcTopic cached(String name) {
+        return known.get(name);
+    }
+
+    /**
+     * Returns the cached partition.
+     *
+     * @throws InvalidRequestException if it does not exist or its topic is not cached
+     */
+    public JdbcPartition part(Partition partition) {
+        JdbcTopic jdbcTopic = known.get(partition.topic());
+        if (jdbcTopic == null
+                || partition.id() < 0
+                || partition.id() >= jdbcTopic.parts().size()) {
+            throw new InvalidRequestException("partition: " + partition + " (expected: one that exists)");
+        }
+        return jdbcTopic.parts().get(partition.id());
+    }
+
+    public CompletableFuture<JdbcTopic> getOrCreate(String name) {
+        JdbcTopic cached = known.get(name);
+        if (cached != null) {
+            return CompletableFuture.completedFuture(cached);
+        }
+        try {
+            JdbcNames.checkTopic(name);
+        } catch (InvalidRequestException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+        return session.submit("creating topic '" + name + "'", connection -> {
+            JdbcTopic found = load(connection, name);
+            if (found != null) {
+                return found;
+            }
+            int count =
+                    name.startsWith(JdbcNames.DEAD_LETTER_PREFIX) || name.startsWith(JdbcNames.RETRY_PREFIX) ? 1 : partitions;
+            return put(connection, name, count);
+        });
+    }
+
+    /** Loads a topic from the database; empty if it does not exist. */
+    public CompletableFuture<Optional<JdbcTopic>> find(String name) {
+        return session.submit(
+                "loading topic '" + name + "'", connection -> Optional.ofNullable(load(connection, name)));
+    }
+
+    /** Creates a topic or changes its partition count. Removed partitions remain readable. */
+    public CompletableFuture<JdbcTopic> put(String name, int count) {
+        try {
+            JdbcNames.checkTopic(name);
+            if (count < 1 || count > PARTITIONS_MAX) {
+                throw new InvalidRequestException("partitions: " + count + " (expected: 1 to " + PARTITIONS_MAX + ")");
+            }
+        } catch (InvalidRequestException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+        return session.submit("putting topic '" + name + "'", connection -> put(connection, name, count));
+    }
+
+    private JdbcTopic put(Connection connection, String name, int count) throws SQLException {
+        JdbcTopic existing = load(connection, name);
+        if (existing == null
+                || existing.parts().size() < count) { // an ignored INSERT still uses up ids, which have 31 bits
+            insert(connection, name, count);
+        }
+        update(connection, dialect.sql("UPDATE tern_topic SET partitions = ? WHERE name = ?"), count, name);
+        JdbcTopic jdbcTopic = load(connection, name);
+        if (jdbcTopic == null) {
+            throw new InvalidRequestException("topic: '" + name + "' was deleted while it was being created");
+        }
+        return jdbcTopic;
+    }
+
+    private void insert(Connection connection, String name, int count) throws SQLException {
+        update(connection, dialect.insertIgnore("INSERT INTO tern_topic (name, partitions) VALUES (?, ?)"), name, count);
+        // One statement: a process that saw only some of the partitions would route keys differently from the others.
+        String part = dialect.family().equals("mysql")
+                ? "INSERT INTO tern_part (topic, no, log, first, earlier, next) SELECT t.id, n.no, l.number, 0, '', 0"
+                : "INSERT INTO tern_part (topic, no, log, first, earlier) SELECT t.id, n.no, l.number, 0, ''";
+        String numbers = dialect.family().equals("mysql")
+                ? IntStream.range(0, count)
+                        .mapToObj(no -> "SELECT " + no + " AS no")
+                        .collect(Collectors.joining(" UNION ALL "))
+                : "SELECT generate_series(0, " + (count - 1) + ") AS no";
+        update(
+                connection,
+                dialect.insertIgnore(part + " FROM tern_topic t CROSS JOIN (SELECT max(number) AS number FROM tern_logs) l"
+                        + " CROSS JOIN (" + numbers + ") n WHERE t.name = ? ORDER BY n.no"),
+                name);
+    }
+
+    /**
+     * Deletes a topic. Its messages become unreachable, and remain until their log table is emptied.
+     *
+     * @return false if it did not exist
+     */
+    public CompletableFuture<Boolean> delete(String name) {
+        return session.submit("deleting topic '" + name + "'", connection -> {
+            JdbcTopic jdbcTopic = load(connection, name);
+            if (jdbcTopic == null) {
+                return false;
+            }
+            boolean deleted = update(connection, dialect.sql("DELETE FROM tern_topic WHERE id = ?"), jdbcTopic.id()) == 1;
+            for (JdbcPartition jdbcPartition : jdbcTopic.parts()) {
+                update(connection, dialect.sql("DELETE FROM tern_part WHERE id = ?"), jdbcPartition.id());
+                dialect.deleteUnlocked(connection, "tern_waiting", List.of("seq"), "part = " + jdbcPartition.id());
+                deleteProgress(connection, "part", jdbcPartition.id());
+            }
+            evict(name);
+            return deleted;
+        });
+    }
+
+    /** Lists the topic names in order, without system topics. */
+    public CompletableFuture<List<String>> names() {
+        return session.submit(
+                "listing topics",
+                connection -> names(connection, "tern_topic").stream()
+                        .filter(name -> !JdbcNames.isHidden(name))
+                        .toList());
+    }
+
+    /** Lists the topic names in order, including system topics. */
+    public CompletableFuture<List<String>> allNames() {
+        return session.submit("listing topics", connection -> names(connection, "tern_topic"));
+    }
+
+    private List<String> names(Connection connection, String table) throws SQLException {
+        List<String> names = new ArrayList<>();
+        try (PreparedStatement statement =
+                        connection.prepareStatement(dialect.sql("SELECT name FROM " + table + " ORDER BY name"));
+                ResultSet rows = statement.executeQuery()) {
+            while (rows.next()) {
+                names.add(rows.getString(1));
+            }
+        }
+        return names;
+    }
+
+    /** Reloads all cached topics, on the thread that holds the connection. */
+    public void refresh(Connection connection) throws SQLException {
+        for (String name : List.copyOf(known.keySet())) {
+            JdbcTopic unused = load(connection, name);
+        }
+    }
+
+    /** Reloads one topic, on the thread that holds the connection. */
+    public void refresh(Connection connection, String name) throws SQLException {
+        JdbcTopic unused = load(connection, name);
+    }
+
+    private @Nullable JdbcTopic load(Connection connection, String name) throws SQLException {
+        try (PreparedStatement statement =
+                connection.prepareStatement(dialect.sql(SELECT + "t.name = ? ORDER BY p.no"))) {
+            statement.setString(1, name);
+            try (ResultSet rows = statement.executeQuery()) {
+                List<JdbcPartition> parts = new ArrayList<>();
+                int id = 0;
+                int count = 0;
+                while (rows.next()) {
+                    id = rows.getInt(1);
+                    count = rows.getInt(3);
+                    Partition partition = new Partition(name, BROKER, rows.getInt(5));
+                    parts.add(JdbcPartition.of(rows.getInt(4), partition, rows.getLong(6), rows.getLong(7), rows.getString(8)));
+                }
+                if (parts.isEmpty()) {
+                    evict(name);
+                    return null;
+                }
+                return cache(new JdbcTopic(id, name, count, parts));
+            }
+        }
+    }
+
+    private JdbcTopic cache(JdbcTopic jdbcTopic) {
+        if (known.size() >= CACHED_MAX) {
+            known.clear();
+            writable.clear();
+        }
+        known.put(jdbcTopic.name(), jdbcTopic);
+        writable.put(jdbcTopic.name(), CompletableFuture.completedFuture(writable(jdbcTopic)));
+        return jdbcTopic;
+    }
+
+    private void evict(String name) {
+        known.remove(name);
+        writable.remove(name);
+    }
+
+    public CompletableFuture<Group> getOrCreateGroup(String name) {
+        Group cached = groups.get(name);
+        if (cached != null) {
+            return CompletableFuture.completedFuture(cached);
+        }
+        try {
+            JdbcNames.checkGroup(name);
+        } catch (InvalidRequestException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+        return session.submit("creating group '" + name + "'", connection -> {
+            Group found = loadGroup(connection, name);
+            if (found == null) {
+                String insertion = dialect.insertIgnore("INSERT INTO tern_grp (name, attempts) VALUES (?, ?)");
+                update(connection, insertion, name, 1 + RETRIES);
+                found = loadGroup(connection, name);
+            }
+            if (found == null) {
+                throw new InvalidRequestException("group: '" + name + "' was deleted while it was being created");
+            }
+            return found;
+        });
+    }
+
+    /** Returns the id of a cached group, or 0. */
+    public int cachedGroupId(String name) {
+        Group group = groups.get(name);
+        return group == null ? 0 : group.id();
+    }
+
+    /** Loads a group from the database; empty if it does not exist. */
+    public CompletableFuture<Optional<Group>> findGroup(String name) {
+        return session.submit(
+                "loading group '" + name + "'", connection -> Optional.ofNullable(loadGroup(connection, name)));
+    }
+
+    private @Nullable Group loadGroup(Connection connection, String name) throws SQLException {
+        try (PreparedStatement statement =
+                connection.prepareStatement(dialect.sql("SELECT id, attempts FROM tern_grp WHERE name = ?"))) {
+            statement.setString(1, name);
+            try (ResultSet row = statement.executeQuery()) {
+                if (!row.next()) {
+                    groups.remove(name);
+                    return null;
+                }
+                Group group = new Group(row.getInt(1), name, row.getInt(2));
+                groups.put(name, group);
+                return group;
+            }
+        }
+    }
+
+    /** Lists the group names in order. */
+    public CompletableFuture<List<String>> groupNames() {
+        return session.submit("listing groups", connection -> names(connection, "tern_grp"));
+    }
+
+    /**
+     * Deletes a group and its progress.
+     *
+     * @return false if it did not exist
+     */
+    public CompletableFuture<Boolean> deleteGroup(String name) {
+        return session.submit("deleting group '" + name + "'", connection -> {
+            Group group = loadGroup(connection, name);
+            if (group == null) {
+                return false;
+            }
+            groups.remove(name);
+            boolean deleted = update(connection, dialect.sql("DELETE FROM tern_grp WHERE id = ?"), group.id()) == 1;
+            deleteProgress(connection, "grp", group.id());
+            return deleted;
+        });
+    }
+
+    /** @param column {@code grp} or {@code part}, depending on what the number identifies */
+    private void deleteProgress(Connection connection, String column, int number) throws SQLException {
+        dialect.deleteUnlocked(connection, "tern_once", Dialect.ONCE_KEY, column + " = " + number);
+        List<String> tables = new ArrayList<>(List.of("tern_claim", "tern_answered"));
+        if (dialect.appendsCheckpoints()) {
+            tables.add("tern_note");
+        }
+        for (String table : tables) {
+            update(connection, dialect.sql("DELETE FROM " + table + " WHERE " + column + " = ?"), number);
+        }
+    }
+
+    private static int update(Connection connection, String sql, Object... values) throws SQLException {
+        try (PreparedStatement statement = connection.prepareStatement(sql)) {
+            for (int i = 0; i < values.length; i++) {
+                statement.setObject(i + 1, values[i]);
+            }
+            return statement.executeUpdate();
+        }
+    }
+}

@@ -1,0 +1,224 @@
+package io.ternmq.jdbc.consume;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ternmq.jdbc.message.MessageRow;
+import io.ternmq.jdbc.sql.ClaimCheckpoint;
+import io.ternmq.protocol.message.PropertyNames;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import net.jqwik.api.ForAll;
+import net.jqwik.api.Property;
+import org.junit.jupiter.api.Test;
+
+class PartitionCursorTest {
+
+    private static final long LEASE_MS = 30_000;
+
+    private long nowMs = 1_000_000;
+
+    @Test
+    void handsOutWhatWasReadOnceItsMarkIsNoted() {
+        PartitionCursor partitionCursor = begun(4);
+        assertThat(partitionCursor.receive(8, nowMs, LEASE_MS, PartitionCursorTest::all, false)).isEmpty();
+        assertThat(partitionCursor.isAtLimit()).isTrue();
+
+        note(partitionCursor);
+        assertThat(positions(partitionCursor.receive(8, nowMs, LEASE_MS, PartitionCursorTest::all, false)))
+                .containsExactly(0L, 1L, 2L, 3L);
+        assertThat(partitionCursor.receive(8, nowMs, LEASE_MS, PartitionCursorTest::all, false)).isEmpty();
+    }
+
+    @Test
+    void isDoneUpToTheFirstThatIsNot() {
+        PartitionCursor partitionCursor = noted(4);
+        List<PartitionCursor.Delivery> taken = partitionCursor.receive(8, nowMs, LEASE_MS, PartitionCursorTest::all, false);
+        partitionCursor.done(taken.get(1).row().pos());
+        partitionCursor.done(taken.get(2).row().pos());
+        assertThat(partitionCursor.done()).isZero();
+        partitionCursor.done(taken.get(0).row().pos());
+        assertThat(partitionCursor.done()).isEqualTo(3);
+    }
+
+    @Test
+    void handsOutAgainWhatNobodyAnsweredInTime() {
+        PartitionCursor partitionCursor = noted(1);
+        PartitionCursor.Delivery first =
+                partitionCursor.receive(1, nowMs, LEASE_MS, PartitionCursorTest::all, false).get(0);
+        nowMs += LEASE_MS;
+        PartitionCursor.Delivery second =
+                partitionCursor.receive(1, nowMs, LEASE_MS, PartitionCursorTest::all, false).get(0);
+        assertThat(second.attempt()).isEqualTo(2);
+        assertThat(partitionCursor.held(0, first.lease())).as("who is late").isNull();
+        assertThat(partitionCursor.held(0, second.lease())).isNotNull();
+    }
+
+    @Test
+    void countsWhatNobodyWantsAsDone() {
+        PartitionCursor partitionCursor = noted(3);
+        assertThat(positions(partitionCursor.receive(8, nowMs, LEASE_MS, row -> row.pos() == 2, false)))
+                .containsExactly(2L);
+        assertThat(partitionCursor.done()).isEqualTo(2);
+    }
+
+    @Test
+    void aFailureHoldsUpItsOrderingGroupOnly() {
+        PartitionCursor partitionCursor = noted("a", "a", "b", "a", "b");
+        List<PartitionCursor.Delivery> ofA = partitionCursor.receive(8, nowMs, LEASE_MS, PartitionCursorTest::all, true);
+        assertThat(positions(ofA)).containsExactly(0L, 1L, 3L);
+        assertThat(positions(partitionCursor.receive(8, nowMs, LEASE_MS, PartitionCursorTest::all, true)))
+                .containsExactly(2L, 4L);
+
+        partitionCursor.release(partitionCursor.open(0), nowMs + 1_000, 1);
+        partitionCursor.release(partitionCursor.open(1), 0, 0);
+        partitionCursor.release(partitionCursor.open(3), 0, 0);
+        assertThat(partitionCursor.receive(8, nowMs, LEASE_MS, PartitionCursorTest::all, true)).isEmpty();
+        nowMs += 1_000;
+        assertThat(positions(partitionCursor.receive(8, nowMs, LEASE_MS, PartitionCursorTest::all, true)))
+                .containsExactly(0L, 1L, 3L);
+    }
+
+    @Test
+    void whoTakesOverLeavesAloneWhatMayBeInSomebodysHands() {
+        PartitionCursor crashed = noted(6);
+        crashed.receive(2, nowMs, LEASE_MS, PartitionCursorTest::all, false);
+        ClaimCheckpoint last = note(crashed); // 0 and 1 are in hand, nothing else was handed out by then
+        crashed.receive(2, nowMs, LEASE_MS, PartitionCursorTest::all, false);
+
+        PartitionCursor next = new PartitionCursor(last, 0, 6, nowMs);
+        assertThat(next.done()).isZero();
+        assertThat(next.missing(nowMs, 10, false)).isEmpty();
+        assertThat(next.prefetchOffset(100)).isEqualTo(6);
+        assertThat(next.missing(nowMs + LEASE_MS, 10, false)).hasSize(6);
+    }
+
+    @Test
+    void messagesThatArriveAfterACrashDoNotWaitForALease() {
+        PartitionCursor crashed = begun(2);
+        assertThat(crashed.receive(2, nowMs, LEASE_MS, PartitionCursorTest::all, false)).isEmpty();
+        ClaimCheckpoint last = note(crashed);
+        assertThat(crashed.receive(2, nowMs, LEASE_MS, PartitionCursorTest::all, false)).hasSize(2);
+
+        PartitionCursor next = new PartitionCursor(last, 0, 100, nowMs);
+        assertThat(next.prefetchOffset(100)).isEqualTo(2);
+        assertThat(next.missing(nowMs + LEASE_MS - 1, 10, false)).isEmpty();
+        assertThat(next.missing(nowMs + LEASE_MS, 10, false)).hasSize(2);
+    }
+
+    @Test
+    void theMarkOfABusyPartitionRunsAheadUntilTheTrafficStops() {
+        PartitionCursor partitionCursor = noted(200);
+        partitionCursor.receive(200, nowMs, LEASE_MS, PartitionCursorTest::all, false);
+        nowMs += 1_000;
+        assertThat(note(partitionCursor).limit()).isEqualTo(300);
+        nowMs += 1_000;
+        assertThat(note(partitionCursor).limit()).isEqualTo(200);
+        assertThat(partitionCursor.nextCheckpoint(nowMs, 500)).isNull();
+    }
+
+    @Property(tries = 100, seed = "30")
+    void nothingIsDeliveredBeyondTheStoredMark(@ForAll long seed) {
+        Random random = new Random(seed);
+        PartitionCursor partitionCursor = begun(0);
+        PartitionCursor.PendingCheckpoint storing = null;
+        long storedMark = 0;
+        for (int step = 0; step < 200; step++) {
+            nowMs += random.nextInt(300);
+            long from = partitionCursor.prefetchOffset(512);
+            if (from >= 0 && random.nextInt(4) == 0) {
+                partitionCursor.read(from, rows(from, new String[1 + random.nextInt(60)]));
+            }
+            if (storing == null) {
+                storing = partitionCursor.nextCheckpoint(nowMs, 500);
+                storedMark = storing == null
+                        ? storedMark
+                        : Math.min(storedMark, storing.checkpoint().limit());
+            } else if (random.nextBoolean()) {
+                storedMark = storing.checkpoint().limit();
+                partitionCursor.onCheckpointed(storing);
+                storing = null;
+            }
+            for (PartitionCursor.Delivery each : partitionCursor.receive(random.nextInt(30), nowMs, LEASE_MS, PartitionCursorTest::all, false)) {
+                assertThat(each.row().pos()).isLessThan(storedMark);
+                partitionCursor.done(each.row().pos());
+            }
+        }
+        assertThat(partitionCursor.done()).isPositive();
+    }
+
+    @Test
+    void whoIsGivenAPartitionGoesOnAtOnce() {
+        PartitionCursor giving = noted(6);
+        List<PartitionCursor.Delivery> taken = giving.receive(3, nowMs, LEASE_MS, PartitionCursorTest::all, false);
+        giving.done(taken.get(0).row().pos());
+        giving.done(taken.get(2).row().pos());
+
+        PartitionCursor next = new PartitionCursor(giving.finalCheckpoint().checkpoint(), 0, 6, nowMs);
+        assertThat(next.done()).isEqualTo(1);
+        assertThat(next.prefetchOffset(100)).isEqualTo(3);
+        assertThat(next.missing(nowMs, 10, false)).isEmpty();
+        assertThat(next.missing(nowMs + LEASE_MS, 10, false))
+                .extracting(message -> message.pos)
+                .containsExactly(1L);
+    }
+
+    @Test
+    void aFailoverThatLostCommitsPutsItAtTheEnd() {
+        PartitionCursor next = new PartitionCursor(new ClaimCheckpoint(1, 1, 1, 90, 400, "95/60000 90+2@5*1"), 0, 50, nowMs);
+        assertThat(next.done()).isEqualTo(50);
+        assertThat(next.prefetchOffset(100)).isEqualTo(50);
+    }
+
+    @Test
+    void whatRetentionTookIsPassedOver() {
+        PartitionCursor partitionCursor = begun(0);
+        partitionCursor.read(0, rows(7, "", ""));
+        note(partitionCursor);
+        assertThat(positions(partitionCursor.receive(8, nowMs, LEASE_MS, PartitionCursorTest::all, false)))
+                .containsExactly(7L, 8L);
+    }
+
+    private static boolean all(MessageRow row) {
+        return true;
+    }
+
+    private PartitionCursor begun(int count) {
+        PartitionCursor partitionCursor = new PartitionCursor(new ClaimCheckpoint(1, 1, 1, 0, 0, ""), 0, 0, nowMs);
+        if (count > 0) {
+            partitionCursor.read(0, rows(0, new String[count]));
+        }
+        return partitionCursor;
+    }
+
+    private PartitionCursor noted(int count) {
+        return noted(new String[count]);
+    }
+
+    private PartitionCursor noted(String... orderingGroups) {
+        PartitionCursor partitionCursor = begun(0);
+        partitionCursor.read(0, rows(0, orderingGroups));
+        note(partitionCursor);
+        return partitionCursor;
+    }
+
+    private ClaimCheckpoint note(PartitionCursor partitionCursor) {
+        PartitionCursor.PendingCheckpoint pendingCheckpoint = partitionCursor.nextCheckpoint(nowMs, 500);
+        partitionCursor.onCheckpointed(pendingCheckpoint);
+        return pendingCheckpoint.checkpoint();
+    }
+
+    private static List<MessageRow> rows(long from, String... orderingGroups) {
+        List<MessageRow> rows = new ArrayList<>();
+        for (String group : orderingGroups) {
+            Map<String, String> properties = group == null ? Map.of() : Map.of(PropertyNames.SHARDING_KEY, group);
+            rows.add(new MessageRow(from + rows.size(), "id", 0, 0, properties, new byte[1]));
+        }
+        return rows;
+    }
+
+    private static List<Long> positions(List<PartitionCursor.Delivery> taken) {
+        return taken.stream().map(each -> each.row().pos()).toList();
+    }
+}

@@ -1,0 +1,219 @@
+package io.ternmq.runtime.consume;
+
+import io.ternmq.AllocationStrategy;
+import io.ternmq.MembershipListener;
+import io.ternmq.Partition;
+import io.ternmq.RequestHandler;
+import io.ternmq.StartAt;
+import io.ternmq.Subscription;
+import io.ternmq.UnavailableException;
+import io.ternmq.engine.Engine;
+import io.ternmq.engine.GroupMember;
+import io.ternmq.engine.MemberOptions;
+import io.ternmq.engine.StoredMessage;
+import io.ternmq.runtime.message.Awaiting;
+import io.ternmq.runtime.message.Converters;
+import io.ternmq.runtime.message.ContextPropagation;
+import io.ternmq.runtime.read.Positions;
+import io.ternmq.runtime.read.Start;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Starts consumers and tracks the running ones. Thread-safe. */
+public final class ConsumerRegistry {
+
+    private static final Logger LOG = LoggerFactory.getLogger(ConsumerRegistry.class);
+
+    private final Engine engine;
+    private final ContextPropagation contextPropagation;
+    private final Converters converters;
+    private final Set<EngineSubscription> running = ConcurrentHashMap.newKeySet();
+    private final Set<ConnectingSubscription> connecting = ConcurrentHashMap.newKeySet();
+
+    public ConsumerRegistry(Engine engine, ContextPropagation contextPropagation, Converters converters) {
+        this.engine = engine;
+        this.contextPropagation = contextPropagation;
+        this.converters = converters;
+    }
+
+    /**
+     * Closes all consumers. All stop receiving first; then each waits for its handlers up to its own close timeout.
+     */
+    public void close() {
+        connecting.forEach(ConnectingSubscription::stopRetrying);
+        Map<EngineSubscription, CompletableFuture<Boolean>> ending = new LinkedHashMap<>();
+        running.forEach(each -> ending.put(each, each.beginShutdown()));
+        ending.forEach(EngineSubscription::leave);
+    }
+
+    Responder responder(String group, RequestHandler handler) {
+        return new Responder(engine, converters, group, handler);
+    }
+
+    /** Starts a consumer. If the server is unavailable, the consumer joins its group later. */
+    Subscription start(ConsumerPlan plan) {
+        try {
+            return join(plan);
+        } catch (UnavailableException unavailable) {
+            ConnectingSubscription later = new ConnectingSubscription(
+                    plan, unavailable, () -> join(plan), () -> EngineSubscription.lag(engine, plan), connecting::remove);
+            connecting.add(later);
+            return later;
+        }
+    }
+
+    private Subscription join(ConsumerPlan plan) {
+        AtomicReference<@Nullable Runnable> membershipCallback = new AtomicReference<>();
+        GroupMember member = Awaiting.get(engine.join(plan.memberOptions(), () -> {
+            Runnable callback = membershipCallback.get();
+            if (callback != null) {
+                callback.run();
+            }
+        }));
+        ThreadPoolExecutor ownedPool = plan.options().executor().isPresent()
+                ? null
+                : HandlerThreads.of(
+                        plan.group(), plan.concurrency() * plan.topics().size());
+        Executor executor = ownedPool != null ? ownedPool : plan.options().executor().orElseThrow();
+        HandlerInvoker handlerInvoker = new HandlerInvoker(plan.group(), plan.interceptors(), contextPropagation, converters);
+        List<TopicConsumption> topics = new ArrayList<>();
+        AtomicReference<@Nullable EngineSubscription> self = new AtomicReference<>();
+        EngineSubscription subscription = new EngineSubscription(engine, plan, member, handlerInvoker, topics, () -> {
+            EngineSubscription ended = self.get();
+            if (ended != null) {
+                running.remove(ended);
+            }
+            if (ownedPool != null) {
+                ownedPool.shutdown();
+            }
+        });
+        self.set(subscription);
+        running.add(subscription);
+        try {
+            begin(plan, member, handlerInvoker, executor, topics);
+        } catch (RuntimeException e) {
+            subscription.close();
+            throw e;
+        }
+        member.onReset(offsets -> reset(topics, offsets));
+        membershipCallback.set(() -> onMembershipChanged(plan, member, topics));
+        onMembershipChanged(plan, member, topics);
+        return subscription;
+    }
+
+    private void begin(
+            ConsumerPlan plan,
+            GroupMember member,
+            HandlerInvoker handlerInvoker,
+            Executor executor,
+            List<TopicConsumption> topics) {
+        if (plan.mode() == MemberOptions.Mode.LEASED) {
+            for (TopicPlan topic : plan.topics()) {
+                topics.add(new TopicLeasing(engine, member, plan, topic, handlerInvoker, executor));
+            }
+            topics.forEach(TopicConsumption::resume);
+            return;
+        }
+        List<TopicReading> readings = new ArrayList<>();
+        Positions positions = positions(plan);
+        for (TopicPlan topic : plan.topics()) {
+            readings.add(new TopicReading(engine, plan, topic, handlerInvoker, executor, readingOptions(plan, member, positions)));
+        }
+        if (plan.mode() == MemberOptions.Mode.PARTITIONED) {
+            Positions all = Positions.ofMember(engine, plan.group(), Start.at(StartAt.EARLIEST));
+            readings.add(
+                    new TopicReading(engine, plan, RetryTopic.of(plan), handlerInvoker, executor, readingOptions(plan, member, all)));
+        }
+        topics.addAll(readings);
+        Awaiting.get(CompletableFuture.allOf(
+                readings.stream().map(TopicReading::begin).toArray(CompletableFuture<?>[]::new)));
+    }
+
+    private Positions positions(ConsumerPlan plan) {
+        Start start = Start.at(plan.start());
+        if (plan.mode() == MemberOptions.Mode.PARTITIONED) {
+            return Positions.ofMember(engine, plan.group(), start);
+        }
+        return plan.options()
+                .offsets()
+                .map(file -> Positions.inFile(engine, file, start))
+                .orElseGet(() -> Positions.inMemory(engine, start));
+    }
+
+    private static TopicReading.Options readingOptions(ConsumerPlan plan, GroupMember member, Positions positions) {
+        if (plan.mode() == MemberOptions.Mode.BROADCAST) {
+            return new TopicReading.Options(positions, partitions -> partitions, (message, failure) -> {
+                LOG.warn(
+                        "Handler of group '{}' failed for message {}; broadcast messages are not retried",
+                        plan.group(),
+                        message,
+                        failure);
+                return ConsumerRegistry::completed;
+            });
+        }
+        AllocationStrategy strategy = plan.options().allocation().orElseThrow();
+        return new TopicReading.Options(
+                positions,
+                partitions -> strategy.allocate(member.name(), member.members(), partitions),
+                (message, failure) -> sendBackAction(plan, member, message, failure));
+    }
+
+    @SuppressWarnings("NullAway") // null is the only value of Void
+    private static CompletableFuture<Void> completed() {
+        return CompletableFuture.completedFuture(null);
+    }
+
+    private static Supplier<CompletableFuture<Void>> sendBackAction(
+            ConsumerPlan plan, GroupMember member, StoredMessage message, Throwable failure) {
+        LOG.warn("Handler of group '{}' failed for message {}", plan.group(), message, failure);
+        Duration delay = Failures.delay(plan.retry(), message.attempt(), failure);
+        String reason = FailureText.of(member.name(), failure);
+        return () -> member.sendBack(message, delay, plan.retry().attempts(), reason);
+    }
+
+    private static void reset(List<TopicConsumption> topics, Map<Partition, Long> offsets) {
+        for (TopicConsumption topic : topics) {
+            if (topic instanceof TopicReading reading) {
+                reading.reset(offsets);
+            }
+        }
+    }
+
+    private static void onMembershipChanged(ConsumerPlan plan, GroupMember member, List<TopicConsumption> topics) {
+        List<CompletableFuture<Void>> rebalances = new ArrayList<>();
+        for (TopicConsumption topic : topics) {
+            if (topic instanceof TopicReading reading && plan.mode() == MemberOptions.Mode.PARTITIONED) {
+                rebalances.add(reading.refresh());
+            }
+        }
+        MembershipListener listener = plan.options().membership().orElse(null);
+        if (listener != null) {
+            CompletableFuture<Void> unused = CompletableFuture.allOf(rebalances.toArray(CompletableFuture<?>[]::new))
+                    .whenComplete((nothing, failure) -> listener.changed(member.members(), assigned(topics)));
+        }
+    }
+
+    private static List<Partition> assigned(List<TopicConsumption> topics) {
+        List<Partition> all = new ArrayList<>();
+        for (TopicConsumption topic : topics) {
+            if (topic instanceof TopicReading reading) {
+                all.addAll(reading.partitions());
+            }
+        }
+        all.removeIf(RetryTopic::contains);
+        return all;
+    }
+}

@@ -1,0 +1,65 @@
+package io.ternmq.runtime.consume;
+
+import io.ternmq.BatchHandler;
+import io.ternmq.ConsumeInterceptor;
+import io.ternmq.ReceivedMessage;
+import io.ternmq.engine.StoredMessage;
+import io.ternmq.runtime.message.Converters;
+import io.ternmq.runtime.message.ContextPropagation;
+import io.ternmq.runtime.message.Received;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Invokes handlers through the interceptors, and propagates the handled messages' context to messages they send.
+ * Thread-safe.
+ */
+final class HandlerInvoker {
+
+    private final String group;
+    private final List<ConsumeInterceptor> interceptors;
+    private final ContextPropagation contextPropagation;
+    private final Converters converters;
+
+    @SuppressWarnings("ThreadLocalUsage") // per subscription, so that each detects only its own handlers
+    private final ThreadLocal<Boolean> running = ThreadLocal.withInitial(() -> false);
+
+    HandlerInvoker(String group, List<ConsumeInterceptor> interceptors, ContextPropagation contextPropagation, Converters converters) {
+        this.group = group;
+        this.interceptors = interceptors;
+        this.contextPropagation = contextPropagation;
+        this.converters = converters;
+    }
+
+    void handle(BatchHandler handler, List<StoredMessage> stored) throws Exception {
+        List<ReceivedMessage> messages = new ArrayList<>(stored.size());
+        for (StoredMessage each : stored) {
+            messages.add(new Received(each, converters));
+        }
+        contextPropagation.begin(messages);
+        running.set(true);
+        try {
+            if (handler instanceof Responder responder) {
+                responder.around(stored.get(0), () -> proceed(0, handler, messages));
+            } else {
+                proceed(0, handler, messages);
+            }
+        } finally {
+            running.remove();
+            contextPropagation.end();
+        }
+    }
+
+    /** Returns whether the calling thread is running one of this subscription's handlers. */
+    boolean isInHandler() {
+        return running.get();
+    }
+
+    private void proceed(int next, BatchHandler handler, List<ReceivedMessage> messages) throws Exception {
+        if (next == interceptors.size()) {
+            handler.handle(messages);
+        } else {
+            interceptors.get(next).around(group, messages, () -> proceed(next + 1, handler, messages));
+        }
+    }
+}

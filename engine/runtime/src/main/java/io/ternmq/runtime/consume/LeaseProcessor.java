@@ -1,0 +1,94 @@
+package io.ternmq.runtime.consume;
+
+import io.ternmq.RetryLaterException;
+import io.ternmq.engine.StoredMessage;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs the handler for the leased messages of one topic, and settles each lease according to the outcome. Thread-safe.
+ */
+final class LeaseProcessor {
+
+    private static final Logger LOG = LoggerFactory.getLogger(LeaseProcessor.class);
+
+    private final ConsumerPlan plan;
+    private final TopicPlan topic;
+    private final HandlerInvoker handlerInvoker;
+    private final BooleanSupplier stopping;
+
+    /** @param stopping returns true once no new handler call may start */
+    LeaseProcessor(ConsumerPlan plan, TopicPlan topic, HandlerInvoker handlerInvoker, BooleanSupplier stopping) {
+        this.plan = plan;
+        this.topic = topic;
+        this.handlerInvoker = handlerInvoker;
+        this.stopping = stopping;
+    }
+
+    /**
+     * Handles one worker's messages and settles all their leases. In an ordered group they share an ordering key, so
+     * messages after a failed one are released unhandled.
+     */
+    void handle(List<HeldMessage> messages) {
+        int next = 0;
+        try {
+            boolean proceed = true;
+            while (next < messages.size()
+                    && proceed
+                    && !stopping.getAsBoolean()
+                    && !messages.get(next).isExpired()) {
+                int end = Math.min(messages.size(), next + topic.countMax());
+                // An interrupt must not affect the next message.
+                proceed = handleNow(messages.subList(next, end))
+                        && !Thread.currentThread().isInterrupted();
+                next = end;
+            }
+        } finally {
+            messages.subList(next, messages.size()).forEach(HeldMessage::release);
+        }
+    }
+
+    private boolean handleNow(List<HeldMessage> messages) {
+        List<StoredMessage> stored = new ArrayList<>(messages.size());
+        for (HeldMessage message : messages) {
+            stored.add(message.message());
+        }
+        try {
+            handlerInvoker.handle(topic.handler(), stored);
+        } catch (Throwable failure) { // any exception or error from the application nacks its messages
+            messages.forEach(message -> Failures.of(message.message(), failure)
+                    .ifPresentOrElse(cause -> failed(message, cause), message::ack));
+            if (failure instanceof InterruptedException) {
+                Thread.currentThread().interrupt();
+            }
+            return false;
+        }
+        messages.forEach(HeldMessage::ack);
+        return true;
+    }
+
+    private void failed(HeldMessage message, Throwable failure) {
+        int attempt = message.message().attempt();
+        Duration delay = Failures.delay(plan.retry(), attempt, failure);
+        StoredMessage failed = message.message();
+        if (delay.equals(Failures.NEVER)) {
+            LOG.warn("Dead-lettering message {} of group '{}'", failed, plan.group(), failure);
+            message.deadLetter(FailureText.of(message.memberName(), failure));
+        } else if (failure instanceof RetryLaterException) {
+            message.retry(delay, plan.retry().attempts()); // requested by the handler, so not logged
+        } else {
+            LOG.warn(
+                    "Handler of group '{}' failed for message {} (attempt {}), retrying in {}",
+                    plan.group(),
+                    failed,
+                    attempt,
+                    delay,
+                    failure);
+            message.retry(delay, plan.retry().attempts());
+        }
+    }
+}

@@ -1,0 +1,94 @@
+package io.ternmq.runtime.consume;
+
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * The prefetch limit: twice what the handlers can process at once, plus the number of messages they recently processed
+ * per {@link #AHEAD}. Fast handlers thus never wait for messages, and slow ones withhold few from other members.
+ * Thread-safe.
+ */
+final class PrefetchBudget {
+
+    /** The processing time that prefetched messages should cover. */
+    static final Duration AHEAD = Duration.ofMillis(100);
+
+    /** The cap on the fixed prefetch beyond the handlers' capacity. */
+    static final int SPARE_MAX = 512;
+
+    /** The cap on the throughput-based prefetch. */
+    static final int ADAPTIVE_MAX = 2_048;
+
+    /** Throughput-based prefetch is suspended while this many body bytes are held. */
+    static final long BYTES_MAX = 16L << 20;
+
+    /** The minimum interval for measuring throughput. */
+    private static final long MEASURED_NS_MIN = 10_000_000;
+
+    private final int countMin;
+    private final boolean growing;
+    private final AtomicInteger count = new AtomicInteger();
+    private final AtomicLong bytes = new AtomicLong();
+    private volatile int countMax;
+    private long receivedCount;
+    private long measuredDone;
+    private long measuredNs;
+    private double donePerNs;
+
+    /**
+     * Creates an empty budget.
+     *
+     * @param handlerCapacity the number of messages the handlers can process at once
+     * @param growing whether the limit grows with throughput
+     */
+    PrefetchBudget(int handlerCapacity, boolean growing, long nowNs) {
+        this.countMin = handlerCapacity + Math.min(handlerCapacity, SPARE_MAX);
+        this.countMax = countMin;
+        this.growing = growing;
+        this.measuredNs = nowNs;
+    }
+
+    synchronized void add(int messages, long bodyBytes) {
+        receivedCount += messages;
+        count.addAndGet(messages);
+        bytes.addAndGet(bodyBytes);
+    }
+
+    /** Removes finished messages and returns how many are still held. */
+    int remove(int messages) {
+        return count.addAndGet(-messages);
+    }
+
+    void removeBytes(long bodyBytes) {
+        bytes.addAndGet(-bodyBytes);
+    }
+
+    boolean isEmpty() {
+        return count.get() == 0;
+    }
+
+    /** Returns whether at least half of the budget is free, which makes another receive worthwhile. */
+    boolean isHalfFree() {
+        int limit = countMax;
+        return 2 * (limit - count.get()) >= limit;
+    }
+
+    /** Returns the free budget if at least half is free, otherwise 0. */
+    synchronized int available(long nowNs) {
+        measure(nowNs);
+        int adaptive = bytes.get() < BYTES_MAX ? (int) Math.min(ADAPTIVE_MAX, donePerNs * AHEAD.toNanos()) : 0;
+        countMax = countMin + (growing ? adaptive : 0);
+        return isHalfFree() ? countMax - count.get() : 0;
+    }
+
+    private void measure(long nowNs) {
+        long elapsedNs = nowNs - measuredNs;
+        if (elapsedNs >= MEASURED_NS_MIN) {
+            long done = receivedCount - count.get();
+            donePerNs = (double) (done - measuredDone) / elapsedNs;
+            measuredDone = done;
+            measuredNs = nowNs;
+        }
+    }
+}

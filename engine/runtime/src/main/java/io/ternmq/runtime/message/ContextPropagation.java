@@ -1,0 +1,67 @@
+package io.ternmq.runtime.message;
+
+import io.ternmq.Message;
+import io.ternmq.ReceivedMessage;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Propagates the lane and the trace context from the messages being handled to messages sent on the handler's thread.
+ * A value is propagated only if all handled messages share it and the new message has none.
+ */
+public final class ContextPropagation {
+
+    /** The W3C Trace Context header. */
+    static final String TRACE_PARENT = "traceparent";
+
+    private static final String TRACE_STATE = "tracestate";
+
+    // per instance, so that context neither leaks between instances nor outlives one
+    @SuppressWarnings("ThreadLocalUsage")
+    private final ThreadLocal<@Nullable List<ReceivedMessage>> handled = new ThreadLocal<>();
+
+    /** Sets the messages (at least one) that the current thread is handling. */
+    public void begin(List<ReceivedMessage> messages) {
+        handled.set(messages);
+    }
+
+    public void end() {
+        handled.remove();
+    }
+
+    public Message propagate(Message message) {
+        List<ReceivedMessage> parents = handled.get();
+        if (parents == null) {
+            return message;
+        }
+        Message child = message;
+        if (message.lane().isEmpty()) {
+            Optional<String> lane = common(parents, ReceivedMessage::lane);
+            child = lane.isPresent() ? child.lane(lane.get()) : child;
+        }
+        if (!message.properties().containsKey(TRACE_PARENT)) {
+            Optional<String> parent = common(parents, each -> each.property(TRACE_PARENT));
+            child = parent.isPresent() ? traced(child, parents, parent.get()) : child;
+        }
+        return child;
+    }
+
+    private static Message traced(Message message, List<ReceivedMessage> parents, String traceParent) {
+        Message traced = message.property(TRACE_PARENT, traceParent);
+        Optional<String> state = common(parents, each -> each.property(TRACE_STATE));
+        return state.isPresent() && !message.properties().containsKey(TRACE_STATE)
+                ? traced.property(TRACE_STATE, state.get())
+                : traced;
+    }
+
+    private static Optional<String> common(
+            List<ReceivedMessage> messages, Function<ReceivedMessage, Optional<String>> getter) {
+        Optional<String> first = getter.apply(messages.get(0)).filter(text -> !text.isEmpty());
+        return first.isPresent()
+                        && messages.stream().allMatch(each -> getter.apply(each).equals(first))
+                ? first
+                : Optional.empty();
+    }
+}

@@ -1,0 +1,15 @@
+package io.ternmq.runtime.read;
+
+import io.ternmq.Partition;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+
+/** Storage for committed offsets. Thread-safe. */
+interface ConsumerOffsetStore {
+
+    /** Returns the next offset to read, or empty if none is committed. */
+    CompletableFuture<OptionalLong> find(Partition partition);
+
+    CompletableFuture<Void> commit(Map<Partition, Long> offsets);
+}

@@ -1,0 +1,163 @@
+package io.ternmq.runtime.send;
+
+import io.ternmq.BusyException;
+import io.ternmq.ClosedException;
+import io.ternmq.Partition;
+import io.ternmq.engine.Engine;
+import io.ternmq.engine.Wakeups;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Admits sends and tracks them until close. While a topic's partitions are being looked up, its sends are queued so
+ * that later ones cannot overtake them. Thread-safe.
+ */
+public final class SendGate {
+
+    /** The maximum number of sends per topic that wait for a partition lookup. */
+    private static final int WAITING_MAX = 10_000;
+
+    /** The maximum number of failed sends that wait for a retry. */
+    private static final int RETRIES_MAX = 10_000;
+
+    /** How long close waits for in-flight sends. Engines respond or time out sooner. */
+    private static final long CLOSE_TIMEOUT_MS = 10_000;
+
+    private final Engine engine;
+    private final Wakeups wakeups;
+    private final Map<String, Queue<Consumer<CompletableFuture<List<Partition>>>>> queues = new HashMap<>();
+    private volatile boolean isEmpty = true;
+    private final Set<SendAttempts<?>> pendingRetries = ConcurrentHashMap.newKeySet();
+    private final LongAdder started = new LongAdder();
+    private final LongAdder ended = new LongAdder();
+    private volatile boolean closed;
+
+    public SendGate(Engine engine) {
+        this.engine = engine;
+        this.wakeups = engine.wakeups();
+    }
+
+    Engine engine() {
+        return engine;
+    }
+
+    Wakeups wakeups() {
+        return wakeups;
+    }
+
+    /**
+     * Runs a send once the topic's partitions are known and earlier queued sends have run.
+     *
+     * @param send receives the completed lookup
+     * @throws BusyException if too many sends are queued
+     * @throws ClosedException if the instance is closed
+     */
+    void enter(String topic, Consumer<CompletableFuture<List<Partition>>> send) {
+        if (closed) {
+            throw new ClosedException("cannot send to '" + topic + "': the queue is closed");
+        }
+        if (isEmpty) {
+            CompletableFuture<List<Partition>> writable = engine.writable(topic);
+            if (writable.isDone()) {
+                send.accept(writable);
+                return;
+            }
+        }
+        if (enqueue(topic, send)) {
+            CompletableFuture<List<Partition>> writable = engine.writable(topic);
+            CompletableFuture<List<Partition>> unused =
+                    writable.whenComplete((partitions, failure) -> drain(topic, writable));
+        }
+    }
+
+    /** Counts an attempt as in flight. Must be paired with {@link #attemptEnds}. */
+    void attemptBegins() {
+        started.increment();
+    }
+
+    void attemptEnds() {
+        ended.increment();
+    }
+
+    /** Schedules a retry. Returns false if the instance is closed or too many retries are pending. */
+    boolean scheduleRetry(SendAttempts<?> send, Duration delay) {
+        if (closed || pendingRetries.size() >= RETRIES_MAX) {
+            return false;
+        }
+        pendingRetries.add(send);
+        try {
+            engine.schedule(delay, () -> {
+                if (pendingRetries.remove(send)) {
+                    send.retry();
+                }
+            });
+        } catch (ClosedException e) {
+            return !pendingRetries.remove(send);
+        }
+        if (closed) {
+            failPendingRetries();
+        }
+        return true;
+    }
+
+    /** Rejects new sends, fails pending retries and waits for in-flight sends. An interrupted caller does not wait. */
+    public void close() {
+        closed = true;
+        failPendingRetries();
+        for (long ms = 0; ms < CLOSE_TIMEOUT_MS && ended.sum() < started.sum(); ms++) {
+            LockSupport.parkNanos(this, TimeUnit.MILLISECONDS.toNanos(1));
+        }
+    }
+
+    private void failPendingRetries() {
+        for (SendAttempts<?> send : Set.copyOf(pendingRetries)) {
+            if (pendingRetries.remove(send)) {
+                send.fail(new ClosedException("the queue was closed before the message could be sent"));
+            }
+        }
+    }
+
+    /** Queues a send and returns whether it is the first for its topic. */
+    private synchronized boolean enqueue(String topic, Consumer<CompletableFuture<List<Partition>>> send) {
+        Queue<Consumer<CompletableFuture<List<Partition>>>> queue = queues.get(topic);
+        boolean isFirst = queue == null;
+        if (queue == null) {
+            queue = new ArrayDeque<>();
+            queues.put(topic, queue);
+            isEmpty = false;
+        }
+        if (queue.size() >= WAITING_MAX) {
+            throw new BusyException("topic '" + topic + "': " + WAITING_MAX + " sends are already waiting for the partition lookup");
+        }
+        queue.add(send);
+        return isFirst;
+    }
+
+    private void drain(String topic, CompletableFuture<List<Partition>> writable) {
+        for (Consumer<CompletableFuture<List<Partition>>> send = next(topic); send != null; send = next(topic)) {
+            send.accept(writable);
+        }
+    }
+
+    private synchronized @Nullable Consumer<CompletableFuture<List<Partition>>> next(String topic) {
+        Queue<Consumer<CompletableFuture<List<Partition>>>> queue = queues.get(topic);
+        Consumer<CompletableFuture<List<Partition>>> next = queue == null ? null : queue.poll();
+        if (next == null) {
+            queues.remove(topic);
+            isEmpty = queues.isEmpty();
+        }
+        return next;
+    }
+}

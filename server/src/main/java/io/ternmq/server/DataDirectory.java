@@ -1,0 +1,46 @@
+package io.ternmq.server;
+
+import java.nio.file.Path;
+
+/** The layout of a data directory. */
+public final class DataDirectory {
+
+    private static final String SHARD = "shard-0";
+
+    private static final String CLUSTER = "cluster";
+
+    private static final String SHARDS = "shards";
+
+    private static final String SECRET_KEY = "access.key";
+
+    private static final String FIRST_ADMINISTRATOR = "admin.credentials";
+
+    private DataDirectory() {}
+
+    /** Returns the credentials file of the administrator created on the first start. */
+    static Path firstAdministrator(Path dataDir) {
+        return dataDir.resolve(FIRST_ADMINISTRATOR);
+    }
+
+    /** Returns the file with the key that encrypts user secrets. */
+    static Path secretKey(Path dataDir) {
+        return dataDir.resolve(SECRET_KEY);
+    }
+
+    /** Returns the directory of a node's Raft log and cluster state. */
+    static Path cluster(Path dataDir) {
+        return dataDir.resolve(CLUSTER);
+    }
+
+    /**
+     * Returns the data directory of a shard other than shard 0. It has the same layout as that of a single-shard node.
+     */
+    static Path ofShard(Path dataDir, int number) {
+        return dataDir.resolve(SHARDS).resolve(Integer.toString(number));
+    }
+
+    /** Returns the directory of the commit log. */
+    public static Path shard(Path dataDir) {
+        return dataDir.resolve(SHARD);
+    }
+}

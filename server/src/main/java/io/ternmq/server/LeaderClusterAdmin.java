@@ -1,0 +1,105 @@
+package io.ternmq.server;
+
+import io.ternmq.broker.access.Cluster;
+import io.ternmq.broker.command.ErrorCode;
+import io.ternmq.broker.command.RejectedException;
+import io.ternmq.cluster.NodeAddress;
+import io.ternmq.cluster.ClusterControl;
+import io.ternmq.cluster.ClusterSettings;
+import io.ternmq.cluster.ShardsControl;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Cluster administration for a shard that this node leads. Requests to other nodes run on one thread, which exits when
+ * idle.
+ */
+final class LeaderClusterAdmin implements Cluster {
+    private static final int WAITING_MAX = 16;
+    private static final long IDLE_S = 10;
+
+    private final ClusterSettings settings;
+    private final ThreadPoolExecutor thread;
+
+    private interface Request<T> {
+        T run(ClusterControl cluster) throws IOException;
+    }
+
+    LeaderClusterAdmin(ClusterSettings settings) {
+        this.settings = settings;
+        this.thread =
+                new ThreadPoolExecutor(1, 1, IDLE_S, TimeUnit.SECONDS, new ArrayBlockingQueue<>(WAITING_MAX), work -> {
+                    Thread created = new Thread(work, "tern-cluster-control");
+                    created.setDaemon(true);
+                    return created;
+                });
+        thread.allowCoreThreadTimeOut(true);
+    }
+
+    @Override
+    public CompletableFuture<List<Node>> nodes() {
+        return submit(cluster -> cluster.nodes().stream()
+                .map(node -> new Node(
+                        node.address().toString(), node.role(), node.behind(), node.logBytes(), node.problem()))
+                .toList());
+    }
+
+    @Override
+    public CompletableFuture<Void> transferLeadership(String address) {
+        NodeAddress target = parse(address);
+        return this.<Boolean>submit(cluster -> {
+                    cluster.transfer(target);
+                    return true;
+                })
+                .thenAccept(done -> {});
+    }
+
+    /** Removes the node from all shards. Only the metadata shard can do this, because it knows the others. */
+    @Override
+    public CompletableFuture<Void> remove(String address) {
+        NodeAddress target = parse(address);
+        if (settings.shard().number() > 0) {
+            throw new RejectedException(
+                    ErrorCode.ILLEGAL,
+                    "shard: " + settings.shard().number() + " (expected: 0, the metadata shard, which removes a node from all shards)");
+        }
+        return this.<Boolean>submit(cluster -> {
+                    try (ShardsControl shards = ShardsControl.connect(settings.own(), settings.identity())) {
+                        shards.remove(target);
+                    }
+                    return true;
+                })
+                .thenAccept(done -> {});
+    }
+
+    private static NodeAddress parse(String address) {
+        try {
+            return NodeAddress.parse(address);
+        } catch (IllegalArgumentException e) {
+            throw new RejectedException(ErrorCode.ILLEGAL, "node: " + e.getMessage());
+        }
+    }
+
+    private <T> CompletableFuture<T> submit(Request<T> request) {
+        CompletableFuture<T> future = new CompletableFuture<>();
+        try {
+            thread.execute(() -> {
+                try (ClusterControl cluster = ClusterControl.connect(settings.own(), settings.identity())) {
+                    future.complete(request.run(cluster));
+                } catch (IOException e) {
+                    future.completeExceptionally(new RejectedException(ErrorCode.ILLEGAL, String.valueOf(e.getMessage())));
+                } catch (RuntimeException e) { // the future must complete in every case
+                    future.completeExceptionally(e);
+                }
+            });
+        } catch (RejectedExecutionException e) {
+            future.completeExceptionally(RejectedException.busy());
+        }
+        return future;
+    }
+}

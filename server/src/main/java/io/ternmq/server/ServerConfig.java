@@ -1,0 +1,39 @@
+package io.ternmq.server;
+
+import java.util.HashMap;
+import java.util.Map;
+
+/** The effective server configuration: explicit values plus defaults. Immutable. */
+public final class ServerConfig {
+
+    private final Map<String, Object> valueByKey;
+    private final Map<String, RawValue> rawValueByKey;
+
+    /** A setting's value as the user wrote it, and where it came from. */
+    public record RawValue(String text, String source) {}
+
+    /** Only {@link SettingsReader} creates instances, which guarantees that each value has its setting's type. */
+    ServerConfig(Map<String, Object> valueByKey, Map<String, RawValue> rawValueByKey) {
+        this.valueByKey = Map.copyOf(valueByKey);
+        this.rawValueByKey = Map.copyOf(rawValueByKey);
+    }
+
+    /** Returns the text and source of a setting's value, even if it is the default. */
+    public RawValue rawValue(Setting<?> setting) {
+        return rawValueByKey.getOrDefault(setting.key(), new RawValue(setting.defaultText(), "default"));
+    }
+
+    /** Returns a copy with one derived value replaced. */
+    <T> ServerConfig with(Setting<T> setting, T value) {
+        Map<String, Object> values = new HashMap<>(valueByKey);
+        values.put(setting.key(), value);
+        return new ServerConfig(values, rawValueByKey);
+    }
+
+    /** Returns the value that was set last, or the default. */
+    @SuppressWarnings("unchecked") // the value was parsed by this setting's own type
+    public <T> T get(Setting<T> setting) {
+        Object value = valueByKey.get(setting.key());
+        return value == null ? setting.parse(setting.defaultText(), "the defaults") : (T) value;
+    }
+}

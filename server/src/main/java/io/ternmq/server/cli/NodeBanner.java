@@ -1,0 +1,60 @@
+package io.ternmq.server.cli;
+
+import io.ternmq.client.json.JsonText;
+import io.ternmq.server.NodeConfig;
+import io.ternmq.server.Version;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** The startup banner of a node that has joined its cluster. */
+final class NodeBanner {
+    private static final int GRPC = 3;
+    private static final int HTTP = 4;
+
+    private final NodeConfig config;
+
+    NodeBanner(NodeConfig config) {
+        this.config = config;
+    }
+
+    String text() {
+        List<Integer> ports = config.cluster().ports();
+        var lines = new StringBuilder("TernMQ " + Version.current() + " is ready, a node of a cluster\n");
+        lines.append("  clients   ").append(at(ports.get(0))).append('\n');
+        lines.append("  node      ").append(config.cluster().own()).append('\n');
+        if (ports.get(GRPC) > 0) {
+            lines.append("  gRPC      ").append(at(ports.get(GRPC))).append(", with TLS or without\n");
+        }
+        if (ports.get(HTTP) > 0) {
+            lines.append("  HTTP      http://").append(at(ports.get(HTTP))).append("/\n");
+        }
+        return lines.append("  data      ").append(dataDirectory()).toString();
+    }
+
+    String json() {
+        List<Integer> ports = config.cluster().ports();
+        Map<String, Object> fields = new LinkedHashMap<>();
+        fields.put("version", Version.current());
+        fields.put("pid", ProcessHandle.current().pid());
+        fields.put("clients", at(ports.get(0)));
+        fields.put("node", config.cluster().own().toString());
+        if (ports.get(GRPC) > 0) {
+            fields.put("grpc", at(ports.get(GRPC)));
+        }
+        if (ports.get(HTTP) > 0) {
+            fields.put("http", at(ports.get(HTTP)));
+        }
+        fields.put("data", dataDirectory().toString());
+        return JsonText.line(fields);
+    }
+
+    private String at(int port) {
+        return config.listenHost() + ":" + port;
+    }
+
+    private Path dataDirectory() {
+        return config.cluster().shardDirectory().toAbsolutePath().normalize().resolveSibling("");
+    }
+}

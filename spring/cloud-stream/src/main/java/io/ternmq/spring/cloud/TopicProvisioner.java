@@ -1,0 +1,30 @@
+package io.ternmq.spring.cloud;
+
+import org.springframework.cloud.stream.binder.ConsumerProperties;
+import org.springframework.cloud.stream.binder.ProducerProperties;
+import org.springframework.cloud.stream.provisioning.ConsumerDestination;
+import org.springframework.cloud.stream.provisioning.ProducerDestination;
+import org.springframework.cloud.stream.provisioning.ProvisioningProvider;
+
+/** Maps destinations to topics, which are auto-created on first use. */
+final class TopicProvisioner implements ProvisioningProvider<ConsumerProperties, ProducerProperties> {
+
+    record Topic(String getName) implements ProducerDestination, ConsumerDestination {
+
+        /** The binder's partitions do not correspond to the topic's partitions. */
+        @Override
+        public String getNameForPartition(int partition) {
+            return getName;
+        }
+    }
+
+    @Override
+    public ProducerDestination provisionProducerDestination(String name, ProducerProperties properties) {
+        return new Topic(name);
+    }
+
+    @Override
+    public ConsumerDestination provisionConsumerDestination(String name, String group, ConsumerProperties properties) {
+        return new Topic(name);
+    }
+}

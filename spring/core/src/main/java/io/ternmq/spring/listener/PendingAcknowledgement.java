@@ -1,0 +1,61 @@
+package io.ternmq.spring.listener;
+
+import io.ternmq.RetryLaterException;
+import io.ternmq.spring.Acknowledgement;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/**
+ * A listener's manual acknowledgement, which may arrive later. The handler thread waits for it, so the lease stays
+ * alive. Thread-safe.
+ */
+final class PendingAcknowledgement implements Acknowledgement {
+
+    /** Completes on an ack, or fails with the exception to report as the handler's failure. */
+    private final CompletableFuture<Boolean> outcome = new CompletableFuture<>();
+
+    /** Dead-letters the message; see {@link AnnotatedListener}. */
+    static final class DeadLetterRequestedException extends RuntimeException {
+
+        DeadLetterRequestedException() {
+            super("dead-lettered by the listener");
+        }
+    }
+
+    @Override
+    public void ack() {
+        outcome.complete(true);
+    }
+
+    @Override
+    public void nack(Duration delay) {
+        outcome.completeExceptionally(new RetryLaterException(delay));
+    }
+
+    @Override
+    public void deadLetter() {
+        outcome.completeExceptionally(new DeadLetterRequestedException());
+    }
+
+    /**
+     * Returns once the message is acknowledged.
+     *
+     * @throws Exception if it must be retried or dead-lettered
+     */
+    void await(Duration timeout) throws Exception {
+        try {
+            boolean unused = outcome.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (ExecutionException e) {
+            throw e.getCause() instanceof RuntimeException failure ? failure : e;
+        } catch (TimeoutException e) {
+            if (outcome.completeExceptionally(e)) {
+                throw new IllegalStateException(
+                        "no acknowledgement within " + timeout + " after the listener returned", e);
+            }
+            await(timeout); // the acknowledgement raced with the timeout
+        }
+    }
+}

@@ -1,0 +1,110 @@
+package io.ternmq.grpc.send;
+
+import apache.rocketmq.v2.Code;
+import apache.rocketmq.v2.Encoding;
+import apache.rocketmq.v2.Message;
+import apache.rocketmq.v2.MessageType;
+import apache.rocketmq.v2.SystemProperties;
+import io.ternmq.broker.send.ProduceRequest;
+import io.ternmq.grpc.call.CallRejectedException;
+import io.ternmq.grpc.convert.PropertyConverter;
+import io.ternmq.grpc.convert.Times;
+import io.ternmq.protocol.message.MessageFields;
+import io.ternmq.protocol.message.MessageProperties;
+import io.ternmq.protocol.message.MessageRecordLayout;
+import io.ternmq.protocol.message.SysFlag;
+import java.util.List;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * Adapts the messages of a gRPC send request to the broker's {@link ProduceRequest}. Each message is validated as it is read.
+ */
+final class GrpcProduceRequest implements ProduceRequest {
+    private final String topic;
+    private final List<Message> messages;
+    private final long contentBytes;
+    private final long nowMs;
+    private int next;
+
+    /**
+     * Creates the request.
+     *
+     * @param nowMs the shard's time
+     */
+    GrpcProduceRequest(String topic, List<Message> messages, long contentBytes, long nowMs) {
+        this.topic = topic;
+        this.messages = messages;
+        this.contentBytes = contentBytes;
+        this.nowMs = nowMs;
+    }
+
+    @Override
+    public String topic() {
+        return topic;
+    }
+
+    @Override
+    public int queueId() {
+        return ANY_QUEUE;
+    }
+
+    @Override
+    public int count() {
+        return messages.size();
+    }
+
+    @Override
+    public long contentBytes() {
+        return contentBytes;
+    }
+
+    /**
+     * Returns the topic name. gRPC clients have no producer groups, so any producer of the topic may get transaction
+     * checks.
+     */
+    @Override
+    public String producerGroup() {
+        return topic;
+    }
+
+    @Override
+    public boolean enforcesMessageType() {
+        return true;
+    }
+
+    @Override
+    public ProduceRequest retain() {
+        return new GrpcProduceRequest(topic, messages, contentBytes, nowMs);
+    }
+
+    @Override
+    public void next(MessageFields fields) {
+        Message message = messages.get(next++);
+        SystemProperties system = message.getSystemProperties();
+        check(message, system);
+        UnsafeBuffer body = new UnsafeBuffer(message.getBody().asReadOnlyByteBuffer());
+        fields.sysFlag(system.getBodyEncoding() == Encoding.GZIP ? SysFlag.COMPRESSED : 0)
+                .bornTimestamp(Times.ms(system.getBornTimestamp()))
+                .body(body, 0, body.capacity())
+                .properties(MessageProperties.format(PropertyConverter.of(message, nowMs)));
+    }
+
+    private void check(Message message, SystemProperties system) {
+        if (message.getBody().isEmpty()) {
+            throw new CallRejectedException(Code.MESSAGE_BODY_EMPTY, "message body cannot be empty");
+        }
+        if (message.getBody().size() > MessageRecordLayout.BODY_BYTES_MAX) {
+            throw new CallRejectedException(
+                    Code.MESSAGE_BODY_TOO_LARGE,
+                    "message body cannot exceed the max " + MessageRecordLayout.BODY_BYTES_MAX);
+        }
+        if (!system.getMessageGroup()
+                .equals(messages.get(0).getSystemProperties().getMessageGroup())) {
+            throw new CallRejectedException(Code.ILLEGAL_MESSAGE_GROUP, "message group of messages sent together is not same");
+        }
+        if (system.getMessageType() == MessageType.LITE || system.hasLiteTopic()) {
+            throw new CallRejectedException(
+                    Code.MESSAGE_PROPERTY_CONFLICT_WITH_TYPE, "a LITE message is not supported by this server");
+        }
+    }
+}

@@ -1,0 +1,45 @@
+package io.ternmq.grpc.send;
+
+import apache.rocketmq.v2.Code;
+import io.ternmq.broker.traffic.Throttle;
+import io.ternmq.grpc.call.GrpcCall;
+import io.ternmq.grpc.call.CallRejectedException;
+import org.agrona.concurrent.EpochClock;
+
+/**
+ * Enforces the send rate of a connection by delaying responses, and rejects sends from clients that do not wait for
+ * them. Called on the call's event loop.
+ */
+final class SendRateLimiter {
+    /** How far a connection may run ahead of its rate before sends are rejected. */
+    static final long AHEAD_MS_MAX = 1_000;
+
+    private final EpochClock clock;
+
+    SendRateLimiter(EpochClock clock) {
+        this.clock = clock;
+    }
+
+    /**
+     * Checks the rate.
+     *
+     * @throws CallRejectedException if the connection is too far ahead
+     */
+    void check(GrpcCall<?> grpcCall) {
+        Throttle sending = grpcCall.connection().throttles().sending();
+        if (sending != Throttle.UNLIMITED && sending.waitMs(clock.time()) > AHEAD_MS_MAX) {
+            throw new CallRejectedException(Code.TOO_MANY_REQUESTS, "the send rate limit of this connection is exceeded");
+        }
+    }
+
+    /** Responds as soon as the connection is within its rate again. */
+    <R> void respond(GrpcCall<R> grpcCall, R response) {
+        Throttle sending = grpcCall.connection().throttles().sending();
+        long waitMs = sending == Throttle.UNLIMITED ? 0 : sending.waitMs(clock.time());
+        if (waitMs > 0) {
+            grpcCall.loop().later(waitMs, () -> grpcCall.respond(response));
+        } else {
+            grpcCall.respond(response);
+        }
+    }
+}

@@ -1,0 +1,12 @@
+package io.ternmq.http.call;
+
+import io.ternmq.broker.account.Principal;
+import java.util.function.Supplier;
+
+/**
+ * The caller of an HTTP request.
+ *
+ * @param principal supplies the current principal, because permissions can change during an event stream
+ * @param name the name for the audit log; empty if anonymous
+ */
+public record CallerIdentity(Supplier<Principal> principal, String name) {}

@@ -1,0 +1,46 @@
+package io.ternmq.http.call;
+
+import java.util.List;
+
+/**
+ * The schema of a response.
+ *
+ * @param type the record type, or {@link Void} for no body
+ * @param form whether the body is one object, a list, a page or text
+ * @param mediaTypes the possible media types
+ */
+public record ResponseSchema(Class<?> type, Form form, List<String> mediaTypes) {
+    private ResponseSchema(Class<?> type, Form form) {
+        this(type, form, List.of("application/json"));
+    }
+
+    /** No body. */
+    public static final ResponseSchema NOTHING = new ResponseSchema(Void.class, Form.ONE);
+
+    public enum Form {
+        ONE,
+        /** An object with all {@code items}. */
+        LIST,
+        /** An object with {@code items}, and {@code next} if there are more. */
+        PAGE,
+        /** Non-JSON text. */
+        TEXT
+    }
+
+    public static ResponseSchema of(Class<?> type) {
+        return new ResponseSchema(type, Form.ONE);
+    }
+
+    public static ResponseSchema list(Class<?> type) {
+        return new ResponseSchema(type, Form.LIST);
+    }
+
+    public static ResponseSchema page(Class<?> type) {
+        return new ResponseSchema(type, Form.PAGE);
+    }
+
+    /** Describes a body of one of these media types that is not a single JSON document. */
+    public static ResponseSchema text(String... mediaTypes) {
+        return new ResponseSchema(String.class, Form.TEXT, List.of(mediaTypes));
+    }
+}

@@ -1,0 +1,199 @@
+package io.ternmq.http.messaging;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelDuplexHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelPipeline;
+import io.netty.channel.ChannelPromise;
+import io.netty.handler.codec.http.HttpContent;
+import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpResponse;
+import io.netty.handler.codec.http.HttpStatusClass;
+import io.netty.handler.codec.http.HttpVersion;
+import io.netty.handler.codec.http.LastHttpContent;
+import io.netty.handler.timeout.IdleStateHandler;
+import io.netty.util.ReferenceCountUtil;
+import io.ternmq.broker.account.Principal;
+import io.ternmq.broker.request.Client;
+import io.ternmq.http.call.HttpMemory;
+import java.util.ArrayDeque;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Handles simple sends directly in the Netty pipeline. Everything else is passed on to Vert.x: other requests, and
+ * sends with unusual headers, parameters or sizes. Like Vert.x, it processes one request at a time, so that responses
+ * stay in order. Confined to the connection's event loop.
+ */
+public final class FastPathHandler extends ChannelDuplexHandler {
+    private static final String ENCODER = "httpEncoder";
+    private static final String IDLE = "idle";
+
+    /** The per-connection memory charge already covers a body of this size. */
+    private static final int UNCHARGED_BYTES_MAX = 8 * 1024;
+
+    private final Supplier<@Nullable FastPathContext> sends;
+    /** Input decoded while a send is in flight; at most the rest of one buffer, because reading is paused. */
+    private final ArrayDeque<Object> held = new ArrayDeque<>();
+
+    private @Nullable IdleStateHandler idle;
+    private @Nullable Client client;
+    /** The principal of the most recent request. */
+    private Principal sender = Principal.UNAUTHENTICATED;
+
+    private @Nullable FastPathTarget lastTarget;
+    private @Nullable FastPathSend reading;
+    private HttpMemory.@Nullable Reservation memory;
+    private boolean isSending;
+    /**
+     * Requests that Vert.x has not responded to yet. Starts at 1 for the request from which Vert.x detected HTTP/1.
+     */
+    private int delegatedRequests = 1;
+
+    private FastPathHandler(Supplier<@Nullable FastPathContext> sends) {
+        this.sends = sends;
+    }
+
+    /**
+     * Adds the handler after the HTTP codec; does nothing for HTTP/2.
+     *
+     * @param pipeline the pipeline of a connection whose first request is passing through it
+     * @param sends returns null until Vert.x has handled its first request
+     */
+    public static void addTo(ChannelPipeline pipeline, Supplier<@Nullable FastPathContext> sends) {
+        if (pipeline.get(ENCODER) != null) {
+            pipeline.addAfter(ENCODER, "plainSends", new FastPathHandler(sends));
+        }
+    }
+
+    @Override
+    public void handlerAdded(ChannelHandlerContext ctx) {
+        idle = (IdleStateHandler) ctx.pipeline().get(IDLE);
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext ctx, Object message) {
+        if (isSending || !held.isEmpty()) {
+            held.add(message);
+            ctx.channel().config().setAutoRead(false);
+        } else {
+            process(ctx, message);
+        }
+    }
+
+    private void process(ChannelHandlerContext ctx, Object message) {
+        if (message instanceof HttpRequest request) {
+            reading = delegatedRequests == 0 ? begin(ctx, request) : null;
+            delegatedRequests += reading == null ? 1 : 0;
+        }
+        if (reading == null) {
+            ctx.fireChannelRead(message);
+        } else if (message instanceof HttpContent content) {
+            read(reading, content);
+        }
+    }
+
+    private @Nullable FastPathSend begin(ChannelHandlerContext ctx, HttpRequest request) {
+        FastPathContext fastPath = sends.get();
+        if (fastPath == null
+                || !request.method().equals(HttpMethod.POST)
+                || !request.protocolVersion().equals(HttpVersion.HTTP_1_1)
+                || !request.decoderResult().isSuccess()) {
+            return null;
+        }
+        FastPathTarget target = lastTarget != null && lastTarget.uri().equals(request.uri())
+                ? lastTarget
+                : FastPathTarget.of(request.uri());
+        FastPathHeaders headers = target == null ? null : FastPathHeaders.of(request.headers());
+        if (target == null || headers == null) {
+            return null;
+        }
+        lastTarget = target;
+        if (client == null) {
+            client = fastPath.client(ctx.channel(), () -> sender);
+        }
+        Principal principal = fastPath.authenticate(client, headers);
+        if (principal == null
+                || !reserve(fastPath, headers.contentBytes())
+                || !fastPath.router().tryClaimLocalTurn(target.topic())) {
+            releaseMemory();
+            return null;
+        }
+        sender = principal;
+        return new FastPathSend(this, ctx, fastPath, client, target, headers.contentBytes());
+    }
+
+    private boolean reserve(FastPathContext fastPath, int contentBytes) {
+        if (contentBytes <= UNCHARGED_BYTES_MAX) {
+            return true;
+        }
+        memory = fastPath.memory().newReservation();
+        return memory.tryAdd(contentBytes);
+    }
+
+    private void releaseMemory() {
+        if (memory != null) {
+            memory.close();
+            memory = null;
+        }
+    }
+
+    private void read(FastPathSend send, HttpContent content) {
+        if (idle != null) {
+            idle.resetReadTimeout(); // the idle handler comes after this one and misses this read
+        }
+        send.read(content);
+        if (content instanceof LastHttpContent) {
+            reading = null;
+            isSending = true;
+            send.send();
+        }
+    }
+
+    private void processHeld(ChannelHandlerContext ctx) {
+        while (!isSending && !held.isEmpty()) {
+            process(ctx, held.remove());
+        }
+        if (held.isEmpty()) {
+            ctx.fireChannelReadComplete();
+            ctx.channel().config().setAutoRead(true);
+        }
+    }
+
+    @Override
+    public void handlerRemoved(ChannelHandlerContext ctx) {
+        held.forEach(ReferenceCountUtil::release);
+        held.clear();
+        releaseMemory();
+        if (reading != null) {
+            reading.release();
+            reading = null;
+        }
+    }
+
+    /** Writes a complete, already encoded response. */
+    void respond(ChannelHandlerContext ctx, ByteBuf response) {
+        ChannelHandlerContext encoder = ctx.pipeline().context(ENCODER);
+        if (encoder == null) {
+            response.release(); // the connection is closed
+        } else {
+            var unused = encoder.writeAndFlush(response, encoder.voidPromise());
+        }
+        isSending = false;
+        releaseMemory();
+        if (!held.isEmpty()) {
+            ctx.executor().execute(() -> processHeld(ctx)); // avoids unbounded recursion
+        }
+    }
+
+    @Override
+    public void write(ChannelHandlerContext ctx, Object message, ChannelPromise promise) {
+        boolean isInterim = message instanceof HttpResponse response
+                && response.status().codeClass() == HttpStatusClass.INFORMATIONAL;
+        if (message instanceof LastHttpContent && !isInterim) {
+            delegatedRequests--;
+        }
+        var unused = ctx.write(message, promise);
+    }
+}

@@ -1,0 +1,306 @@
+package io.ternmq.mqtt.session;
+
+import io.ternmq.broker.account.Principal;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The session state of one client id. An offline persistent session holds as little memory as possible. Event loop
+ * only.
+ */
+public final class MqttSession {
+    private static final long SECOND_MS = 1_000;
+    private static final int PACKET_ID_HEAP_BYTES = 56;
+
+    private final SessionContext context;
+    private final String clientId;
+    private final @Nullable SessionQueue queue;
+    private final Map<String, Subscriber> subscribers = new LinkedHashMap<>(2);
+    private Set<Integer> received = Set.of();
+    private @Nullable PendingPublishes pendingPublishes;
+    private Map<String, SharedSubscriptionMember> sharedMembers = Map.of();
+    private @Nullable Outbox outbox;
+    private @Nullable PendingWill will;
+    private String owner;
+    private long expiryS;
+    private long expiresMs;
+    private int pendingConnects;
+
+    /**
+     * Creates the session.
+     *
+     * @param owner the {@linkplain Principal#identity() identity} of its user; empty without a login
+     * @param expiryS the Session Expiry Interval in seconds
+     * @param sessionQueue its queue; null unless the session is persistent
+     */
+    MqttSession(SessionContext context, String clientId, String owner, long expiryS, @Nullable SessionQueue sessionQueue) {
+        this.context = context;
+        this.clientId = clientId;
+        this.owner = owner.intern(); // A fleet of devices often shares one user.
+        this.expiryS = expiryS;
+        this.queue = sessionQueue;
+    }
+
+    public String clientId() {
+        return clientId;
+    }
+
+    /** Returns whether the session survives disconnects and server restarts. */
+    public boolean isPersistent() {
+        return queue != null;
+    }
+
+    String owner() {
+        return owner;
+    }
+
+    /**
+     * Binds the session to the user that resumes it, if it had no owner or only a bare name from an earlier version.
+     */
+    void bindTo(Principal user) {
+        if (!user.identity().isEmpty()) {
+            owner = user.identity().intern();
+        }
+    }
+
+    @Nullable
+    SessionQueue queue() {
+        return queue;
+    }
+
+    @Nullable
+    SessionConnection connection() {
+        return outbox == null ? null : outbox.peer();
+    }
+
+    /** Returns whether this is the session's current connection. */
+    public boolean isAttachedTo(SessionConnection connection) {
+        return connection() == connection;
+    }
+
+    /** Prevents the session from expiring while a CONNECT is being stored. */
+    void beginConnect() {
+        pendingConnects++;
+    }
+
+    /** Called once the CONNECT has succeeded or failed. */
+    void endConnect() {
+        pendingConnects--;
+    }
+
+    void connected(SessionConnection sessionConnection, long newExpiryS, int inFlightMax) {
+        closeOutbox();
+        Outbox opened = new Outbox(context, sessionConnection, inFlightMax, queue);
+        outbox = opened;
+        expiryS = newExpiryS;
+        if (queue != null) {
+            queue.connected(opened);
+        }
+        subscribers.values().forEach(this::joinShared);
+    }
+
+    void disconnected(long nowMs) {
+        expiresMs = nowMs + SECOND_MS * expiryS;
+        closeOutbox();
+    }
+
+    private void closeOutbox() {
+        Outbox closed = outbox;
+        outbox = null;
+        Map<String, SharedSubscriptionMember> ended = sharedMembers;
+        sharedMembers = Map.of();
+        ended.values().forEach(SharedSubscriptionMember::end);
+        if (queue != null && closed != null) {
+            queue.disconnected();
+        }
+        if (closed != null) {
+            closed.close();
+        }
+    }
+
+    void end() {
+        if (queue != null) {
+            queue.end();
+        }
+        closeOutbox();
+        if (will != null) {
+            will.publish();
+            will = null;
+        }
+    }
+
+    /** Keeps a delayed will until the client resumes the session, or the session ends. */
+    public void delayWill(PendingWill newWill) {
+        discardWill();
+        will = newWill;
+    }
+
+    void discardWill() {
+        if (will != null) {
+            will.discard();
+            will = null;
+        }
+    }
+
+    /** Sets the Session Expiry Interval in seconds. */
+    void expireAfter(long newExpiryS) {
+        expiryS = newExpiryS;
+    }
+
+    boolean isExpired(long nowMs) {
+        return outbox == null && pendingConnects == 0 && nowMs >= expiresMs;
+    }
+
+    public long expiryS() {
+        return expiryS;
+    }
+
+    /** Returns the connected client or, while it is offline, the owner, with current permissions. */
+    Principal principal() {
+        return outbox == null
+                ? context.mqttContext().broker().authorizer().restore(owner)
+                : outbox.peer().principal();
+    }
+
+    /** Returns the subscriptions by filter. */
+    Map<String, Subscriber> subscribers() {
+        return subscribers;
+    }
+
+    /** Returns whether it has a non-shared subscription. */
+    public boolean hasPlainSubscription() {
+        return subscribers.values().stream().anyMatch(subscriber -> !subscriber.isShared());
+    }
+
+    public boolean hasSubscription() {
+        return !subscribers.isEmpty();
+    }
+
+    /**
+     * Joins a shared subscription's group while the client is connected. When it is offline, the other members get all
+     * messages.
+     */
+    void joinShared(Subscriber subscriber) {
+        leaveShared(subscriber.options().filter());
+        if (subscriber.isShared() && outbox != null) {
+            SharedSubscriptionMember sharedSubscriptionMember = new SharedSubscriptionMember(context, this, outbox.peer(), subscriber.options());
+            sharedMembers = sharedMembers.isEmpty() ? new HashMap<>() : sharedMembers;
+            sharedMembers.put(subscriber.options().filter(), sharedSubscriptionMember);
+            sharedSubscriptionMember.begin();
+        }
+    }
+
+    void leaveShared(String filter) {
+        SharedSubscriptionMember before = sharedMembers.isEmpty() ? null : sharedMembers.remove(filter);
+        if (before != null) {
+            before.end();
+        }
+    }
+
+    /** Renews its membership in the groups of its shared subscriptions. */
+    public void renewMemberships() {
+        sharedMembers.values().forEach(SharedSubscriptionMember::renewMembership);
+    }
+
+    MqttSessionStore.Row row(long rowExpiryS) {
+        List<MqttSessionStore.Options> options =
+                subscribers.values().stream().map(Subscriber::options).toList();
+        return new MqttSessionStore.Row(rowExpiryS, owner, queue == null ? "" : queue.topic(), options);
+    }
+
+    /** Returns the packet ids of stored QoS 2 messages that await PUBREL. The set must not be modified. */
+    Set<Integer> received() {
+        return received;
+    }
+
+    void addReceived(int packetId) {
+        received = received.isEmpty() ? new HashSet<>() : received;
+        received.add(packetId);
+    }
+
+    /** Returns whether the packet id was present. */
+    boolean removeReceived(int packetId) {
+        boolean isKnown = !received.isEmpty() && received.remove(packetId);
+        received = received.isEmpty() ? Set.of() : received;
+        return isKnown;
+    }
+
+    /** Returns the estimated heap size of the individually tracked packet ids and offsets. */
+    long trackedBytes() {
+        return (long) PACKET_ID_HEAP_BYTES * received.size() + (queue == null ? 0 : queue.inFlightStateBytes());
+    }
+
+    /** Returns the client's QoS 2 messages that are being stored. */
+    PendingPublishes pendingPublishes() {
+        if (pendingPublishes == null) {
+            pendingPublishes = new PendingPublishes();
+        }
+        return pendingPublishes;
+    }
+
+    /** Queues an in-memory delivery, bypassing the session's queue. */
+    void deliver(MqttDelivery mqttDelivery, long nowMs) {
+        Outbox to = outbox;
+        if (to == null) {
+            mqttDelivery.settle(false);
+        } else if (!to.add(mqttDelivery, nowMs)) {
+            boolean isDropped = mqttDelivery.qos() == 0;
+            mqttDelivery.settle(isDropped);
+            if (!isDropped) {
+                to.peer().end(SessionConnection.CloseReason.TOO_SLOW);
+            }
+        }
+    }
+
+    /** Called once a delivery has been appended to the session's queue. */
+    void stored(MqttDelivery mqttDelivery) {
+        if (queue != null) {
+            queue.stored(mqttDelivery);
+        }
+    }
+
+    /** Sends as much as the client accepts. */
+    public void pump() {
+        if (outbox != null) {
+            outbox.pump();
+        }
+    }
+
+    /** Returns the bytes charged for queued and unacknowledged deliveries. */
+    public long deliveryBytes() {
+        return outbox == null ? 0 : outbox.chargedBytes();
+    }
+
+    /**
+     * Drops QoS 0 messages that were queued before that time.
+     *
+     * @return whether other messages from before that time remain queued or unacknowledged
+     */
+    public boolean shed(long beforeMs) {
+        return outbox != null && outbox.shed(beforeMs);
+    }
+
+    /** Handles a PUBACK, or a PUBREC with an error code. */
+    public void acknowledged(int packetId) {
+        if (outbox != null) {
+            outbox.acknowledged(packetId);
+        }
+    }
+
+    /** Handles a PUBREC. Returns false if the packet id is not in flight. */
+    public boolean received(int packetId) {
+        return outbox != null && outbox.received(packetId);
+    }
+
+    /** Handles a PUBCOMP. */
+    public void completed(int packetId) {
+        if (outbox != null) {
+            outbox.completed(packetId);
+        }
+    }
+}

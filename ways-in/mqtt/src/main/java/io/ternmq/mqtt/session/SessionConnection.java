@@ -1,0 +1,42 @@
+package io.ternmq.mqtt.session;
+
+import io.ternmq.broker.account.Principal;
+import io.ternmq.mqtt.message.ApplicationMessage;
+
+/** A client's connection as its session sees it. Confined to the MQTT event loop. */
+public interface SessionConnection {
+    /** Returns the client's principal with its current permissions. */
+    Principal principal();
+
+    String remoteAddress();
+
+    /** Returns whether the client has closed the connection but its earlier packets are still being processed. */
+    boolean isDraining();
+
+    /** Returns whether the connection is writable. */
+    boolean isReady();
+
+    /**
+     * Writes a PUBLISH.
+     *
+     * @param message the delivery's message, just returned by the cache
+     * @param packetId 0 for QoS 0
+     * @param isDuplicate the DUP flag
+     * @return false if the message has expired or exceeds the client's Maximum Packet Size
+     */
+    boolean publish(MqttDelivery mqttDelivery, ApplicationMessage message, int packetId, boolean isDuplicate);
+
+    /** Writes a PUBREL. */
+    void release(int packetId);
+
+    void flush();
+
+    void end(CloseReason reason);
+
+    enum CloseReason {
+        /** Another connection with the same client id took over the session. */
+        TAKEN_OVER,
+        /** Too many messages are queued for the client. */
+        TOO_SLOW
+    }
+}

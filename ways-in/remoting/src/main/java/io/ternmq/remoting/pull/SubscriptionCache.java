@@ -1,0 +1,35 @@
+package io.ternmq.remoting.pull;
+
+import io.ternmq.broker.member.TopicSubscription;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/**
+ * An LRU cache of parsed subscriptions, for consumers that send theirs with every request. Confined to one event loop.
+ */
+public final class SubscriptionCache {
+    static final int COUNT_MAX = 128;
+
+    private final Map<Key, TopicSubscription> byKey = new LinkedHashMap<>(16, 0.75f, true) {
+        @Override
+        protected boolean removeEldestEntry(Map.Entry<Key, TopicSubscription> eldest) {
+            return size() > COUNT_MAX;
+        }
+    };
+
+    private record Key(String topic, String expressionType, String expression) {}
+
+    /** Returns the parsed subscription, with version 0. */
+    public TopicSubscription get(String topic, String expressionType, String expression) {
+        if (expression.length() > TopicSubscription.EXPRESSION_CHARS_MAX) { // Invalid, and too large to cache.
+            return TopicSubscription.parse(topic, expressionType, expression, 0);
+        }
+        return byKey.computeIfAbsent(
+                new Key(topic, expressionType, expression),
+                key -> TopicSubscription.parse(topic, expressionType, expression, 0));
+    }
+
+    int count() {
+        return byKey.size();
+    }
+}

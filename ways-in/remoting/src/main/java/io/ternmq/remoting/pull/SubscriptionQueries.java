@@ -1,0 +1,83 @@
+package io.ternmq.remoting.pull;
+
+import io.ternmq.broker.member.ConsumerGroupView;
+import io.ternmq.broker.member.Member;
+import io.ternmq.broker.member.Membership;
+import io.ternmq.broker.request.Completion;
+import io.ternmq.protocol.remoting.RemotingFrame;
+import io.ternmq.protocol.remoting.RequestCode;
+import io.ternmq.protocol.remoting.ResponseCode;
+import io.ternmq.remoting.body.BodyFormatException;
+import io.ternmq.remoting.body.RunningConsumerBody;
+import io.ternmq.remoting.connection.ClientCall;
+import io.ternmq.remoting.connection.RemotingConnection;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Queries consumers for their subscriptions when a pull is ahead of the heartbeat. Concurrent pulls of one client and
+ * group share a query; the in-flight request limit bounds their number. Confined to one event loop.
+ */
+final class SubscriptionQueries {
+    private static final Logger LOG = LoggerFactory.getLogger(SubscriptionQueries.class);
+
+    private final Membership membership;
+    private final Map<Query, List<Completion>> waiting = new HashMap<>();
+
+    private record Query(RemotingConnection client, String group) {}
+
+    SubscriptionQueries(Membership membership) {
+        this.membership = membership;
+    }
+
+    /** Runs {@code next} once the client responds or times out, or immediately if it is not a member of the group. */
+    void query(RemotingConnection client, String group, Completion next) {
+        Query query = new Query(client, group);
+        List<Completion> others = waiting.get(query);
+        if (others != null) {
+            others.add(next);
+            return;
+        }
+        String clientId = clientId(client, group);
+        if (clientId == null) {
+            next.finish();
+            return;
+        }
+        waiting.put(query, new ArrayList<>(List.of(next)));
+        Map<String, String> fields = Map.of("consumerGroup", group, "clientId", clientId, "jstackEnable", "false");
+        client.call(
+                new ClientCall(RequestCode.GET_CONSUMER_RUNNING_INFO, fields, new byte[0]),
+                response -> onResponse(query, response));
+    }
+
+    private void onResponse(Query query, @Nullable RemotingFrame response) {
+        try {
+            if (response != null && response.code() == ResponseCode.SUCCESS) {
+                membership.renewSubscriptions(query.group(), RunningConsumerBody.subscriptionsOf(response.body()));
+            }
+        } catch (BodyFormatException e) {
+            LOG.debug("Malformed subscriptions for group {} from {}: {}", query.group(), query.client().remoteAddress(), e.getMessage());
+        } finally {
+            List<Completion> all = waiting.remove(query);
+            if (all != null) {
+                all.forEach(Completion::finish);
+            }
+        }
+    }
+
+    private @Nullable String clientId(RemotingConnection client, String group) {
+        ConsumerGroupView members = membership.consumers(group);
+        return members == null
+                ? null
+                : members.members().stream()
+                        .filter(member -> member.connection() == client)
+                        .map(Member::clientId)
+                        .findAny()
+                        .orElse(null);
+    }
+}

@@ -1,0 +1,136 @@
+package io.ternmq.remoting.send;
+
+import io.ternmq.broker.send.ProduceRequest;
+import io.ternmq.protocol.message.BatchBody;
+import io.ternmq.protocol.message.MessageFields;
+import io.ternmq.protocol.message.SysFlag;
+import io.ternmq.protocol.remoting.FrameBody;
+import io.ternmq.protocol.remoting.NameCache;
+import io.ternmq.protocol.remoting.RemotingFrame;
+import io.ternmq.protocol.remoting.SendRequest;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.jspecify.annotations.Nullable;
+
+/** Adapts a remoting send request to the broker's {@link ProduceRequest}. Reused; one instance per event loop. */
+final class RemotingProduceRequest implements ProduceRequest {
+    private static final int SYS_FLAGS_KEPT = SysFlag.COMPRESSED | SysFlag.MULTI_TAGS | SysFlag.COMPRESSION_MASK;
+    /** The response header has a 32-digit id per message, and clients accept headers of up to 1 MB. */
+    private static final int COUNT_MAX = 30_000;
+
+    private static final int UNCOUNTED = -1;
+
+    private final NameCache names;
+    private final SendRequest send;
+    private final UnsafeBuffer body = new UnsafeBuffer(0, 0);
+    private final BatchBody batch = new BatchBody();
+    private @Nullable RemotingFrame frame;
+    private int count;
+
+    RemotingProduceRequest(NameCache names) {
+        this.names = names;
+        this.send = new SendRequest(names);
+    }
+
+    /** Wraps the request without retaining its body, and returns this object. */
+    RemotingProduceRequest read(RemotingFrame request) {
+        frame = request;
+        send.read(request);
+        FrameBody.wrap(body, request.body());
+        count = send.isBatch() ? UNCOUNTED : 1;
+        return this;
+    }
+
+    /** Returns whether this is a transactional (half) message. */
+    boolean isTransactional() {
+        return (send.sysFlag() & SysFlag.TRANSACTION_MASK) == SysFlag.TRANSACTION_PREPARED;
+    }
+
+    @Override
+    public String topic() {
+        return send.topic();
+    }
+
+    @Override
+    public int queueId() {
+        return Math.max(ANY_QUEUE, send.queueId());
+    }
+
+    @Override
+    public int count() {
+        if (count == UNCOUNTED) {
+            batch.wrap(body, 0, body.capacity());
+            int counted = 0;
+            while (batch.next()) {
+                counted++;
+            }
+            count = counted;
+            batch.wrap(body, 0, body.capacity());
+        }
+        return count;
+    }
+
+    @Override
+    public int countMax() {
+        return COUNT_MAX;
+    }
+
+    @Override
+    public long contentBytes() {
+        return body.capacity();
+    }
+
+    @Override
+    public void next(MessageFields message) {
+        message.sysFlag(send.sysFlag() & SYS_FLAGS_KEPT)
+                .bornTimestamp(send.bornTimestamp())
+                .reconsumeTimes(send.reconsumeTimes());
+        if (send.isBatch()) {
+            boolean unused = batch.next();
+            message.flag(batch.flag())
+                    .body(body, batch.bodyIndex(), batch.bodyLength())
+                    .properties(body, batch.propertiesIndex(), batch.propertiesLength());
+        } else {
+            message.flag(send.flag())
+                    .body(body, 0, body.capacity())
+                    .properties(send.properties(), 0, send.properties().capacity());
+        }
+    }
+
+    @Override
+    public String producerGroup() {
+        return send.producerGroup();
+    }
+
+    @Override
+    public int retryMax() {
+        return send.maxReconsumeTimes();
+    }
+
+    @Override
+    public String template() {
+        return send.defaultTopic();
+    }
+
+    @Override
+    public int templateQueues() {
+        return send.defaultTopicQueues();
+    }
+
+    @Override
+    public ProduceRequest retain() {
+        RemotingFrame kept = frame;
+        if (kept == null) {
+            throw new IllegalStateException("request: none (expected: a preceding call to read)");
+        }
+        RemotingProduceRequest copy = new RemotingProduceRequest(names).read(kept);
+        kept.body().retain();
+        return copy;
+    }
+
+    @Override
+    public void release() {
+        if (frame != null) {
+            frame.release();
+        }
+    }
+}

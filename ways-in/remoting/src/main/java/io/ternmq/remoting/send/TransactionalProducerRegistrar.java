@@ -1,0 +1,30 @@
+package io.ternmq.remoting.send;
+
+import io.ternmq.broker.member.Member;
+import io.ternmq.broker.member.Membership;
+import io.ternmq.protocol.remoting.LanguageCode;
+import io.ternmq.protocol.remoting.RemotingFrame;
+import io.ternmq.remoting.connection.RemotingConnection;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Registers the sender of a half message in its producer group. Heartbeats do this too, but the first one may arrive
+ * 30 seconds after the first message, and until then transaction checks would go to other group members.
+ */
+final class TransactionalProducerRegistrar {
+    private final Membership membership;
+
+    TransactionalProducerRegistrar(Membership membership) {
+        this.membership = membership;
+    }
+
+    void prepared(RemotingConnection connection, RemotingFrame request, String group) {
+        String id = connection.id().isEmpty() ? connection.remoteAddress() : connection.id();
+        if (!group.isEmpty() && membership.checkJoinLimits(connection, id, Map.of(), List.of(group)) == null) {
+            Member member = new Member(
+                    id, LanguageCode.name(request.language()), request.version(), connection, connection.principal());
+            membership.joinProducers(member, group);
+        }
+    }
+}

@@ -1,0 +1,18 @@
+package io.ternmq.remoting.lease;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+class PopRetryTopicsTest {
+    @Test
+    void aRetryIsOfTheGroupsOnlyRetryTopic() {
+        assertThat(PopRetryTopics.realTopic('0', "orders", "billing")).isEqualTo("orders");
+        assertThat(PopRetryTopics.realTopic('1', "%RETRY%billing_orders", "billing"))
+                .isEqualTo("%RETRY%billing");
+        assertThat(PopRetryTopics.realTopic('2', "%RETRY%billing+orders", "billing"))
+                .isEqualTo("%RETRY%billing");
+        assertThat(PopRetryTopics.markOf("%RETRY%billing")).isEqualTo('1');
+        assertThat(PopRetryTopics.markOf("%DLQ%billing")).isEqualTo('0');
+    }
+}

@@ -1,0 +1,140 @@
+package io.ternmq.tls;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.ByteToMessageDecoder;
+import io.netty.handler.ssl.ApplicationProtocolConfig;
+import io.netty.handler.ssl.ApplicationProtocolConfig.Protocol;
+import io.netty.handler.ssl.ApplicationProtocolConfig.SelectedListenerFailureBehavior;
+import io.netty.handler.ssl.ApplicationProtocolConfig.SelectorFailureBehavior;
+import io.netty.handler.ssl.ClientAuth;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslProvider;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import javax.net.ssl.SSLException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Serves TLS and plain text on one port: a client whose first byte starts a TLS handshake gets TLS, and any other gets
+ * plain text unless TLS is required. Neither HTTP nor a RocketMQ frame starts with that byte; such a frame would be
+ * 369 MB long. Thread-safe.
+ */
+public final class TlsDetector {
+    /** The content type in the first byte of a TLS handshake record. */
+    private static final int TLS_HANDSHAKE = 22;
+
+    private final ServerTls tls;
+    private final List<String> protocols;
+    private final LongSupplier clockMs;
+    private final Consumer<String> rejections;
+    private final TlsInitializer preparation;
+    private @Nullable ServerIdentity identity;
+    private @Nullable SslContext context;
+
+    /**
+     * @param clockMs epoch milliseconds
+     * @param executor runs work that is too slow for an event loop
+     * @param rejections receives the reason when a client is rejected
+     */
+    public TlsDetector(ServerTls tls, LongSupplier clockMs, Executor executor, Consumer<String> rejections) {
+        this(tls, List.of(), clockMs, executor, rejections);
+    }
+
+    /**
+     * Creates a detector for ports that negotiate the protocol with ALPN.
+     *
+     * @param protocols the ALPN names in order of preference
+     */
+    public TlsDetector(
+            ServerTls tls, List<String> protocols, LongSupplier clockMs, Executor executor, Consumer<String> rejections) {
+        this.tls = tls;
+        this.protocols = List.copyOf(protocols);
+        this.clockMs = clockMs;
+        this.rejections = rejections;
+        this.preparation = new TlsInitializer(this::context, executor);
+        if (tls.isRequired()) {
+            preparation.begin();
+        }
+    }
+
+    /** Returns the first handler of a new connection's pipeline; it removes itself after the first byte. */
+    public ChannelHandler newHandler() {
+        return new FirstByte(tls.isRequired());
+    }
+
+    /**
+     * Returns the handler for a loopback client, which may always use plain text because its traffic stays on this
+     * machine.
+     */
+    public ChannelHandler newLoopbackHandler() {
+        return new FirstByte(false);
+    }
+
+    private synchronized SslContext context() {
+        ServerIdentity now = tls.identity(clockMs.getAsLong());
+        SslContext cached = context;
+        if (cached == null || !now.equals(identity)) {
+            cached = createContext(now);
+            context = cached;
+            identity = now;
+        }
+        return cached;
+    }
+
+    private SslContext createContext(ServerIdentity identity) {
+        SslContextBuilder builder = SslContextBuilder.forServer(
+                        identity.key(), identity.chain().toArray(new X509Certificate[0]))
+                .sslProvider(SslProvider.JDK)
+                .protocols("TLSv1.3", "TLSv1.2");
+        if (!protocols.isEmpty()) {
+            builder.applicationProtocolConfig(new ApplicationProtocolConfig(
+                    Protocol.ALPN,
+                    SelectorFailureBehavior.NO_ADVERTISE,
+                    SelectedListenerFailureBehavior.ACCEPT,
+                    protocols));
+        }
+        if (!identity.clientAuthorities().isEmpty()) {
+            builder.trustManager(identity.clientAuthorities().toArray(new X509Certificate[0]));
+            builder.clientAuth(ClientAuth.REQUIRE);
+        }
+        try {
+            return builder.build();
+        } catch (SSLException e) {
+            throw new IllegalStateException("Failed to create the TLS context: " + e.getMessage(), e);
+        }
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // the result of close() is irrelevant
+    private final class FirstByte extends ByteToMessageDecoder {
+        private final boolean isTlsRequired;
+
+        FirstByte(boolean isTlsRequired) {
+            this.isTlsRequired = isTlsRequired;
+        }
+
+        @Override
+        protected void decode(ChannelHandlerContext ctx, ByteBuf in, List<Object> out) {
+            Channel channel = ctx.channel();
+            if (in.getUnsignedByte(in.readerIndex()) == TLS_HANDSHAKE) {
+                if (!preparation.ensureReady(ctx)) {
+                    return;
+                }
+                ctx.pipeline().addAfter(ctx.name(), null, context().newHandler(channel.alloc()));
+            } else if (isTlsRequired) {
+                rejections.accept(
+                        "Closed " + channel.remoteAddress() + ": plain-text connection rejected (expected: TLS, because tls.required is set)");
+                in.skipBytes(in.readableBytes());
+                ctx.close();
+                return;
+            }
+            ctx.pipeline().remove(this);
+        }
+    }
+}

@@ -1,0 +1,72 @@
+package io.ternmq.tls;
+
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandler;
+import java.util.concurrent.Executor;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Initializes TLS on first use, off the event loop. This takes about 100 ms, which a server without TLS clients never
+ * spends. Thread-safe.
+ */
+public final class TlsInitializer {
+    private static final Logger LOG = LoggerFactory.getLogger(TlsInitializer.class);
+
+    private final Runnable initializer;
+    private final Executor executor;
+    private volatile boolean ensureReady;
+
+    /**
+     * @param initializer initializes TLS; must be idempotent
+     * @param executor runs the initialization
+     */
+    public TlsInitializer(Runnable initializer, Executor executor) {
+        this.initializer = initializer;
+        this.executor = executor;
+    }
+
+    /** Starts initialization eagerly, so that the first client does not wait when TLS is required. */
+    public void begin() {
+        executor.execute(this::initialize);
+    }
+
+    /**
+     * Returns whether a handshake can start now. If not, reading is paused until it can, and the handler then receives
+     * an empty buffer.
+     *
+     * @param waiting the handler that has read and retains the first bytes; call on its event loop
+     */
+    public boolean ensureReady(ChannelHandlerContext waiting) {
+        if (!ensureReady) {
+            waiting.channel().config().setAutoRead(false);
+            executor.execute(() -> {
+                initialize();
+                waiting.executor().execute(() -> resume(waiting));
+            });
+        }
+        return ensureReady;
+    }
+
+    private void initialize() {
+        try {
+            initializer.run();
+        } catch (RuntimeException failed) { // the next use fails again and closes that client's connection
+            LOG.warn("TLS initialization failed, retrying with the next TLS client: {}", failed.toString());
+        } finally {
+            ensureReady = true;
+        }
+    }
+
+    private static void resume(ChannelHandlerContext waiting) {
+        waiting.channel().config().setAutoRead(true);
+        if (!waiting.isRemoved()) {
+            try {
+                ((ChannelInboundHandler) waiting.handler()).channelRead(waiting, Unpooled.EMPTY_BUFFER);
+            } catch (Exception failed) {
+                waiting.fireExceptionCaught(failed);
+            }
+        }
+    }
+}

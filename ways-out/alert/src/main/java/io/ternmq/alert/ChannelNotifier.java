@@ -1,0 +1,103 @@
+package io.ternmq.alert;
+
+import io.ternmq.alert.channel.Channel;
+import io.ternmq.alert.channel.AlertNotification;
+import io.ternmq.alert.rule.Alert;
+import io.ternmq.alert.rule.AlertRule;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Computes a channel's next notification as the difference between the active alerts and those already notified. The
+ * next notification thus makes up for a failed one, and includes any changes since. Guarded by the lock of
+ * {@link Alerts}.
+ */
+final class ChannelNotifier {
+    private static final long RETRY_MS_MIN = 30_000;
+    private static final long RETRY_MS_MAX = 600_000;
+
+    private final Channel channel;
+    private volatile NotifiedAlerts notified;
+    private boolean busy;
+    private long notBeforeMs;
+    private long retryMs = RETRY_MS_MIN;
+    private @Nullable Instant notifiedAt;
+    private @Nullable String problem;
+
+    ChannelNotifier(Channel channel, NotifiedAlerts notified) {
+        this.channel = channel;
+        this.notified = notified;
+    }
+
+    Channel channel() {
+        return channel;
+    }
+
+    /** Callable from any thread. */
+    NotifiedAlerts notified() {
+        return notified;
+    }
+
+    ChannelView view() {
+        return new ChannelView(channel, notifiedAt, problem);
+    }
+
+    /**
+     * Returns the next notification, or null if none is due. The notifier is then busy until {@link #delivered} or
+     * {@link #failed} is called.
+     */
+    @Nullable
+    AlertNotification next(String server, List<Alert> active, Map<String, AlertRule> rules, List<AlertSilence> silences, long nowMs) {
+        if (busy || !channel.enabled() || nowMs < notBeforeMs) {
+            return null;
+        }
+        Map<Alert.Key, NotifiedAlerts.Entry> remaining = notified.byKey();
+        List<Alert> firing = new ArrayList<>();
+        for (Alert alert : active) {
+            AlertRule rule = rules.get(alert.rule());
+            if (rule == null || !(rule.channels().isEmpty() || rule.channels().contains(channel.name()))) {
+                continue;
+            }
+            NotifiedAlerts.Entry previous = remaining.remove(alert.key());
+            if (!isSilenced(alert, silences, nowMs) && (previous == null || nowMs - previous.toldMs() >= rule.repeatMs())) {
+                firing.add(alert);
+            }
+        }
+        List<Alert> resolved = remaining.values().stream()
+                .map(NotifiedAlerts.Entry::alert)
+                .filter(alert -> !isSilenced(alert, silences, nowMs))
+                .sorted(Comparator.comparing(Alert::since))
+                .toList();
+        firing.sort(Comparator.comparing(Alert::since));
+        busy = !firing.isEmpty() || !resolved.isEmpty();
+        return busy ? new AlertNotification(server, firing, resolved) : null;
+    }
+
+    static boolean isSilenced(Alert alert, List<AlertSilence> silences, long nowMs) {
+        return silences.stream().anyMatch(alertSilence -> alertSilence.covers(alert, nowMs));
+    }
+
+    void delivered(AlertNotification alertNotification, long nowMs) {
+        notified = notified.with(alertNotification.firing(), alertNotification.resolved(), nowMs);
+        notifiedAt = Instant.ofEpochMilli(nowMs);
+        problem = null;
+        retryMs = RETRY_MS_MIN;
+        busy = false;
+    }
+
+    /** Records a problem that needs no retry. */
+    void report(String newProblem) {
+        problem = newProblem;
+    }
+
+    void failed(String reason, long nowMs) {
+        problem = reason;
+        notBeforeMs = nowMs + retryMs;
+        retryMs = Math.min(RETRY_MS_MAX, retryMs * 2);
+        busy = false;
+    }
+}

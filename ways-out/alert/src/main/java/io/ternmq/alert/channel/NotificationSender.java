@@ -1,0 +1,45 @@
+package io.ternmq.alert.channel;
+
+import java.io.IOException;
+import org.agrona.concurrent.EpochClock;
+
+/** Sends notifications. Blocks for at most 10 s per network step. Thread-safe. */
+public final class NotificationSender {
+    private final NotificationRateLimiter notificationRateLimiter = new NotificationRateLimiter();
+    private final EpochClock clock;
+
+    /** @param clock supplies the timestamp for signatures */
+    public NotificationSender(EpochClock clock) {
+        this.clock = clock;
+    }
+
+    /**
+     * Sends a notification.
+     *
+     * @throws DeliveryException if the service did not accept it, or the rate limit is exceeded
+     */
+    public void send(Channel channel, AlertNotification alertNotification) throws DeliveryException {
+        long nowMs = clock.time();
+        String address = channel.mail() == null
+                ? String.valueOf(channel.url())
+                : channel.mail().host();
+        if (!notificationRateLimiter.tryAcquire(address, nowMs)) {
+            throw new DeliveryException("more than " + NotificationRateLimiter.PER_MINUTE_MAX + " messages a minute (expected: fewer)");
+        }
+        if (channel.kind() == ChannelKind.EMAIL) {
+            MailMessage.send(channel, alertNotification, nowMs);
+            return;
+        }
+        try {
+            ChatMessage.send(channel, alertNotification, nowMs);
+        } catch (IOException unreachable) {
+            throw new DeliveryException(unreachable.getClass().getSimpleName() + ": " + redactedMessage(channel, unreachable));
+        }
+    }
+
+    /** Redacts exception messages that contain the full URL, and with it the bot's key. */
+    private static String redactedMessage(Channel channel, IOException unreachable) {
+        String message = String.valueOf(unreachable.getMessage());
+        return channel.url() != null && message.contains("://") ? String.valueOf(channel.shownUrl()) : message;
+    }
+}

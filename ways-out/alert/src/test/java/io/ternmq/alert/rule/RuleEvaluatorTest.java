@@ -1,0 +1,74 @@
+package io.ternmq.alert.rule;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ternmq.alert.rule.Reading.GroupLag;
+import io.ternmq.alert.rule.Reading.Sent;
+import io.ternmq.alert.rule.Reading.State;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/** Rules that look at several shards of a cluster. */
+class RuleEvaluatorTest {
+    private static final State WELL = new State(0, "");
+    private final RuleEvaluator ruleEvaluator = new RuleEvaluator();
+
+    @Test
+    void whatWaitsInAllShardsCountsTogether() {
+        ruleEvaluator.update(0, List.of(waiting("a", 600, 1_000, 0), waiting("b", 600, 90_000, 1)));
+        assertThat(ruleEvaluator.evaluate(rule(AlertMetric.LAG_MESSAGES, 1_000)))
+                .singleElement()
+                .satisfies(ruleViolation -> {
+                    assertThat(ruleViolation.value()).isEqualTo(1_200);
+                    assertThat(ruleViolation.text()).contains("90 s in t-b");
+                });
+        assertThat(ruleEvaluator.evaluate(rule(AlertMetric.NO_CONSUMER, 0)))
+                .as("one that is connected to any shard consumes")
+                .isEmpty();
+    }
+
+    @Test
+    void deadLettersOfAShardThatIsNewHereDidNotComeJustNow() {
+        ruleEvaluator.update(0, List.of(buried("a", 5)));
+        ruleEvaluator.update(1, List.of(buried("a", 5), buried("b", 70)));
+        assertThat(ruleEvaluator.evaluate(rule(AlertMetric.DEAD_LETTERS, 0))).isEmpty();
+        ruleEvaluator.update(2, List.of(buried("a", 6), buried("b", 72)));
+        assertThat(ruleEvaluator.evaluate(rule(AlertMetric.DEAD_LETTERS, 0)))
+                .singleElement()
+                .satisfies(ruleViolation -> assertThat(ruleViolation.value()).isEqualTo(3));
+    }
+
+    @Test
+    void aSilentShardIsNamed() {
+        ruleEvaluator.update(0, List.of(buried("a", 0), buried("b", 0).asUnreachable()));
+        assertThat(ruleEvaluator.evaluate(rule(AlertMetric.DAMAGE, 0)))
+                .singleElement()
+                .satisfies(ruleViolation -> assertThat(ruleViolation.text()).startsWith("b: "));
+    }
+
+    @Test
+    void aTopicIsMissedOnlyWhereNoShardGetsIt() {
+        ruleEvaluator.update(0, List.of(sent("a", 0, 6_000), sent("b", 200, 6_000)));
+        assertThat(ruleEvaluator.evaluate(rule(AlertMetric.RATE_DROP, 80))).isEmpty();
+        ruleEvaluator.update(1, List.of(sent("a", 0, 6_000), sent("b", 0, 6_000)));
+        assertThat(ruleEvaluator.evaluate(rule(AlertMetric.RATE_DROP, 80))).hasSize(1);
+    }
+
+    private static AlertRule rule(AlertMetric alertMetric, long above) {
+        return new AlertRule("r", alertMetric, above, List.of(), List.of(), 0, 3_600_000, List.of(), true);
+    }
+
+    private static Reading waiting(String shard, long messages, long waitingMs, int members) {
+        GroupLag lag = new GroupLag(messages, waitingMs, "t-" + shard, members);
+        return new Reading(shard, Map.of("billing", lag), Map.of(), Map.of(), WELL, WELL);
+    }
+
+    private static Reading buried(String shard, long count) {
+        return new Reading(shard, Map.of(), Map.of("billing", count), Map.of(), WELL, WELL);
+    }
+
+    private static Reading sent(String shard, long minute, long hour) {
+        return new Reading(shard, Map.of(), Map.of(), Map.of("orders", new Sent(minute, hour, hour)), WELL, WELL);
+    }
+}
